@@ -3,6 +3,8 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;

@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.config.Settings;
+import dev.ritsem.log.config.CleanerSettings;
 
 /**
  * Resource limits of one compaction.

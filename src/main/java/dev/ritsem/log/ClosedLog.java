@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.TopicIdPartition;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.config.LogConfig;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

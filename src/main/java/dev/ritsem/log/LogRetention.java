@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;

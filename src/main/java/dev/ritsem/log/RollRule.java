@@ -1,5 +1,7 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.config.LogConfig;
+
 /** When the active segment is closed and a new one begun. */
 final class RollRule {
   private static final long MIX = 0x9E37_79B9_7F4A_7C15L;

@@ -2,7 +2,7 @@ package dev.ritsem.registry;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.ritsem.log.SchemaValidation.Subjects;
+import dev.ritsem.log.config.SchemaValidation.Subjects;
 import dev.ritsem.registry.SchemaIds.Registered;
 import dev.ritsem.schema.RecordNames;
 import dev.ritsem.schema.SchemaType;

@@ -1,9 +1,9 @@
 package dev.ritsem.replication;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogConfig;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteStart;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.WireException;

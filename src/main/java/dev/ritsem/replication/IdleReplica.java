@@ -2,8 +2,8 @@ package dev.ritsem.replication;
 
 import akka.actor.typed.ActorRef;
 import dev.ritsem.log.ClosedLog;
-import dev.ritsem.log.LogConfig;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import java.util.ArrayList;

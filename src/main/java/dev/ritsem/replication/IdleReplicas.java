@@ -1,8 +1,8 @@
 package dev.ritsem.replication;
 
 import dev.ritsem.log.ClosedLog;
-import dev.ritsem.log.LogConfig;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;

@@ -7,7 +7,7 @@ import akka.actor.typed.Props;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.Disk;
 import dev.ritsem.log.LogDirectory;
-import dev.ritsem.log.LogSettings;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.BrokerId;

@@ -12,7 +12,7 @@ import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.LogIoException;
-import dev.ritsem.log.LogSettings;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.model.Clock;
 import dev.ritsem.replication.ReplicaDirectory.Checkpoint;
 import java.time.Duration;

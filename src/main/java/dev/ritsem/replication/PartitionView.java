@@ -1,7 +1,7 @@
 package dev.ritsem.replication;
 
-import dev.ritsem.log.LogConfig;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.ritsem.replication;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogConfig;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.metadata.topic.IsrProposal;
 import dev.ritsem.model.ErrorCode;
 

@@ -12,7 +12,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.LogMove;
-import dev.ritsem.log.LogSettings;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.BrokerId;

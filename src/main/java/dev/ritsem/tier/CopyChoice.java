@@ -1,8 +1,8 @@
 package dev.ritsem.tier;
 
 import dev.ritsem.log.ClosedSegment;
-import dev.ritsem.log.LogConfig;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import java.util.List;
 import java.util.Optional;
 

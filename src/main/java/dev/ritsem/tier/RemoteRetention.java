@@ -1,7 +1,7 @@
 package dev.ritsem.tier;
 
 import dev.ritsem.log.ClosedSegment;
-import dev.ritsem.log.LogConfig;
+import dev.ritsem.log.config.LogConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;

@@ -3,6 +3,8 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;

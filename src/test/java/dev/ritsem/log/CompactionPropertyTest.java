@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.log.KeyedModel.Transaction;
 import dev.ritsem.log.KeyedModel.Written;
 import dev.ritsem.log.PowerCutDisk.PowerCut;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.record.BatchBuilder;

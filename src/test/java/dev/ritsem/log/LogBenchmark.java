@@ -1,5 +1,7 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;

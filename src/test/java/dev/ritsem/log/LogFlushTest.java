@@ -2,6 +2,8 @@ package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.testing.ManualClock;

@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.WireException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogConfig;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package dev.ritsem.registry;
 import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.SchemaValidation.Subjects;
+import dev.ritsem.log.config.SchemaValidation.Subjects;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.record.BatchBuilder;

@@ -3,10 +3,10 @@ package dev.ritsem.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogConfig;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.TopicId;

@@ -3,10 +3,10 @@ package dev.ritsem.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogSettings;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.PowerCutDisk;
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionChange;

@@ -3,9 +3,9 @@ package dev.ritsem.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogConfig;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
 import dev.ritsem.metadata.topic.IsrMember;
 import dev.ritsem.metadata.topic.IsrProposal;

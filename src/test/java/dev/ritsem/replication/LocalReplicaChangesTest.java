@@ -3,7 +3,7 @@ package dev.ritsem.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogConfig;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.TopicConfigsChanged;

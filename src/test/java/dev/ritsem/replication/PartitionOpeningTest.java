@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import dev.ritsem.log.LogConfig;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.testing.Patience;
 import java.util.concurrent.CompletableFuture;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogConfig;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.LeadershipLease;

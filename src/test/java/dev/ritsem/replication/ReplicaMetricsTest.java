@@ -2,8 +2,8 @@ package dev.ritsem.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.LogConfig;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.PartitionRegistration;

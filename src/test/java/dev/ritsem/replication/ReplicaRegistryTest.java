@@ -2,7 +2,7 @@ package dev.ritsem.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.LogConfig;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;

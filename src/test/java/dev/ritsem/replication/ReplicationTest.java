@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogSettings;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;

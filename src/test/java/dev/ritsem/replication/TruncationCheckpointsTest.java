@@ -3,9 +3,9 @@ package dev.ritsem.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogConfig;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.testing.ManualClock;

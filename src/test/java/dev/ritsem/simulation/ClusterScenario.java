@@ -1,7 +1,7 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.LogConfig;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import java.util.Random;
 
 /**

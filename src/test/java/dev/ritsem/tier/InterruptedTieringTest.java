@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.RemoteLog;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.image.ImagePublisher;

@@ -3,8 +3,8 @@ package dev.ritsem.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogConfig;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.image.ImagePublisher;

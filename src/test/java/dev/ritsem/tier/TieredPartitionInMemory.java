@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.ClosedSegment;
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogConfig;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.NioDisk;
 import dev.ritsem.log.OpenState;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.TopicId;

@@ -1,7 +1,7 @@
 package dev.ritsem.metadata.broker;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogSettings;
+import dev.ritsem.log.config.LogSettings;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package dev.ritsem.metadata.config;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.SettingsException;
-import dev.ritsem.log.LogSettings;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.metadata.config.ConfigAlteration.OperationType;
 import dev.ritsem.metadata.config.ConfigEvent.BrokerConfigsChanged;

@@ -1,6 +1,6 @@
 package dev.ritsem.metadata.config;
 
-import dev.ritsem.log.LogSettings;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.broker.RegisteredLogDir;

@@ -1,6 +1,6 @@
 package dev.ritsem.metadata.kraft;
 
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.access.AclRecord;
 import dev.ritsem.metadata.access.AclsImage;
 import dev.ritsem.metadata.access.ScramImage;

@@ -2,9 +2,9 @@ package dev.ritsem.metadata.topic;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.TieringRules;
-import dev.ritsem.log.TopicSetting;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.TieringRules;
+import dev.ritsem.log.config.TopicSetting;
+import dev.ritsem.log.config.TopicSettings;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
 package dev.ritsem.metadata.topic;
 
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.controller.ControllerResult;
 import dev.ritsem.metadata.controller.ControllerSettings;
 import dev.ritsem.metadata.controller.DuplicateNames;

@@ -1,6 +1,6 @@
 package dev.ritsem.metadata.topic;
 
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.image.Stored;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicId;

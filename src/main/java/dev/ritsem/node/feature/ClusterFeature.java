@@ -1,7 +1,7 @@
 package dev.ritsem.node.feature;
 
-import dev.ritsem.log.LogSettings;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.cluster.ClusterSettings;

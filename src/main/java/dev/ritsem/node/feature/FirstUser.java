@@ -3,7 +3,7 @@ package dev.ritsem.node.feature;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.SettingsCatalogue.Section;
 import dev.ritsem.config.SettingsException;
-import dev.ritsem.log.LogSettings;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.access.ScramRecord;
 import dev.ritsem.metadata.access.ScramRequest.CreateFirstScramCredential;
 import dev.ritsem.model.WireException;

@@ -5,7 +5,7 @@ import akka.actor.Cancellable;
 import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.http.metrics.MetricsPaths;
 import dev.ritsem.insight.ClusterReader;
-import dev.ritsem.log.LogSettings;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.ControllerMetrics;
 import dev.ritsem.metrics.DiskTraffic;
 import dev.ritsem.metrics.JmxMetrics;

@@ -7,7 +7,7 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.log.AtomicFile;
 import dev.ritsem.log.Disk;
 import dev.ritsem.log.LogDirectories;
-import dev.ritsem.log.LogSettings;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.controller.StoredMetadata;
 import dev.ritsem.metadata.kraft.KraftRelease;
 import dev.ritsem.metadata.kraft.KraftSnapshotId;

@@ -1,8 +1,8 @@
 package dev.ritsem.replication.peer;
 
 import dev.ritsem.config.Setting;
-import dev.ritsem.log.TopicSetting;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.TopicSetting;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.config.BrokerConfigsImage;
 import dev.ritsem.metadata.config.DynamicBrokerSettings;
 import dev.ritsem.metadata.image.ClusterImage;

@@ -1,7 +1,7 @@
 package dev.ritsem.server.delivery;
 
 import dev.ritsem.coordinator.CoordinatorLocator;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;

@@ -2,7 +2,7 @@ package dev.ritsem.server.delivery;
 
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;

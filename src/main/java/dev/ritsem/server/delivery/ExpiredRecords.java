@@ -1,6 +1,6 @@
 package dev.ritsem.server.delivery;
 
-import dev.ritsem.log.LogConfig;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.Clock;
 import dev.ritsem.record.BatchFilter;
 import dev.ritsem.record.DecompressedBytes;

@@ -2,7 +2,7 @@ package dev.ritsem.server.share;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.NewTopic;

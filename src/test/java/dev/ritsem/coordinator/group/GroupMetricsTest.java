@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
 import dev.ritsem.coordinator.Coordinators;
-import dev.ritsem.log.LogConfig;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.metrics.MetricName;
 import dev.ritsem.metrics.MetricTable;
 import dev.ritsem.metrics.Metrics;

@@ -1,7 +1,7 @@
 package dev.ritsem.metadata.controller;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogSettings;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.MetadataSubjects;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokerRequest.RegisterBroker;

@@ -3,7 +3,7 @@ package dev.ritsem.metadata.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.ritsem.log.LogSettings;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.MetadataSubjects;
 import dev.ritsem.metadata.config.ConfigAlteration;
 import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;

@@ -2,8 +2,8 @@ package dev.ritsem.server.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.LogConfig;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.ControlRecordType;

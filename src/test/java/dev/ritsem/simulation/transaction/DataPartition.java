@@ -1,11 +1,11 @@
 package dev.ritsem.simulation.transaction;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogConfig;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;

@@ -1,6 +1,6 @@
 package dev.ritsem.http.console.action;
 
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.server.handler.ConfigDescriptions.Described;
 import java.util.List;
 import java.util.Locale;

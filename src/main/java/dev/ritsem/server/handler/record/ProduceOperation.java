@@ -1,6 +1,6 @@
 package dev.ritsem.server.handler.record;
 
-import dev.ritsem.log.LogConfig;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;

@@ -1,7 +1,7 @@
 package dev.ritsem.server.handler.record;
 
-import dev.ritsem.log.SchemaValidation;
-import dev.ritsem.log.SchemaValidation.Level;
+import dev.ritsem.log.config.SchemaValidation;
+import dev.ritsem.log.config.SchemaValidation.Level;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.record.BatchRejected;

@@ -1,6 +1,6 @@
 package dev.ritsem.server.handler.record;
 
-import dev.ritsem.log.SchemaValidation.Subjects;
+import dev.ritsem.log.config.SchemaValidation.Subjects;
 import dev.ritsem.record.NamedSchema;
 import dev.ritsem.record.RecordError;
 import dev.ritsem.record.ValidatedBatches;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import ch.qos.logback.classic.Logger;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogConfig;
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.metadata.config.GroupConfigsImage;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.metadata.topic.NewTopic;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogSettings;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.model.BrokerId;

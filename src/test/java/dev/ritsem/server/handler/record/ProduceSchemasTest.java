@@ -2,8 +2,8 @@ package dev.ritsem.server.handler.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.LogConfig;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.SystemClock;

@@ -3,8 +3,8 @@ package dev.ritsem.server.handler.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogSettings;
-import dev.ritsem.log.TopicSettings;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;

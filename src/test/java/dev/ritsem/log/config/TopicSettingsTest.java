@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

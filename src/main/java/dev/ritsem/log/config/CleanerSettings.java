@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.config;
 
 import dev.ritsem.config.Setting;
 import java.util.ArrayList;

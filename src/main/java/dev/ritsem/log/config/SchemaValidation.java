@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.config;
 
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.config;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.record.BatchRules;
@@ -142,7 +142,7 @@ public final class LogConfig {
   }
 
   /** Maximum age of the active segment, whose records cannot be compacted. */
-  long maxSegmentMs() {
+  public long maxSegmentMs() {
     return compacts() ? Math.min(segmentMs, maxCompactionLagMs()) : segmentMs;
   }
 
@@ -194,7 +194,7 @@ public final class LogConfig {
   }
 
   /** Whether the topic was tiered, and its remote records are deleted now. */
-  boolean deletesRemote() {
+  public boolean deletesRemote() {
     return !tiered && value(TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE);
   }
 
@@ -226,22 +226,22 @@ public final class LogConfig {
   }
 
   /** Minimum share of dirty bytes for compaction. */
-  double minCleanableDirtyRatio() {
+  public double minCleanableDirtyRatio() {
     return value(TopicSettings.MIN_CLEANABLE_DIRTY_RATIO);
   }
 
   /** Minimum age of a record for compaction. */
-  long minCompactionLagMs() {
+  public long minCompactionLagMs() {
     return value(TopicSettings.MIN_COMPACTION_LAG_MS);
   }
 
   /** Maximum age of a record that is not compacted, independent of the share of dirty bytes. */
-  long maxCompactionLagMs() {
+  public long maxCompactionLagMs() {
     return value(TopicSettings.MAX_COMPACTION_LAG_MS);
   }
 
   /** How long tombstones stay readable after the log was compacted. */
-  long deleteRetentionMs() {
+  public long deleteRetentionMs() {
     return value(TopicSettings.DELETE_RETENTION_MS);
   }
 

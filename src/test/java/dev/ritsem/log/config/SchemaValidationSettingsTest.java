@@ -1,11 +1,11 @@
-package dev.ritsem.log;
+package dev.ritsem.log.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.SchemaValidation.Level;
-import dev.ritsem.log.SchemaValidation.Part;
-import dev.ritsem.log.SchemaValidation.Subjects;
+import dev.ritsem.log.config.SchemaValidation.Level;
+import dev.ritsem.log.config.SchemaValidation.Part;
+import dev.ritsem.log.config.SchemaValidation.Subjects;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

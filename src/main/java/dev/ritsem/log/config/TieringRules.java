@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.config;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.model.ErrorCode;

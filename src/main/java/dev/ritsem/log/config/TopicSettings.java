@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.config;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.model.ErrorCode;
@@ -266,7 +266,7 @@ public final class TopicSettings {
    * The size limit of segments without its lower bound, for tests of clients that want many
    * segments; Kafka keeps it out of descriptions.
    */
-  static final TopicSetting<Integer> INTERNAL_SEGMENT_BYTES =
+  public static final TopicSetting<Integer> INTERNAL_SEGMENT_BYTES =
       TopicSetting.of(Setting.ofInt("internal.segment.bytes"), -1)
           .documentation("Overrides segment.bytes, for tests only.")
           .build();

@@ -42,12 +42,6 @@ final class CheckpointFile {
     return text(lines);
   }
 
-  /** The text of a leader-epoch-checkpoint: epoch, first offset. */
-  static String ofEpochs(LeaderEpochs epochs) {
-    return text(
-        epochs.entries().stream().map(entry -> entry.epoch() + " " + entry.startOffset()).toList());
-  }
-
   /**
    * Reads offsets per partition.
    *
@@ -84,19 +78,6 @@ final class CheckpointFile {
     return checksum.getValue();
   }
 
-  /**
-   * Reads a leader-epoch-checkpoint.
-   *
-   * @throws CorruptFileException if the text is not one that {@link #ofEpochs} makes
-   */
-  static LeaderEpochs readEpochs(Disk disk, Path file) throws IOException {
-    List<LeaderEpochs.Entry> entries = new ArrayList<>();
-    for (String[] parts : readLines(disk, file, 2)) {
-      entries.add(new LeaderEpochs.Entry(smallNumber(file, parts[0]), number(file, parts[1])));
-    }
-    return LeaderEpochs.of(entries);
-  }
-
   /** The text of checksums per segment: base offset, CRC-32C. */
   static String ofChecksums(Map<Long, Long> checksums) {
     List<String> lines = new ArrayList<>(checksums.size());
@@ -117,14 +98,19 @@ final class CheckpointFile {
     return checksums;
   }
 
-  private static String text(List<String> lines) {
+  /** The text of a file with these lines. */
+  static String text(List<String> lines) {
     StringBuilder text = new StringBuilder(VERSION).append('\n').append(lines.size()).append('\n');
     lines.forEach(line -> text.append(line).append('\n'));
     return text.toString();
   }
 
-  private static List<String[]> readLines(Disk disk, Path file, int partsPerLine)
-      throws IOException {
+  /**
+   * Reads the fields of each line.
+   *
+   * @throws CorruptFileException if the text is not one that {@link #text} makes
+   */
+  static List<String[]> readLines(Disk disk, Path file, int partsPerLine) throws IOException {
     return lines(file, AtomicFile.readText(disk, file), partsPerLine);
   }
 
@@ -152,7 +138,8 @@ final class CheckpointFile {
     return split;
   }
 
-  private static int smallNumber(Path file, String text) throws IOException {
+  /** A field with an int that is not negative. */
+  static int smallNumber(Path file, String text) throws IOException {
     long number = number(file, text);
     if (number > Integer.MAX_VALUE) {
       throw new CorruptFileException(file, "'" + text + "' is too large");
@@ -160,7 +147,8 @@ final class CheckpointFile {
     return (int) number;
   }
 
-  private static long number(Path file, String text) throws IOException {
+  /** A field with a long that is not negative. */
+  static long number(Path file, String text) throws IOException {
     try {
       long number = Long.parseLong(text.trim());
       if (number >= 0) {

@@ -2,6 +2,8 @@ package dev.ritsem.log;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The leader epochs of a log, and their file {@code leader-epoch-checkpoint}; like Kafka's
@@ -23,6 +25,27 @@ final class LeaderEpochFile {
     this.flusher = flusher;
     this.epochs = written;
     this.written = written;
+  }
+
+  /** The text of the file: a line for each epoch, with its first offset. */
+  static String text(LeaderEpochs epochs) {
+    return CheckpointFile.text(
+        epochs.entries().stream().map(entry -> entry.epoch() + " " + entry.startOffset()).toList());
+  }
+
+  /**
+   * Reads such a file.
+   *
+   * @throws CorruptFileException if the text is not one that {@link #text} makes
+   */
+  static LeaderEpochs read(Disk disk, Path file) throws IOException {
+    List<LeaderEpochs.Entry> entries = new ArrayList<>();
+    for (String[] fields : CheckpointFile.readLines(disk, file, 2)) {
+      entries.add(
+          new LeaderEpochs.Entry(
+              CheckpointFile.smallNumber(file, fields[0]), CheckpointFile.number(file, fields[1])));
+    }
+    return LeaderEpochs.of(entries);
   }
 
   LeaderEpochs epochs() {
@@ -48,7 +71,7 @@ final class LeaderEpochFile {
     boolean differs = !changed.equals(written);
     if (differs) {
       try {
-        AtomicFile.replace(disk, file, CheckpointFile.ofEpochs(changed));
+        AtomicFile.replace(disk, file, text(changed));
       } catch (IOException e) {
         throw new LogIoException("write", file, e);
       }
@@ -70,7 +93,7 @@ final class LeaderEpochFile {
   /** Durable when this returns. */
   void replace(LeaderEpochs changed) throws IOException {
     epochs = changed;
-    AtomicFile.replaceDurably(disk, file, CheckpointFile.ofEpochs(epochs));
+    AtomicFile.replaceDurably(disk, file, text(epochs));
     written = epochs;
   }
 }

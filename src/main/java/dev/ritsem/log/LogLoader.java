@@ -115,7 +115,7 @@ final class LogLoader {
     if (!known.equals(written)) {
       // Epochs of lost records must not apply to new ones.
       AtomicFile.replaceDurably(
-          disk, directory.resolve(LogFileNames.LEADER_EPOCHS), CheckpointFile.ofEpochs(known));
+          disk, directory.resolve(LogFileNames.LEADER_EPOCHS), LeaderEpochFile.text(known));
     }
     Segment active = segments.get(segments.size() - 1);
     return new LoadedLog(
@@ -265,7 +265,7 @@ final class LogLoader {
   private void loadEpochs() throws IOException {
     Path file = directory.resolve(LogFileNames.LEADER_EPOCHS);
     try {
-      epochs = CheckpointFile.readEpochs(disk, file);
+      epochs = LeaderEpochFile.read(disk, file);
     } catch (NoSuchFileException e) {
       epochs = LeaderEpochs.NONE;
     } catch (CorruptFileException e) {

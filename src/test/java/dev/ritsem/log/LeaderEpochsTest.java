@@ -52,7 +52,7 @@ class LeaderEpochsTest {
 
   @Test
   void isWrittenAsKafkaReadsIt() throws IOException {
-    assertThat(CheckpointFile.ofEpochs(EPOCHS)).isEqualTo("0\n3\n2 10\n4 20\n7 35\n");
+    assertThat(LeaderEpochFile.text(EPOCHS)).isEqualTo("0\n3\n2 10\n4 20\n7 35\n");
     assertThat(read("0\n3\n2 10\n4 20\n7 35\n")).isEqualTo(EPOCHS);
   }
 
@@ -77,6 +77,6 @@ class LeaderEpochsTest {
     SimulatedDisk disk = new SimulatedDisk();
     Path file = Path.of("/data/t-0/leader-epoch-checkpoint");
     disk.put(file, text.getBytes(StandardCharsets.UTF_8));
-    return CheckpointFile.readEpochs(disk, file);
+    return LeaderEpochFile.read(disk, file);
   }
 }

@@ -4,6 +4,7 @@ import dev.ritsem.log.CleanedTransactions.Marker;
 import dev.ritsem.model.Clock;
 import dev.ritsem.record.BatchFilter;
 import dev.ritsem.record.CompressionLevels;
+import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -100,7 +101,7 @@ final class BatchCleaner {
   /** A marker that has to stay keeps its record: it carries the producer's epoch. */
   private @Nullable RecordBatch cleanControl(
       RecordBatch batch, boolean mustStay, Consumer<AbortedTransaction> index) {
-    Marker marker = transactions.meet(batch, ProducerReplay.marker(batch));
+    Marker marker = transactions.meet(batch, EndTransactionMarker.in(batch));
     if (marker.aborted() != null) {
       index.accept(marker.aborted());
     }

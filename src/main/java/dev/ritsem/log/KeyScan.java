@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.record.BatchFilter;
+import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -89,7 +90,7 @@ final class KeyScan {
 
   private void note(RecordBatch batch) {
     if (batch.isControl()) {
-      transactions.meet(batch, ProducerReplay.marker(batch));
+      transactions.meet(batch, EndTransactionMarker.in(batch));
     } else if (!transactions.isAborted(batch)) {
       BatchFilter.apply(
           batch, (offset, key, tombstone) -> note(offset, key, target.firstDirtyOffset()));

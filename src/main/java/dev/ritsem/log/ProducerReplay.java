@@ -1,17 +1,13 @@
 package dev.ritsem.log;
 
-import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.EndTransactionMarker;
-import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordIterator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Restores the producers' state at the end of a log from the newest valid snapshot and the batches
@@ -110,7 +106,8 @@ final class ProducerReplay {
       while (batches.next()) {
         RecordBatch batch = batches.batch();
         if (batch.hasProducerId()) {
-          EndTransactionMarker marker = batch.isControl() ? marker(batches.wholeBatch()) : null;
+          EndTransactionMarker marker =
+              batch.isControl() ? EndTransactionMarker.in(batches.wholeBatch()) : null;
           AbortedTransaction aborted = producers.update(batch, marker);
           if (aborted != null && segment.baseOffset() >= indexTransactionsFrom) {
             segment.transactionIndex().append(aborted);
@@ -119,20 +116,6 @@ final class ProducerReplay {
       }
     } finally {
       segment.file().release();
-    }
-  }
-
-  /** The marker in a control batch; null if it does not end a transaction. */
-  static @Nullable EndTransactionMarker marker(RecordBatch batch) {
-    try (RecordIterator records = RecordIterator.over(batch)) {
-      if (!records.hasNext()) {
-        return null;
-      }
-      LogRecord control = records.next();
-      ByteBuffer key = control.key();
-      return key != null && ControlRecordType.of(key).endsTransaction()
-          ? EndTransactionMarker.of(control)
-          : null;
     }
   }
 }

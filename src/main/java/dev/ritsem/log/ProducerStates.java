@@ -162,7 +162,7 @@ final class ProducerStates {
     for (int at = batches.position(); at < batches.limit(); ) {
       RecordBatch batch = RecordBatch.at(batches, at);
       if (batch.hasProducerId()) {
-        EndTransactionMarker marker = batch.isControl() ? ProducerReplay.marker(batch) : null;
+        EndTransactionMarker marker = batch.isControl() ? EndTransactionMarker.in(batch) : null;
         AbortedTransaction aborted = update(batch, marker);
         if (aborted != null) {
           index.append(aborted);
@@ -368,7 +368,7 @@ final class ProducerStates {
                   batch.producerEpoch(),
                   terms.markerVersion()));
     }
-    EndTransactionMarker marker = ProducerReplay.marker(batch);
+    EndTransactionMarker marker = EndTransactionMarker.in(batch);
     if (marker != null && marker.coordinatorEpoch() < known.coordinatorEpoch()) {
       throw new WireException(
           ErrorCode.TRANSACTION_COORDINATOR_FENCED,

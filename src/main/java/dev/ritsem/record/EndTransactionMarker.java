@@ -1,6 +1,7 @@
 package dev.ritsem.record;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The control record that ends a producer's transaction in a partition.
@@ -22,6 +23,18 @@ public record EndTransactionMarker(ControlRecordType outcome, int coordinatorEpo
   /** The value of the control record. */
   public ByteBuffer recordValue() {
     return ByteBuffer.allocate(VALUE_BYTES).putShort(VALUE_VERSION).putInt(coordinatorEpoch).flip();
+  }
+
+  /** The marker in a control batch; null if it does not end a transaction. */
+  public static @Nullable EndTransactionMarker in(RecordBatch batch) {
+    try (RecordIterator records = RecordIterator.over(batch)) {
+      if (!records.hasNext()) {
+        return null;
+      }
+      LogRecord control = records.next();
+      ByteBuffer key = control.key();
+      return key != null && ControlRecordType.of(key).endsTransaction() ? of(control) : null;
+    }
   }
 
   /**

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All methods may be called from any thread, and may block.
  */
-public final class LogDirectory implements AutoCloseable {
+public final class LogDirectory implements LogMove.Place, AutoCloseable {
   /**
    * A file in a directory that was empty when the node already had data in others: a new disk, or
    * the place of one that was not mounted.
@@ -136,6 +136,7 @@ public final class LogDirectory implements AutoCloseable {
     }
   }
 
+  @Override
   public Path path() {
     return path;
   }
@@ -195,6 +196,7 @@ public final class LogDirectory implements AutoCloseable {
    *
    * @throws LogDirectoryException if another node has its data there
    */
+  @Override
   public Path pathOf(TopicPartition partition) {
     Path files = path.resolve(partition.toString());
     if (isLogDirectory(files)) {
@@ -213,8 +215,8 @@ public final class LogDirectory implements AutoCloseable {
     }
   }
 
-  /** Called before files of a partition lie here: it does not inherit older checkpoints. */
-  void prepare(TopicPartition partition) {
+  @Override
+  public void prepare(TopicPartition partition) {
     recoveryPoints.prepare(partition);
     highWatermarks.prepare(partition);
     logStartOffsets.prepare(partition);
@@ -315,6 +317,7 @@ public final class LogDirectory implements AutoCloseable {
    *
    * @param id the partition whose files lie there
    */
+  @Override
   public void delete(TopicIdPartition id) {
     Path renamed = PartitionFiles.markDeleted(disk, pathOf(id.topicPartition()), id, clock.nowMs());
     forget(id.topicPartition(), renamed, LogConfig.defaults().fileDeleteDelayMs());
@@ -404,13 +407,13 @@ public final class LogDirectory implements AutoCloseable {
     return List.copyOf(interruptedMoves);
   }
 
-  /** A name for the copy of a partition that moves here. */
-  Path futureOf(TopicIdPartition id) {
+  @Override
+  public Path futureOf(TopicIdPartition id) {
     return path.resolve(LogFileNames.futureDirectory(id, Long.toHexString(clock.nowMs())));
   }
 
-  /** Removes a directory with the next deleted ones. */
-  void removeLater(Path directory) {
+  @Override
+  public void removeLater(Path directory) {
     synchronized (pendingDeletions) {
       pendingDeletions.add(new PendingDeletion(directory, clock.nowMs()));
     }

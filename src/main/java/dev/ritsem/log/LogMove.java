@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -35,10 +36,30 @@ public final class LogMove {
   private static final List<String> INDEXES =
       List.of(LogFileNames.OFFSET_INDEX, LogFileNames.TIME_INDEX, LogFileNames.TRANSACTION_INDEX);
 
+  /** A log directory, as a move uses it. */
+  public interface Place {
+    Path path();
+
+    /** The directory of a partition, which may not exist. */
+    Path pathOf(TopicPartition partition);
+
+    /** A name for the copy of a partition that moves here. */
+    Path futureOf(TopicIdPartition id);
+
+    /** Called before files of a partition lie here: it does not inherit older checkpoints. */
+    void prepare(TopicPartition partition);
+
+    /** Deletes the files of a partition whose log is not open. */
+    void delete(TopicIdPartition id);
+
+    /** Removes a directory with the next deleted ones. */
+    void removeLater(Path directory);
+  }
+
   private final Disk disk;
   private final Log log;
-  private final LogDirectory from;
-  private final LogDirectory to;
+  private final Place from;
+  private final Place to;
   private final Path copy;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
 
@@ -52,7 +73,7 @@ public final class LogMove {
   private final Set<Segment> completed = new HashSet<>();
 
   /** Begins to move an open log. */
-  public LogMove(Disk disk, Log log, LogDirectory from, LogDirectory to) {
+  public LogMove(Disk disk, Log log, Place from, Place to) {
     this.disk = disk;
     this.log = log;
     this.from = from;
@@ -145,11 +166,7 @@ public final class LogMove {
    *     opened, because a later start might continue with the other copy
    */
   public static void keepOne(
-      Disk disk,
-      TopicIdPartition id,
-      LogDirectory here,
-      List<LogDirectory> others,
-      boolean allOnline) {
+      Disk disk, TopicIdPartition id, Place here, List<? extends Place> others, boolean allOnline) {
     Path partition = here.pathOf(id.topicPartition());
     Path mark = partition.resolve(MARK);
     try {
@@ -159,7 +176,7 @@ public final class LogMove {
       if (!allOnline) {
         throw new IOException("another copy may lie in a log directory that is offline");
       }
-      for (LogDirectory other : others) {
+      for (Place other : others) {
         if (disk.exists(other.pathOf(id.topicPartition()).resolve(MARK))) {
           other.delete(id);
           disk.forceDirectory(other.path());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;

@@ -2,7 +2,7 @@ package dev.ritsem.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.node.ClusterContents;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.SystemResources;

@@ -1,7 +1,7 @@
 package dev.ritsem.multijvm.cluster;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.NodeOptions;
 import dev.ritsem.multijvm.RealCluster;

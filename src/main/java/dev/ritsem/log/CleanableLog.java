@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.util.Comparator;

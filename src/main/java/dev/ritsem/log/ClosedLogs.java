@@ -1,6 +1,10 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.StoredTopicId.Checksum;
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.CheckpointFile;
+import dev.ritsem.log.disk.CorruptFileException;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;

@@ -1,5 +1,7 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.IndependentOperations;
+import dev.ritsem.log.disk.LogIoException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

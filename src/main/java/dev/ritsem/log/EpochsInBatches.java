@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.LeaderEpochs.Entry;
+import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;

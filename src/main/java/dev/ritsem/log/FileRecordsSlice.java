@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.record.RecordsSlice;
 import java.io.EOFException;
 import java.io.IOException;

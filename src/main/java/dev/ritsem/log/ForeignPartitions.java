@@ -1,6 +1,8 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.StoredTopicId.Checksum;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,10 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.CheckpointFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.DiskFile;
 import java.util.List;
 
 /**

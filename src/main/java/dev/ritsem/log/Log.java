@@ -1,6 +1,9 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.BrokenLogException;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.WireException;

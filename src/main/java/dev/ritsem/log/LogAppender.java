@@ -1,6 +1,8 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;

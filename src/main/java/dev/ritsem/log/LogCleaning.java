@@ -1,5 +1,7 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogIoException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,6 +1,12 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.IndependentOperations;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.IdSource;

@@ -1,5 +1,7 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,9 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

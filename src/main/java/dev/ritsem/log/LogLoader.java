@@ -1,6 +1,10 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.CorruptFileException;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

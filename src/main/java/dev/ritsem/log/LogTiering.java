@@ -1,5 +1,9 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.OffsetAndEpoch;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable view of a log, readable on any thread. Its records can be read until the log is
  * truncated below them or deletes the segment; then a read fails with OFFSET_OUT_OF_RANGE or a
- * {@link LogIoException}.
+ * {@link dev.ritsem.log.disk.LogIoException}.
  *
  * <p>Always {@code logStartOffset <= lastStableOffset <= highWatermark <= logEndOffset}, except
  * that delete-records may move the start past an open transaction.

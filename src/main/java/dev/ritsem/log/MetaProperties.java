@@ -1,5 +1,8 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.CorruptFileException;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.BrokerId;
 import java.io.IOException;
 import java.io.StringReader;

@@ -1,5 +1,10 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.CheckpointFile;
+import dev.ritsem.log.disk.CorruptFileException;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

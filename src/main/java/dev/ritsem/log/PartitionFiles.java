@@ -1,5 +1,8 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.TopicIdPartition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

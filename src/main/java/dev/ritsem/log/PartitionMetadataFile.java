@@ -1,6 +1,11 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.StoredTopicId.Checksum;
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.CheckpointFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import java.io.IOException;

@@ -1,5 +1,9 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.CorruptFileException;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;

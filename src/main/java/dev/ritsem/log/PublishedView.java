@@ -1,5 +1,7 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.WireException;

@@ -1,5 +1,7 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;

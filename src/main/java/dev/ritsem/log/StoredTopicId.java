@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.TopicId;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,5 +1,9 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.CheckpointFile;
+import dev.ritsem.log.disk.CorruptFileException;
+import dev.ritsem.log.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

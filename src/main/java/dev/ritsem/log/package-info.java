@@ -6,7 +6,7 @@
  *
  * <p>One thread at a time writes to a {@link dev.ritsem.log.Log}; any thread reads through the
  * {@link dev.ritsem.log.LogView} that the writer publishes. All file access goes through {@link
- * dev.ritsem.log.Disk}, so that tests can simulate the loss of data that was not flushed.
+ * dev.ritsem.log.disk.Disk}, so that tests can simulate the loss of data that was not flushed.
  *
  * <p>May use: {@code model}, {@code config}, {@code metrics}, {@code record}. Start reading at
  * {@link dev.ritsem.log.Log}; for compaction at {@link dev.ritsem.log.LogCompaction}, whose rules

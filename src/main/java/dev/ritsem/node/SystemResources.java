@@ -1,7 +1,7 @@
 package dev.ritsem.node;
 
-import dev.ritsem.log.Disk;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.SystemClock;
 

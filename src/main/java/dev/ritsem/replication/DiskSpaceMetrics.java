@@ -1,7 +1,7 @@
 package dev.ritsem.replication;
 
-import dev.ritsem.log.Disk;
-import dev.ritsem.log.Disk.Space;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.Disk.Space;
 import dev.ritsem.metrics.MetricName;
 import dev.ritsem.metrics.MetricTable;
 import dev.ritsem.metrics.MetricsSource;

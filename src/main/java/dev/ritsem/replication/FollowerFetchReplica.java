@@ -1,9 +1,9 @@
 package dev.ritsem.replication;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogIoException;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteStart;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;

@@ -2,8 +2,8 @@ package dev.ritsem.replication;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogAppend;
-import dev.ritsem.log.LogIoException;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
 import dev.ritsem.metadata.topic.IsrMember;
 import dev.ritsem.metadata.topic.IsrProposal;

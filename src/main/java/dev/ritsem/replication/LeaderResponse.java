@@ -22,7 +22,7 @@ public final class LeaderResponse {
    *
    * @param view the leader's log, in the leader epoch of the request
    * @param maxBytes how much to read; 0 reads nothing, anything else at least one batch
-   * @throws dev.ritsem.log.LogIoException if the file cannot be read
+   * @throws dev.ritsem.log.disk.LogIoException if the file cannot be read
    * @throws dev.ritsem.model.WireException OFFSET_OUT_OF_RANGE if the segment was deleted since the
    *     view was taken
    */

@@ -2,8 +2,8 @@ package dev.ritsem.replication;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import dev.ritsem.log.BrokenLogException;
-import dev.ritsem.log.LogIoException;
+import dev.ritsem.log.disk.BrokenLogException;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.FileFaults;

@@ -2,7 +2,7 @@ package dev.ritsem.testkit;
 
 import com.typesafe.config.Config;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.Clock;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;

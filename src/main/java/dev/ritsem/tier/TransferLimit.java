@@ -2,7 +2,7 @@ package dev.ritsem.tier;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.IoThrottle;
+import dev.ritsem.log.disk.IoThrottle;
 import dev.ritsem.metrics.Histogram;
 import dev.ritsem.metrics.RateMeter;
 import dev.ritsem.model.Clock;

@@ -7,6 +7,7 @@ import dev.ritsem.log.KeyedModel.Written;
 import dev.ritsem.log.PowerCutDisk.PowerCut;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.record.BatchBuilder;

@@ -2,6 +2,8 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.IndependentOperations;
+import dev.ritsem.log.disk.LockProbe;
+import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.model.TopicId;

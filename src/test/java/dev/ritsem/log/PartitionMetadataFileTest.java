@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.StoredTopicId.Checksum;
+import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.testing.Seeds;

@@ -12,9 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Batches as producers and coordinators send them, for tests of logs. */
-final class TestBatches {
+public final class TestBatches {
   /** A batch of records whose values are the given texts, all of one time. */
-  static ValidatedBatches of(long timestampMs, String... values) {
+  public static ValidatedBatches of(long timestampMs, String... values) {
     return validated(build(new BatchBuilder(Compression.NONE), timestampMs, values), timestampMs);
   }
 

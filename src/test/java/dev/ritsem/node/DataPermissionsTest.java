@@ -3,7 +3,7 @@ package dev.ritsem.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.publishing.ImageFile;
 import dev.ritsem.testkit.StartedNode;

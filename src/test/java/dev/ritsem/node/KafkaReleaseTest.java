@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.LogDirectoryException;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.node.takeover.KafkaRelease;
 import dev.ritsem.node.takeover.KafkaRelease.Released;
 import dev.ritsem.node.takeover.KafkaTakeover;

@@ -3,7 +3,7 @@ package dev.ritsem.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.access.AclEvent.AclCreated;
 import dev.ritsem.metadata.access.AclRecord;
 import dev.ritsem.metadata.image.MetadataEvent;

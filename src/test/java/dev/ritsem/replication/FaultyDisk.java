@@ -1,7 +1,7 @@
 package dev.ritsem.replication;
 
-import dev.ritsem.log.Disk;
-import dev.ritsem.log.DiskFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

@@ -3,8 +3,8 @@ package dev.ritsem.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.LogView;
-import dev.ritsem.log.NioDisk;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionChange;

@@ -2,7 +2,7 @@ package dev.ritsem.testkit;
 
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.node.BoundEndpoint;

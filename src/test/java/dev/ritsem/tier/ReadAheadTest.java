@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.Log;
-import dev.ritsem.log.NioDisk;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.BatchRules;
 import dev.ritsem.record.BatchValidator;

@@ -11,7 +11,7 @@ import dev.ritsem.cli.tool.ToolLog;
 import dev.ritsem.connect.ClientLogin;
 import dev.ritsem.connect.ConnectDirectory;
 import dev.ritsem.connect.MirrorSettings;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

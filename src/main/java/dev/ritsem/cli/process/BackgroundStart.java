@@ -4,7 +4,7 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.server.SocketServerSettings;

@@ -5,7 +5,7 @@ import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.log.LogDirectories;
 import dev.ritsem.log.LogDirectories.Owner;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;

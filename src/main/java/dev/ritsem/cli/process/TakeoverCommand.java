@@ -6,7 +6,7 @@ import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.access.AclsImage;
 import dev.ritsem.metadata.access.ScramImage;
 import dev.ritsem.metadata.image.ClusterImage;

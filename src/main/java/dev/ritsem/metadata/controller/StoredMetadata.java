@@ -1,7 +1,7 @@
 package dev.ritsem.metadata.controller;
 
 import akka.actor.typed.ActorSystem;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.quorum.StoppedVoter;

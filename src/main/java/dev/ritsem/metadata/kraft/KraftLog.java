@@ -1,6 +1,6 @@
 package dev.ritsem.metadata.kraft;
 
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;

@@ -1,6 +1,6 @@
 package dev.ritsem.metadata.kraft;
 
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.config.DynamicBrokerSettings;
 import dev.ritsem.metadata.config.GroupConfigRules;
 import dev.ritsem.metadata.image.ClusterImage;

@@ -1,7 +1,7 @@
 package dev.ritsem.metadata.publishing;
 
-import dev.ritsem.log.Disk;
-import dev.ritsem.log.DiskFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.metadata.image.ClusterImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package dev.ritsem.metadata.quorum;
 
 import akka.actor.ActorSystem;
 import akka.actor.setup.Setup;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.IdSource;

@@ -2,7 +2,7 @@ package dev.ritsem.metadata.quorum;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.quorum.JournalCommand.Event;
 import dev.ritsem.metadata.quorum.JournalCommand.SaveSnapshot;
 import dev.ritsem.model.BrokerId;

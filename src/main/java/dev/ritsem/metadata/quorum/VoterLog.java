@@ -1,7 +1,7 @@
 package dev.ritsem.metadata.quorum;
 
-import dev.ritsem.log.BrokenLogException;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.BrokenLogException;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.quorum.JournalCommand.Event;
 import dev.ritsem.metadata.quorum.JournalCommand.WriteEvents;
 import dev.ritsem.metadata.quorum.LogStart.IdState;

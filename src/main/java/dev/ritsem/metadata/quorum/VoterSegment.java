@@ -1,7 +1,7 @@
 package dev.ritsem.metadata.quorum;
 
-import dev.ritsem.log.Disk;
-import dev.ritsem.log.JournalFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.JournalFile;
 import dev.ritsem.metadata.quorum.QuorumEntry.Kind;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package dev.ritsem.metadata.quorum;
 
-import dev.ritsem.log.AtomicFile;
-import dev.ritsem.log.BrokenLogException;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.BrokenLogException;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
 import dev.ritsem.model.BrokerId;
 import java.io.IOException;

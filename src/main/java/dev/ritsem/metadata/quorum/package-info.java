@@ -5,8 +5,8 @@
  * votes. If two nodes run a controller at the same time, only the one with the newest epoch can
  * read or write.
  *
- * <p>May use: {@code model}, {@code log} (its {@link dev.ritsem.log.Disk}), Akka; the {@code …Core}
- * classes and the files know no Akka. Start reading at {@link
+ * <p>May use: {@code model}, {@code log} (its {@link dev.ritsem.log.disk.Disk}), Akka; the {@code
+ * …Core} classes and the files know no Akka. Start reading at {@link
  * dev.ritsem.metadata.quorum.WriterCore} (elections and writes) and {@link
  * dev.ritsem.metadata.quorum.VoterCore} (votes and the log). {@link
  * dev.ritsem.metadata.quorum.QuorumNode} starts it; {@code ritsem.quorum-journal} and {@code

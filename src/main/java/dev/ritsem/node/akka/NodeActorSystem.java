@@ -9,7 +9,7 @@ import com.typesafe.config.Config;
 import dev.ritsem.config.Settings;
 import dev.ritsem.liveness.ClusterTimings;
 import dev.ritsem.liveness.membership.MembershipTimings;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.quorum.QuorumSetup;
 import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.model.BrokerId;

@@ -1,8 +1,8 @@
 package dev.ritsem.node.assembly;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.Disk;
 import dev.ritsem.log.LogDirectories;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.node.NodeSettings;

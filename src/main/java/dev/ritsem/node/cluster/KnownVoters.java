@@ -2,8 +2,8 @@ package dev.ritsem.node.cluster;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.AtomicFile;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.cluster.ClusterSettings.Voter;

@@ -8,7 +8,7 @@ import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.coordinator.CoordinatorLocator;
 import dev.ritsem.coordinator.CoordinatorRuntime;
 import dev.ritsem.coordinator.CoordinatorTopic;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.config.EffectiveSettings;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.image.ImagePublisher;

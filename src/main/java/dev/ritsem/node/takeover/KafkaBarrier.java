@@ -1,7 +1,7 @@
 package dev.ritsem.node.takeover;
 
-import dev.ritsem.log.AtomicFile;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.kraft.KraftTakeover;
 import java.io.IOException;
 import java.nio.file.Path;

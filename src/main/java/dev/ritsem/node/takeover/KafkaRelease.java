@@ -1,11 +1,11 @@
 package dev.ritsem.node.takeover;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.AtomicFile;
-import dev.ritsem.log.Disk;
 import dev.ritsem.log.LogDirectories;
 import dev.ritsem.log.LogDirectoryException;
 import dev.ritsem.log.PartitionFiles;
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.broker.Endpoint;
 import dev.ritsem.metadata.kraft.KraftTakeover.Finding;
 import dev.ritsem.model.BrokerId;

@@ -2,11 +2,11 @@ package dev.ritsem.node.takeover;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.group.GroupConfigs;
-import dev.ritsem.log.AtomicFile;
-import dev.ritsem.log.Disk;
-import dev.ritsem.log.FileLockedException;
 import dev.ritsem.log.LogDirectories;
 import dev.ritsem.log.LogDirectoryException;
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.FileLockedException;
 import dev.ritsem.metadata.MetadataSerializer;
 import dev.ritsem.metadata.config.DynamicBrokerSettings;
 import dev.ritsem.metadata.kraft.KraftFormatException;

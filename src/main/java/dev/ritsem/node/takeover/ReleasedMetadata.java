@@ -1,7 +1,7 @@
 package dev.ritsem.node.takeover;
 
-import dev.ritsem.log.AtomicFile;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.kraft.KraftRelease;
 import dev.ritsem.metadata.kraft.KraftSnapshotId;
 import java.io.IOException;

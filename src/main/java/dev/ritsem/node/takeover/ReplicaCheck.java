@@ -1,7 +1,7 @@
 package dev.ritsem.node.takeover;
 
-import dev.ritsem.log.Disk;
 import dev.ritsem.log.StoredTopicId;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.kraft.KraftTakeover.Finding;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;

@@ -1,6 +1,6 @@
 package dev.ritsem.node.takeover;
 
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.FieldReader;
 import dev.ritsem.record.LogRecord;

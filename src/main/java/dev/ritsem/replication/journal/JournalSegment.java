@@ -1,7 +1,7 @@
 package dev.ritsem.replication.journal;
 
-import dev.ritsem.log.Disk;
-import dev.ritsem.log.JournalFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.JournalFile;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package dev.ritsem.replication.journal;
 
-import dev.ritsem.log.BrokenLogException;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.BrokenLogException;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.Clock;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;

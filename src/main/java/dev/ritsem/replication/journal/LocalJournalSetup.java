@@ -4,7 +4,7 @@ import akka.actor.ActorSystem;
 import akka.actor.setup.Setup;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.Clock;
 import java.nio.file.Path;
 import java.util.List;

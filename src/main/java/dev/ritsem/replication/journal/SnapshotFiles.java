@@ -1,7 +1,7 @@
 package dev.ritsem.replication.journal;
 
-import dev.ritsem.log.Disk;
-import dev.ritsem.log.DiskFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.LogRecord;

@@ -4,8 +4,8 @@
  * record batches for all persistence ids together, so that one fsync makes the decisions of many
  * actors durable; what has been deleted is taken out by copying what has not.
  *
- * <p>May use: {@code model}, {@code record}, {@code log} (its {@link dev.ritsem.log.Disk}), Akka.
- * Only {@link dev.ritsem.replication.journal.LocalJournal} and {@link
+ * <p>May use: {@code model}, {@code record}, {@code log} (its {@link dev.ritsem.log.disk.Disk}),
+ * Akka. Only {@link dev.ritsem.replication.journal.LocalJournal} and {@link
  * dev.ritsem.replication.journal.LocalSnapshots} know Akka: they are the plugins {@code
  * ritsem.journal} and {@code ritsem.snapshots} of {@code ritsem-akka.conf}. Start reading at {@link
  * dev.ritsem.replication.journal.JournalStore}.

@@ -1,7 +1,7 @@
 package dev.ritsem.server.handler;
 
-import dev.ritsem.log.LogIoException;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.replication.Partition;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.ritsem.tier.storage;
 
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.IdSource;
 import java.io.EOFException;

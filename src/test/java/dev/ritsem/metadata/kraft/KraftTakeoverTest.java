@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.NioDisk;
 import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.access.AclsImage;
 import dev.ritsem.metadata.access.ScramImage;
 import dev.ritsem.metadata.config.BrokerConfigsImage;

@@ -2,7 +2,7 @@ package dev.ritsem.metadata.quorum;
 
 import akka.actor.ActorSystem;
 import com.typesafe.config.Config;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.testing.PersistentSystem;
 import java.nio.file.Path;
 import java.util.ArrayList;

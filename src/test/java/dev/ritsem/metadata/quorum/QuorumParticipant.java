@@ -1,6 +1,6 @@
 package dev.ritsem.metadata.quorum;
 
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.quorum.JournalCommand.Event;
 import dev.ritsem.metadata.quorum.JournalCommand.WriteEvents;
 import dev.ritsem.metadata.quorum.QuorumMessage.AppendRequest;

@@ -2,8 +2,8 @@ package dev.ritsem.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.BrokenLogException;
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.metadata.quorum.QuorumMessage.CommittedEntriesResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.ToVoter;
 import dev.ritsem.metadata.quorum.QuorumMessage.ToWriter;

@@ -6,7 +6,7 @@ import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.javadsl.Adapter;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.ritsem.log.Disk;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.publishing.ControlMessageSerializer;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;

@@ -3,8 +3,8 @@ package dev.ritsem.metadata.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.log.BrokenLogException;
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.metadata.quorum.LogStart.IdState;
 import dev.ritsem.metadata.quorum.QuorumEntry.Kind;
 import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;

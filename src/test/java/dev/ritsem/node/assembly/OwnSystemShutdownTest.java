@@ -11,7 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.log.LogDirectories;
 import dev.ritsem.log.LogDirectoryException;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.testing.ManualClock;

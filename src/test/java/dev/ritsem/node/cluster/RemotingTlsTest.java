@@ -13,7 +13,7 @@ import akka.remote.RemoteActorRefProvider;
 import akka.remote.artery.tcp.ArteryTcpTransport;
 import akka.stream.SharedKillSwitch;
 import com.typesafe.config.ConfigFactory;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.SystemClock;

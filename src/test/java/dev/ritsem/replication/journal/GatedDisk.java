@@ -1,8 +1,8 @@
 package dev.ritsem.replication.journal;
 
-import dev.ritsem.log.Disk;
-import dev.ritsem.log.DiskFile;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.testing.Replaced;
 import java.io.IOException;
 import java.nio.file.Path;

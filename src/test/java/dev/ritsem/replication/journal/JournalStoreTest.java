@@ -3,10 +3,10 @@ package dev.ritsem.replication.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.log.BrokenLogException;
-import dev.ritsem.log.Disk;
-import dev.ritsem.log.NioDisk;
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.disk.BrokenLogException;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.replication.journal.JournalEntry.Event;
 import dev.ritsem.replication.journal.JournalStore.StoredEvent;

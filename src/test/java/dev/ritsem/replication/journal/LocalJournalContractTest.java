@@ -1,7 +1,7 @@
 package dev.ritsem.replication.journal;
 
 import com.typesafe.config.Config;
-import dev.ritsem.log.NioDisk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.testing.JournalContract;
 import dev.ritsem.testing.PersistentSystem;
 import java.nio.file.Path;

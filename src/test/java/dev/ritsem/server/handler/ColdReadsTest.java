@@ -2,10 +2,10 @@ package dev.ritsem.server.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.LogIoException;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteLog;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;

@@ -1,9 +1,9 @@
 package dev.ritsem.tier.metadata;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.NioDisk;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.TopicId;

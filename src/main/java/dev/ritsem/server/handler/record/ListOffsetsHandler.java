@@ -1,8 +1,8 @@
 package dev.ritsem.server.handler.record;
 
-import dev.ritsem.log.LogIoException;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.TimestampAndOffset;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;

@@ -1,7 +1,7 @@
 package dev.ritsem.server.handler.share;
 
 import dev.ritsem.coordinator.share.SharePartitionKey;
-import dev.ritsem.log.LogIoException;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;

@@ -1,9 +1,9 @@
 package dev.ritsem.server.handler.topic;
 
-import dev.ritsem.log.Disk;
 import dev.ritsem.log.LogDirectoryUsage;
 import dev.ritsem.log.LogDirectoryUsage.OfPartition;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
-import dev.ritsem.log.NioDisk;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.model.ErrorCode;

@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.disk;
 
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
@@ -28,12 +28,12 @@ import java.util.zip.CRC32C;
  * hide records. The checksum has the form of an offset of a topic that cannot exist, so Kafka can
  * read the file and ignores that line. Files without a checksum were written by Kafka.
  */
-final class CheckpointFile {
+public final class CheckpointFile {
   private static final String VERSION = "0";
   private static final String CHECKSUM = "#crc32c";
 
   /** The text of offsets per partition: topic, partition, offset. */
-  static String ofOffsets(Map<TopicPartition, Long> offsets) {
+  public static String ofOffsets(Map<TopicPartition, Long> offsets) {
     List<String> lines = new ArrayList<>(offsets.size());
     offsets.forEach(
         (partition, offset) ->
@@ -47,7 +47,7 @@ final class CheckpointFile {
    *
    * @throws CorruptFileException if the text is not one that {@link #ofOffsets} makes
    */
-  static Map<TopicPartition, Long> readOffsets(Disk disk, Path file) throws IOException {
+  public static Map<TopicPartition, Long> readOffsets(Disk disk, Path file) throws IOException {
     Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
     String text = AtomicFile.readText(disk, file);
     if (text.isEmpty()) {
@@ -72,14 +72,14 @@ final class CheckpointFile {
   }
 
   /** CRC-32C of the bytes from position to limit. */
-  static long checksum(ByteBuffer content) {
+  public static long checksum(ByteBuffer content) {
     CRC32C checksum = new CRC32C();
     checksum.update(content.duplicate());
     return checksum.getValue();
   }
 
   /** The text of checksums per segment: base offset, CRC-32C. */
-  static String ofChecksums(Map<Long, Long> checksums) {
+  public static String ofChecksums(Map<Long, Long> checksums) {
     List<String> lines = new ArrayList<>(checksums.size());
     checksums.forEach((baseOffset, checksum) -> lines.add(baseOffset + " " + checksum));
     return text(lines);
@@ -90,7 +90,7 @@ final class CheckpointFile {
    *
    * @throws CorruptFileException if the text is not one that {@link #ofChecksums} makes
    */
-  static Map<Long, Long> readChecksums(Disk disk, Path file) throws IOException {
+  public static Map<Long, Long> readChecksums(Disk disk, Path file) throws IOException {
     Map<Long, Long> checksums = new TreeMap<>();
     for (String[] parts : readLines(disk, file, 2)) {
       checksums.put(number(file, parts[0]), number(file, parts[1]));
@@ -99,7 +99,7 @@ final class CheckpointFile {
   }
 
   /** The text of a file with these lines. */
-  static String text(List<String> lines) {
+  public static String text(List<String> lines) {
     StringBuilder text = new StringBuilder(VERSION).append('\n').append(lines.size()).append('\n');
     lines.forEach(line -> text.append(line).append('\n'));
     return text.toString();
@@ -110,7 +110,8 @@ final class CheckpointFile {
    *
    * @throws CorruptFileException if the text is not one that {@link #text} makes
    */
-  static List<String[]> readLines(Disk disk, Path file, int partsPerLine) throws IOException {
+  public static List<String[]> readLines(Disk disk, Path file, int partsPerLine)
+      throws IOException {
     return lines(file, AtomicFile.readText(disk, file), partsPerLine);
   }
 
@@ -139,7 +140,7 @@ final class CheckpointFile {
   }
 
   /** A field with an int that is not negative. */
-  static int smallNumber(Path file, String text) throws IOException {
+  public static int smallNumber(Path file, String text) throws IOException {
     long number = number(file, text);
     if (number > Integer.MAX_VALUE) {
       throw new CorruptFileException(file, "'" + text + "' is too large");
@@ -148,7 +149,7 @@ final class CheckpointFile {
   }
 
   /** A field with a long that is not negative. */
-  static long number(Path file, String text) throws IOException {
+  public static long number(Path file, String text) throws IOException {
     try {
       long number = Long.parseLong(text.trim());
       if (number >= 0) {

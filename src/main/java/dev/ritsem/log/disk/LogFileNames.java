@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.disk;
 
 import dev.ritsem.model.TopicIdPartition;
 import java.nio.file.Path;
@@ -7,36 +7,36 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** How Kafka names the files of a partition: twenty digits of the first offset and a suffix. */
-final class LogFileNames {
-  static final String LOG = ".log";
-  static final String OFFSET_INDEX = ".index";
-  static final String TIME_INDEX = ".timeindex";
-  static final String TRANSACTION_INDEX = ".txnindex";
-  static final String PRODUCER_SNAPSHOT = ".snapshot";
+public final class LogFileNames {
+  public static final String LOG = ".log";
+  public static final String OFFSET_INDEX = ".index";
+  public static final String TIME_INDEX = ".timeindex";
+  public static final String TRANSACTION_INDEX = ".txnindex";
+  public static final String PRODUCER_SNAPSHOT = ".snapshot";
 
   /** Suffix of a deleted file that remains for a while. */
-  static final String DELETED = ".deleted";
+  public static final String DELETED = ".deleted";
 
   /** Suffix of a file that compaction is writing. */
-  static final String CLEANED = ".cleaned";
+  public static final String CLEANED = ".cleaned";
 
   /** Suffix of a file that compaction has finished and is installing. */
-  static final String SWAP = ".swap";
+  public static final String SWAP = ".swap";
 
   /** Suffix of an incomplete file. */
-  static final String TEMPORARY = ".tmp";
+  public static final String TEMPORARY = ".tmp";
 
-  static final String LEADER_EPOCHS = "leader-epoch-checkpoint";
-  static final String PARTITION_METADATA = "partition.metadata";
+  public static final String LEADER_EPOCHS = "leader-epoch-checkpoint";
+  public static final String PARTITION_METADATA = "partition.metadata";
 
   /** Suffix of the directory of a deleted partition. */
-  static final String DELETED_DIRECTORY = "-delete";
+  public static final String DELETED_DIRECTORY = "-delete";
 
   /** Suffix of the directory of an incomplete copy, which another log directory has. */
-  static final String FUTURE_DIRECTORY = "-future";
+  public static final String FUTURE_DIRECTORY = "-future";
 
   /** Suffix of the directory of a stray partition. */
-  static final String STRAY_DIRECTORY = "-stray";
+  public static final String STRAY_DIRECTORY = "-stray";
 
   /** Maximum length of a file name in bytes. Topic names are ASCII. */
   private static final int NAME_BYTES_MAX = 255;
@@ -46,18 +46,18 @@ final class LogFileNames {
   private static final Pattern OF_SEGMENT =
       Pattern.compile("(\\d{" + OFFSET_DIGITS + "})(\\.[a-z]+)");
 
-  static Path file(Path directory, long offset, String suffix) {
+  public static Path file(Path directory, long offset, String suffix) {
     return directory.resolve(of(offset, suffix));
   }
 
   /** The name of a segment's file. Formatted by hand, because a start needs many of them. */
-  static String of(long offset, String suffix) {
+  public static String of(long offset, String suffix) {
     String digits = Long.toString(offset);
     return "0".repeat(OFFSET_DIGITS - digits.length()) + digits + suffix;
   }
 
   /** The offset in the name of a file with that suffix; empty if it is not named so. */
-  static OptionalLong offset(String name, String suffix) {
+  public static OptionalLong offset(String name, String suffix) {
     Matcher matcher = OF_SEGMENT.matcher(name);
     return matcher.matches() && matcher.group(2).equals(suffix)
         ? OptionalLong.of(Long.parseLong(matcher.group(1)))
@@ -70,12 +70,12 @@ final class LogFileNames {
    *
    * @param distinction further digits, if there is such a directory already
    */
-  static String deletedDirectory(TopicIdPartition id, String distinction) {
+  public static String deletedDirectory(TopicIdPartition id, String distinction) {
     return directory(id, distinction, DELETED_DIRECTORY);
   }
 
   /** The name of an incomplete copy's directory. */
-  static String futureDirectory(TopicIdPartition id, String distinction) {
+  public static String futureDirectory(TopicIdPartition id, String distinction) {
     return directory(id, distinction, FUTURE_DIRECTORY);
   }
 
@@ -84,7 +84,7 @@ final class LogFileNames {
    *
    * @param time when it was set aside, in hexadecimal digits
    */
-  static String strayDirectory(TopicIdPartition id, String time) {
+  public static String strayDirectory(TopicIdPartition id, String time) {
     return directory(id, time, STRAY_DIRECTORY);
   }
 
@@ -101,7 +101,7 @@ final class LogFileNames {
     return topic.substring(0, Math.min(topic.length(), NAME_BYTES_MAX - suffix.length())) + suffix;
   }
 
-  static Path withSuffix(Path file, String suffix) {
+  public static Path withSuffix(Path file, String suffix) {
     return file.resolveSibling(file.getFileName() + suffix);
   }
 

@@ -1,9 +1,13 @@
-package dev.ritsem.log;
+package dev.ritsem.log.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.ritsem.log.Log;
+import dev.ritsem.log.LogRead;
+import dev.ritsem.log.OpenState;
+import dev.ritsem.log.TestBatches;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.TopicId;

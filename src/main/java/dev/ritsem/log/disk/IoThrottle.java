@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.disk;
 
 import dev.ritsem.model.Clock;
 import java.util.concurrent.TimeUnit;

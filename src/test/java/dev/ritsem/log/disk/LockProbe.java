@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.disk;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -7,7 +7,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 
 /** Tries to lock a file from another process, which needs nothing but the JDK. */
-final class LockProbe {
+public final class LockProbe {
   private static final int LOCKED = 1;
 
   private LockProbe() {}
@@ -19,7 +19,7 @@ final class LockProbe {
   }
 
   /** Whether another process finds the file locked. */
-  static boolean isLocked(Path file) throws Exception {
+  public static boolean isLocked(Path file) throws Exception {
     Path classes =
         Path.of(LockProbe.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     Process process =

@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.RecordBatch;

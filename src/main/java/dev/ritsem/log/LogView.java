@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.OffsetAndEpoch;
 import java.util.List;
 import java.util.Optional;

@@ -3,6 +3,8 @@ package dev.ritsem.log;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.index.OffsetIndex;
+import dev.ritsem.log.index.TimeIndex;
 import dev.ritsem.model.TopicIdPartition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

@@ -4,6 +4,7 @@ import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;

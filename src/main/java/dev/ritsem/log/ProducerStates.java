@@ -1,5 +1,7 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.index.TransactionIndex;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;

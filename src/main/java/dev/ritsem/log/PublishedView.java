@@ -2,6 +2,9 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.index.OffsetIndex;
+import dev.ritsem.log.index.TransactionIndex;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.WireException;

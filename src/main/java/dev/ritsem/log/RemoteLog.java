@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.index.OffsetIndex;
 
 /** When the active segment is closed and a new one begun. */
 final class RollRule {

@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,8 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.index.OffsetIndex;
+import dev.ritsem.log.index.TimeIndex;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;

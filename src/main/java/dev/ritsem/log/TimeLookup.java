@@ -2,6 +2,8 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.index.OffsetIndex;
+import dev.ritsem.log.index.TimeIndex;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;

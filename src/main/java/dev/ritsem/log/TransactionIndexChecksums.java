@@ -4,6 +4,7 @@ import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CheckpointFile;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.index.TransactionIndex;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.ritsem.tier;
 
-import dev.ritsem.log.AbortedTransaction;
 import dev.ritsem.log.LogRead;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordsSlice;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package dev.ritsem.tier;
 
-import dev.ritsem.log.AbortedTransaction;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.Clock;
 import java.io.IOException;
 import java.io.InputStream;

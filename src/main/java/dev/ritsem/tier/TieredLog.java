@@ -1,10 +1,10 @@
 package dev.ritsem.tier;
 
-import dev.ritsem.log.AbortedTransaction;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.RemoteLog;
 import dev.ritsem.log.RemoteLogState;
 import dev.ritsem.log.TimestampAndOffset;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.List;

@@ -7,6 +7,7 @@ import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.WireException;

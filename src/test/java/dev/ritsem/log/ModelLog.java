@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.HashMap;

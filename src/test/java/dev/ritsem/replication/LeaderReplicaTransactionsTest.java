@@ -3,11 +3,11 @@ package dev.ritsem.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.log.AbortedTransaction;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;

@@ -3,9 +3,9 @@ package dev.ritsem.replication;
 import static dev.ritsem.replication.ReplicationTestCluster.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.AbortedTransaction;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.ProducerListing;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.record.ValidatedBatches;

@@ -1,6 +1,6 @@
 package dev.ritsem.server.share;
 
-import dev.ritsem.log.AbortedTransaction;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;

@@ -2,9 +2,9 @@ package dev.ritsem.server.share;
 
 import dev.ritsem.coordinator.share.SharePartitionKey;
 import dev.ritsem.coordinator.share.ShareState;
-import dev.ritsem.log.AbortedTransaction;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.metrics.RateMeter;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;

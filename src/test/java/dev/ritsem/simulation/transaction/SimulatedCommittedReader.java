@@ -2,9 +2,9 @@ package dev.ritsem.simulation.transaction;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ritsem.log.AbortedTransaction;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.LogRecord;

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation.transaction;
 
-import dev.ritsem.log.AbortedTransaction;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.TransactionEnd;
 import java.util.List;
 

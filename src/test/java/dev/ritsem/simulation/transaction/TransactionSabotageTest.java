@@ -2,7 +2,7 @@ package dev.ritsem.simulation.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.AbortedTransaction;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.simulation.transaction.TransactionInvariant.Violation;
 import dev.ritsem.testing.QuietLogs;

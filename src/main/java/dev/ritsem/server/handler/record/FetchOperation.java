@@ -1,8 +1,8 @@
 package dev.ritsem.server.handler.record;
 
-import dev.ritsem.log.AbortedTransaction;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;

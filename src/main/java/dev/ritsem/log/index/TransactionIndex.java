@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.index;
 
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CheckpointFile;
@@ -23,7 +23,7 @@ import java.util.List;
  *      26   8  last stable offset after the marker
  * </pre>
  */
-final class TransactionIndex {
+public final class TransactionIndex {
   static final int ENTRY_BYTES = 34;
   private static final short VERSION = 0;
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -39,22 +39,24 @@ final class TransactionIndex {
   }
 
   /**
+   * The index of an existing segment.
+   *
    * @param present whether there is a file
    */
-  static TransactionIndex of(Disk disk, Path path, boolean present) {
+  public static TransactionIndex of(Disk disk, Path path, boolean present) {
     return new TransactionIndex(disk, IndexFile.of(disk, path, ENTRY_BYTES), present);
   }
 
-  boolean isPresent() {
+  public boolean isPresent() {
     return present;
   }
 
-  IndexFile file() {
+  public IndexFile file() {
     return file;
   }
 
   /** Writes at once: an entry that is lost would show aborted records to readers. */
-  void append(AbortedTransaction aborted) throws IOException {
+  public void append(AbortedTransaction aborted) throws IOException {
     create();
     file.roomForEntry()
         .putShort(VERSION)
@@ -67,7 +69,7 @@ final class TransactionIndex {
   }
 
   /** Makes the file, if there is none. */
-  void create() throws IOException {
+  public void create() throws IOException {
     if (!present) {
       file.replace(NOTHING);
       present = true;
@@ -79,7 +81,7 @@ final class TransactionIndex {
    *
    * @return whether later segments can have none
    */
-  boolean collect(long fromOffset, long upToOffset, List<AbortedTransaction> overlapping)
+  public boolean collect(long fromOffset, long upToOffset, List<AbortedTransaction> overlapping)
       throws IOException {
     if (!present) {
       return false;
@@ -98,14 +100,14 @@ final class TransactionIndex {
   }
 
   /** Removes all entries, even if the file is corrupt. */
-  void reset() throws IOException {
+  public void reset() throws IOException {
     if (present) {
       file.replace(NOTHING);
     }
   }
 
   /** Drops the transactions whose marker lies at or after an offset. */
-  void truncateToOffset(long offset) throws IOException {
+  public void truncateToOffset(long offset) throws IOException {
     if (!present) {
       return;
     }
@@ -118,7 +120,7 @@ final class TransactionIndex {
   }
 
   /** Whether the entries can be those of a segment. */
-  boolean isSound(long baseOffset) throws IOException {
+  public boolean isSound(long baseOffset) throws IOException {
     if (!present) {
       return true;
     }
@@ -141,7 +143,7 @@ final class TransactionIndex {
   }
 
   /** CRC-32C of the file's bytes. */
-  long checksum() throws IOException {
+  public long checksum() throws IOException {
     file.write();
     return CheckpointFile.checksum(AtomicFile.read(disk, file.path()));
   }

@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.index;
 
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CorruptFileException;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread at a time appends; any thread reads the {@link Entries} it last published.
  */
-final class IndexFile {
+public final class IndexFile {
   /** Entries kept in memory before they are written. */
   private static final int UNWRITTEN_MAX = 4096;
 
@@ -81,7 +81,7 @@ final class IndexFile {
     }
   }
 
-  synchronized Path path() {
+  public synchronized Path path() {
     return path;
   }
 
@@ -121,7 +121,7 @@ final class IndexFile {
   }
 
   /** Writes the entries in memory to the file, without forcing it. */
-  synchronized void write() throws IOException {
+  public synchronized void write() throws IOException {
     Entries now = entries;
     if (now == null || now.count == now.writtenCount) {
       return;
@@ -149,7 +149,7 @@ final class IndexFile {
   }
 
   /** Replaces all entries. */
-  synchronized void replace(ByteBuffer content) throws IOException {
+  public synchronized void replace(ByteBuffer content) throws IOException {
     unforced = true;
     AtomicFile.replace(disk, path, content.duplicate());
     int count = content.remaining() / entryBytes;
@@ -157,7 +157,7 @@ final class IndexFile {
   }
 
   /** Drops all entries in place; only for a file that is not mapped yet. */
-  synchronized void clear() throws IOException {
+  public synchronized void clear() throws IOException {
     unforced = true;
     try (DiskFile file = disk.open(path)) {
       file.truncate(0);
@@ -166,14 +166,14 @@ final class IndexFile {
   }
 
   /** Releases the memory of the entries, if all of them are in the file. */
-  synchronized void unload() {
+  public synchronized void unload() {
     Entries now = entries;
     if (now != null && now.count == now.writtenCount) {
       entries = null;
     }
   }
 
-  synchronized void rename(Path to) throws IOException {
+  public synchronized void rename(Path to) throws IOException {
     try {
       disk.rename(path, to);
     } catch (NoSuchFileException e) {
@@ -185,7 +185,7 @@ final class IndexFile {
   }
 
   /** Forces new entries. Blocks, without a lock that the writer needs. */
-  void force() throws IOException {
+  public void force() throws IOException {
     if (unforced) {
       // Later writes need another force.
       unforced = false;

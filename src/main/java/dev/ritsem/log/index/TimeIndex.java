@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.index;
 
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
@@ -20,8 +20,8 @@ import java.nio.file.Path;
  * There is no checksum, as in Kafka. An entry is compared with its batch before it is used. A
  * missing entry is not detected, and a search by time may then find a later record.
  */
-final class TimeIndex {
-  static final int ENTRY_BYTES = 12;
+public final class TimeIndex {
+  public static final int ENTRY_BYTES = 12;
 
   private final IndexFile file;
   private final long baseOffset;
@@ -31,28 +31,28 @@ final class TimeIndex {
     this.baseOffset = baseOffset;
   }
 
-  static TimeIndex create(Disk disk, Path path, long baseOffset) throws IOException {
+  public static TimeIndex create(Disk disk, Path path, long baseOffset) throws IOException {
     return new TimeIndex(IndexFile.create(disk, path, ENTRY_BYTES), baseOffset);
   }
 
-  static TimeIndex of(Disk disk, Path path, long baseOffset) {
+  public static TimeIndex of(Disk disk, Path path, long baseOffset) {
     return new TimeIndex(IndexFile.of(disk, path, ENTRY_BYTES), baseOffset);
   }
 
-  IndexFile file() {
+  public IndexFile file() {
     return file;
   }
 
-  Entries entries() throws IOException {
+  public Entries entries() throws IOException {
     return new Entries(file.entries(), baseOffset);
   }
 
-  Entries noEntries() {
+  public Entries noEntries() {
     return new Entries(IndexFile.noEntries(ENTRY_BYTES), baseOffset);
   }
 
   /** Adds an entry, unless the timestamp is no newer than that of the last one. */
-  void appendIfNewer(long timestampMs, long offset) throws IOException {
+  public void appendIfNewer(long timestampMs, long offset) throws IOException {
     Entries now = entries();
     int last = now.count() - 1;
     if (last >= 0 && (timestampMs <= now.timestampMs(last) || offset <= now.offset(last))) {
@@ -63,7 +63,7 @@ final class TimeIndex {
   }
 
   /** Drops the entries of batches that end at or after an offset. */
-  void truncateToOffset(long offset) throws IOException {
+  public void truncateToOffset(long offset) throws IOException {
     Entries now = entries();
     int kept = now.count();
     while (kept > 0 && now.offset(kept - 1) >= offset) {
@@ -77,7 +77,7 @@ final class TimeIndex {
    *
    * @throws CorruptFileException if they are invalid
    */
-  void check(long endOffset) throws IOException {
+  public void check(long endOffset) throws IOException {
     Entries now = entries();
     int last = now.count() - 1;
     if (last < 0) {
@@ -94,23 +94,23 @@ final class TimeIndex {
   }
 
   /** An immutable snapshot of the entries. Entries are numbered from 0; -1 is none. */
-  record Entries(IndexFile.Entries file, long baseOffset) {
-    int count() {
+  public record Entries(IndexFile.Entries file, long baseOffset) {
+    public int count() {
       return file.count();
     }
 
-    long timestampMs(int index) {
+    public long timestampMs(int index) {
       ByteBuffer buffer = file.buffer(index);
       return buffer.getLong(file.at(index));
     }
 
-    long offset(int index) {
+    public long offset(int index) {
       ByteBuffer buffer = file.buffer(index);
       return baseOffset + buffer.getInt(file.at(index) + Long.BYTES);
     }
 
     /** The last entry whose timestamp is below the given one, or -1: nothing older can match. */
-    int lastBelow(long timestampMs) {
+    public int lastBelow(long timestampMs) {
       int low = 0;
       int high = count();
       while (low < high) {

@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.index;
 
 /**
  * An aborted transaction: readers of committed data skip the producer's records from its first

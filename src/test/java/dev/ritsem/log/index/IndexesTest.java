@@ -1,8 +1,9 @@
-package dev.ritsem.log;
+package dev.ritsem.log.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.disk.CorruptFileException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.index;
 
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
@@ -18,8 +18,8 @@ import java.nio.file.Path;
  *
  * Both increase from entry to entry. There is no checksum, as in Kafka; a damaged index is rebuilt.
  */
-final class OffsetIndex {
-  static final int ENTRY_BYTES = 8;
+public final class OffsetIndex {
+  public static final int ENTRY_BYTES = 8;
 
   private final IndexFile file;
   private final long baseOffset;
@@ -29,33 +29,33 @@ final class OffsetIndex {
     this.baseOffset = baseOffset;
   }
 
-  static OffsetIndex create(Disk disk, Path path, long baseOffset) throws IOException {
+  public static OffsetIndex create(Disk disk, Path path, long baseOffset) throws IOException {
     return new OffsetIndex(IndexFile.create(disk, path, ENTRY_BYTES), baseOffset);
   }
 
-  static OffsetIndex of(Disk disk, Path path, long baseOffset) {
+  public static OffsetIndex of(Disk disk, Path path, long baseOffset) {
     return new OffsetIndex(IndexFile.of(disk, path, ENTRY_BYTES), baseOffset);
   }
 
-  IndexFile file() {
+  public IndexFile file() {
     return file;
   }
 
-  Entries entries() throws IOException {
+  public Entries entries() throws IOException {
     return new Entries(file.entries(), baseOffset);
   }
 
-  Entries noEntries() {
+  public Entries noEntries() {
     return new Entries(IndexFile.noEntries(ENTRY_BYTES), baseOffset);
   }
 
-  void append(long lastOffset, int position) throws IOException {
+  public void append(long lastOffset, int position) throws IOException {
     file.roomForEntry().putInt((int) (lastOffset - baseOffset)).putInt(position);
     file.publish();
   }
 
   /** Drops the entries of batches that begin at or after a position. */
-  void truncateToPosition(int position) throws IOException {
+  public void truncateToPosition(int position) throws IOException {
     Entries now = entries();
     file.truncate(now.firstAtOrAfter(position));
   }
@@ -65,7 +65,7 @@ final class OffsetIndex {
    *
    * @throws CorruptFileException if they are invalid
    */
-  void check(int segmentBytes) throws IOException {
+  public void check(int segmentBytes) throws IOException {
     Entries now = entries();
     int last = now.count() - 1;
     if (last >= 0
@@ -80,22 +80,22 @@ final class OffsetIndex {
   }
 
   /** An immutable snapshot of the entries. Entries are numbered from 0; -1 is none. */
-  record Entries(IndexFile.Entries file, long baseOffset) {
-    int count() {
+  public record Entries(IndexFile.Entries file, long baseOffset) {
+    public int count() {
       return file.count();
     }
 
-    long lastOffset(int index) {
+    public long lastOffset(int index) {
       return baseOffset + relativeOffset(index);
     }
 
-    int position(int index) {
+    public int position(int index) {
       ByteBuffer buffer = file.buffer(index);
       return buffer.getInt(file.at(index) + Integer.BYTES);
     }
 
     /** The last entry whose batch ends at or before an offset, or -1. */
-    int floor(long offset) {
+    public int floor(long offset) {
       long relative = offset - baseOffset;
       int low = 0;
       int high = count();
@@ -111,7 +111,7 @@ final class OffsetIndex {
     }
 
     /** The first entry whose batch begins at or after a position; the count if there is none. */
-    int firstAtOrAfter(long position) {
+    public int firstAtOrAfter(long position) {
       int low = 0;
       int high = count();
       while (low < high) {

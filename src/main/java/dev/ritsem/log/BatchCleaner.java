@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.CleanedTransactions.Marker;
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ActiveProducers;
 import dev.ritsem.model.Clock;
 import dev.ritsem.record.BatchFilter;
 import dev.ritsem.record.CompressionLevels;

@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.producer.ProducerStates;
 import java.util.List;
 
 /**

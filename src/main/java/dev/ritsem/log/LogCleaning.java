@@ -2,6 +2,8 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.producer.ActiveProducers;
+import dev.ritsem.log.producer.ProducerStates;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.producer.ActiveProducers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

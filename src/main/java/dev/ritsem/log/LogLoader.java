@@ -5,6 +5,7 @@ import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

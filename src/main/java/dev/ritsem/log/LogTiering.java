@@ -4,6 +4,8 @@ import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.model.OffsetAndEpoch;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.model.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

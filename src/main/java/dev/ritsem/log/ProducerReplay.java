@@ -5,6 +5,8 @@ import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;

@@ -2,6 +2,8 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

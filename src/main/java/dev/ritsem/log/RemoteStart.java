@@ -1,6 +1,8 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.disk.CorruptFileException;
+import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.nio.BufferUnderflowException;

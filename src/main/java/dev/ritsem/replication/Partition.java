@@ -1,8 +1,8 @@
 package dev.ritsem.replication;
 
 import dev.ritsem.log.LogTiering;
-import dev.ritsem.log.ProducerListing;
 import dev.ritsem.log.RemoteLog;
+import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;

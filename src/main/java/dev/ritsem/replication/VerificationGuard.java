@@ -1,6 +1,6 @@
 package dev.ritsem.replication;
 
-import dev.ritsem.log.TransactionTerms;
+import dev.ritsem.log.producer.TransactionTerms;
 import dev.ritsem.model.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;

@@ -2,10 +2,10 @@ package dev.ritsem.coordinator;
 
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
-import dev.ritsem.log.ProducerListing;
 import dev.ritsem.log.TimestampAndOffset;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;

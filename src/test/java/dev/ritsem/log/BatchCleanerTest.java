@@ -3,6 +3,8 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ActiveProducers;
+import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;

@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ProducerSnapshotFile;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.WireException;

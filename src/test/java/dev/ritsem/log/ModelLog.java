@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -19,13 +19,13 @@ public final class TestBatches {
   }
 
   /** A batch of an idempotent producer. */
-  static ValidatedBatches idempotent(
+  public static ValidatedBatches idempotent(
       long producerId, int epoch, int sequence, long timestampMs, int records) {
     return from(producerId, epoch, sequence, timestampMs, records, false);
   }
 
   /** A batch that belongs to a transaction. */
-  static ValidatedBatches transactional(
+  public static ValidatedBatches transactional(
       long producerId, int epoch, int sequence, long timestampMs, int records) {
     return from(producerId, epoch, sequence, timestampMs, records, true);
   }

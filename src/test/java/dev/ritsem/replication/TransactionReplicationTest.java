@@ -4,8 +4,8 @@ import static dev.ritsem.replication.ReplicationTestCluster.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.LogView;
-import dev.ritsem.log.ProducerListing;
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.record.ValidatedBatches;

@@ -3,7 +3,7 @@ package dev.ritsem.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.ClosedLog;
-import dev.ritsem.log.TransactionTerms;
+import dev.ritsem.log.producer.TransactionTerms;
 import dev.ritsem.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

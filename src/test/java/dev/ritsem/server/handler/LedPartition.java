@@ -2,9 +2,9 @@ package dev.ritsem.server.handler;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.OpenState;
-import dev.ritsem.log.ProducerListing;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;

@@ -1,6 +1,6 @@
 package dev.ritsem.server.handler.transaction;
 
-import dev.ritsem.log.ProducerListing;
+import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.metadata.topic.TopicNames;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;

@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.producer;
 
 import dev.ritsem.record.RecordBatch;
 import java.util.HashMap;
@@ -9,7 +9,7 @@ import java.util.Map;
  * need be without their records: a log that is read from its beginning then still gives each
  * producer's epoch and sequence. Immutable.
  */
-final class ActiveProducers {
+public final class ActiveProducers {
   private final Map<Long, Last> byId;
 
   /**
@@ -21,7 +21,7 @@ final class ActiveProducers {
     this.byId = Map.copyOf(byId);
   }
 
-  static ActiveProducers of(ProducerStates producers) {
+  public static ActiveProducers of(ProducerStates producers) {
     Map<Long, Last> byId = new HashMap<>();
     for (ProducerState producer : producers.all()) {
       byId.put(producer.producerId(), new Last(producer.lastOffset(), producer.epoch()));
@@ -29,7 +29,7 @@ final class ActiveProducers {
     return new ActiveProducers(byId);
   }
 
-  boolean endWith(RecordBatch batch) {
+  public boolean endWith(RecordBatch batch) {
     Last last = batch.hasProducerId() ? byId.get(batch.producerId()) : null;
     if (last == null) {
       return false;

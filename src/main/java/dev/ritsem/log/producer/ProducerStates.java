@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.producer;
 
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.index.TransactionIndex;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Check first, append, then update: a refused or failed append leaves no trace here. Only the
  * log's writer touches this.
  */
-final class ProducerStates {
+public final class ProducerStates {
   /** Each takes some 250 bytes, and a client can use a new id for each record. */
   static final int PRODUCERS_MAX = 100_000;
 
@@ -51,17 +51,17 @@ final class ProducerStates {
   /** The leader's own, and no function of the log. */
   private final UnknownProducerSequences unknownProducers = new UnknownProducerSequences();
 
-  ProducerStates(TopicPartition partition) {
+  public ProducerStates(TopicPartition partition) {
     this.partition = partition;
   }
 
   private record Ended(long firstOffset, long lastOffset) {}
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return producers.isEmpty();
   }
 
-  Collection<ProducerState> all() {
+  public Collection<ProducerState> all() {
     return Collections.unmodifiableCollection(producers.values());
   }
 
@@ -70,11 +70,11 @@ final class ProducerStates {
   }
 
   /** The open transactions, for any thread. */
-  OpenTransactions open() {
+  public OpenTransactions open() {
     return open;
   }
 
-  void clear() {
+  public void clear() {
     producers.clear();
     openTransactions.clear();
     open.clear();
@@ -83,7 +83,7 @@ final class ProducerStates {
   }
 
   /** Adds a producer from a snapshot. */
-  void restore(ProducerState producer) {
+  public void restore(ProducerState producer) {
     producers.put(producer.producerId(), producer);
     if (producer.hasOpenTransaction()) {
       openTransactions.put(producer.transactionFirstOffset(), producer.producerId());
@@ -101,7 +101,7 @@ final class ProducerStates {
    * @throws WireException OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE
    *     or TRANSACTION_COORDINATOR_FENCED; NOT_ENOUGH_REPLICAS to have a first batch sent again
    */
-  @Nullable ProducerBatch check(ByteBuffer batches, TransactionTerms terms) {
+  public @Nullable ProducerBatch check(ByteBuffer batches, TransactionTerms terms) {
     RecordBatch first = RecordBatch.at(batches, batches.position());
     if (first.hasProducerId() && !first.isControl() && hasSequence(first)) {
       ProducerState known = producers.get(first.producerId());
@@ -160,7 +160,7 @@ final class ProducerStates {
   }
 
   /** Adds appended batches, and indexes the transactions that they abort. */
-  void appended(ByteBuffer batches, TransactionIndex index) throws IOException {
+  public void appended(ByteBuffer batches, TransactionIndex index) throws IOException {
     for (int at = batches.position(); at < batches.limit(); ) {
       RecordBatch batch = RecordBatch.at(batches, at);
       if (batch.hasProducerId()) {
@@ -175,7 +175,8 @@ final class ProducerStates {
   }
 
   /** Adds an appended batch; returns the transaction that it aborted, if any. */
-  @Nullable AbortedTransaction update(RecordBatch batch, @Nullable EndTransactionMarker marker) {
+  public @Nullable AbortedTransaction update(
+      RecordBatch batch, @Nullable EndTransactionMarker marker) {
     if (!batch.hasProducerId()) {
       return null;
     }
@@ -217,7 +218,7 @@ final class ProducerStates {
   }
 
   /** Removes ended transactions whose marker is below the high watermark. */
-  void highWatermarkMoved(long highWatermark) {
+  public void highWatermarkMoved(long highWatermark) {
     while (!endedAboveHighWatermark.isEmpty()
         && endedAboveHighWatermark.peekFirst().lastOffset() < highWatermark) {
       endedAboveHighWatermark.removeFirst();
@@ -236,7 +237,7 @@ final class ProducerStates {
   }
 
   /** The offset up to which consumers of committed records can read. */
-  long lastStableOffset(long logStartOffset, long highWatermark) {
+  public long lastStableOffset(long logStartOffset, long highWatermark) {
     long unstable = firstUnstableOffset();
     return unstable < 0
         ? highWatermark
@@ -244,7 +245,7 @@ final class ProducerStates {
   }
 
   /** Removes producers that were idle for too long and have no open transaction. */
-  int expire(long nowMs, long expirationMs) {
+  public int expire(long nowMs, long expirationMs) {
     int before = producers.size();
     long idleMsMax =
         before < PRODUCERS_MAX / 2 ? expirationMs : Math.min(expirationMs, CROWDED_EXPIRATION_MS);
@@ -256,15 +257,15 @@ final class ProducerStates {
     return before - producers.size();
   }
 
-  /** See {@link Log#expectedSequence}. */
-  int expectedSequence(long producerId, short epoch) {
+  /** See {@link dev.ritsem.log.Log#expectedSequence}. */
+  public int expectedSequence(long producerId, short epoch) {
     ProducerState known = producers.get(producerId);
     return known == null || known.epoch() != epoch
         ? 0
         : RecordBatch.incrementSequence(known.lastSequence(), 1);
   }
 
-  List<ProducerListing> listing() {
+  public List<ProducerListing> listing() {
     List<ProducerListing> listing = new ArrayList<>(producers.size());
     for (ProducerState producer : producers.values()) {
       listing.add(

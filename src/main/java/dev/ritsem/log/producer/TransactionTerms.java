@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.producer;
 
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.record.RecordBatch;

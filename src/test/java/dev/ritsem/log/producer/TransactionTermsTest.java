@@ -1,8 +1,9 @@
-package dev.ritsem.log;
+package dev.ritsem.log.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.TestBatches;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;

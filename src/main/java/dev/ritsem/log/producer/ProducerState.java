@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.producer;
 
 import dev.ritsem.record.RecordBatch;
 
@@ -10,8 +10,8 @@ import dev.ritsem.record.RecordBatch;
  * <p>Sequences of the batches follow each other without a gap, oldest first. Only the log's writer
  * touches this.
  */
-final class ProducerState {
-  static final int BATCHES_MAX = 5;
+public final class ProducerState {
+  public static final int BATCHES_MAX = 5;
   static final short NO_EPOCH = -1;
   static final long NO_OFFSET = -1;
   static final int NO_COORDINATOR_EPOCH = -1;

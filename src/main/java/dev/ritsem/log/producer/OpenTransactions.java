@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.producer;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -7,11 +7,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * The open transactions of a log, for any thread. Updated when a transaction begins or ends, not
  * for each batch.
  */
-final class OpenTransactions {
+public final class OpenTransactions {
   private final Map<Long, Short> epochs = new ConcurrentHashMap<>();
 
   /** Whether a producer has an open transaction whose newest batch has this epoch. */
-  boolean has(long producerId, short producerEpoch) {
+  public boolean has(long producerId, short producerEpoch) {
     Short epoch = epochs.get(producerId);
     return epoch != null && epoch == producerEpoch;
   }

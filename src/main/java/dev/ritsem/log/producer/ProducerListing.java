@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.producer;
 
 /**
  * A producer in the response to DescribeProducers.

@@ -1,8 +1,10 @@
-package dev.ritsem.log;
+package dev.ritsem.log.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.TestBatches;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;

@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.producer;
 
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CorruptFileException;
@@ -39,7 +39,7 @@ import java.util.zip.CRC32C;
  *
  * Apache Kafka has no batches after the producers. It reads this file, and Ritsem reads Kafka's.
  */
-final class ProducerSnapshotFile {
+public final class ProducerSnapshotFile {
   private static final short VERSION = 1;
   private static final int CHECKSUM_AT = 2;
   private static final int CHECKED_FROM = 6;
@@ -81,7 +81,8 @@ final class ProducerSnapshotFile {
     return content.putInt(CHECKSUM_AT, checksum(content));
   }
 
-  static void write(Disk disk, Path file, Collection<ProducerState> producers) throws IOException {
+  public static void write(Disk disk, Path file, Collection<ProducerState> producers)
+      throws IOException {
     AtomicFile.replace(disk, file, encode(producers));
   }
 
@@ -90,7 +91,7 @@ final class ProducerSnapshotFile {
    *
    * @throws CorruptFileException if it is not one, or damaged
    */
-  static List<ProducerState> read(Disk disk, Path file) throws IOException {
+  public static List<ProducerState> read(Disk disk, Path file) throws IOException {
     return read(AtomicFile.read(disk, file), file);
   }
 
@@ -99,7 +100,8 @@ final class ProducerSnapshotFile {
    *
    * @param file for the exception
    */
-  static List<ProducerState> read(ByteBuffer content, Path file) throws CorruptFileException {
+  public static List<ProducerState> read(ByteBuffer content, Path file)
+      throws CorruptFileException {
     if (!isSound(content)) {
       throw new CorruptFileException(file, "its version or checksum is wrong");
     }

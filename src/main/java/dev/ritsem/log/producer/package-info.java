@@ -1,0 +1,12 @@
+/**
+ * What a log knows of its producers: their epochs and last sequences, their open transactions, and
+ * Kafka's snapshots of this state. It is a function of the log's batches, so all replicas have the
+ * same.
+ *
+ * <p>May use: {@code model}, {@code record}, {@code log.disk}, {@code log.index}. Start reading at
+ * {@link dev.ritsem.log.producer.ProducerStates}.
+ */
+@NullMarked
+package dev.ritsem.log.producer;
+
+import org.jspecify.annotations.NullMarked;

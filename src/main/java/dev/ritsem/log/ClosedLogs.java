@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *  #crc32c 3190843710
  * </pre>
  */
-final class ClosedLogs {
+public final class ClosedLogs {
   private static final Logger LOG = LoggerFactory.getLogger(ClosedLogs.class);
 
   static final String FILE = "closed-logs-checkpoint";
@@ -54,7 +54,7 @@ final class ClosedLogs {
    *
    * @param valid whether the last process stopped in order
    */
-  static ClosedLogs take(Disk disk, Path directory, boolean valid) throws IOException {
+  public static ClosedLogs take(Disk disk, Path directory, boolean valid) throws IOException {
     ClosedLogs closed = new ClosedLogs();
     Path file = directory.resolve(FILE);
     try {
@@ -72,7 +72,7 @@ final class ClosedLogs {
   }
 
   /** Writes the file; the mark of the clean shutdown must follow. */
-  static void write(Disk disk, Path directory, Collection<? extends Checkpointed> logs)
+  public static void write(Disk disk, Path directory, Collection<? extends Checkpointed> logs)
       throws IOException {
     List<ClosedLog> closed = new ArrayList<>(logs.size());
     for (Checkpointed log : logs) {
@@ -85,7 +85,7 @@ final class ClosedLogs {
   }
 
   /** The topic id of a partition whose log was not opened since the start. */
-  Optional<StoredTopicId> topicIdOf(TopicPartition partition) {
+  public Optional<StoredTopicId> topicIdOf(TopicPartition partition) {
     return Optional.ofNullable(logs.get(partition))
         .map(log -> new StoredTopicId(log.id().topicId(), Checksum.CONFIRMED));
   }
@@ -97,7 +97,7 @@ final class ClosedLogs {
    *     the directory since the file was written
    * @return null if the log must be opened
    */
-  @Nullable ClosedLog take(TopicIdPartition id, OpenState checkpoints) {
+  public @Nullable ClosedLog take(TopicIdPartition id, OpenState checkpoints) {
     ClosedLog log = logs.remove(id.topicPartition());
     return log != null
             && log.id().equals(id)
@@ -110,7 +110,7 @@ final class ClosedLogs {
   }
 
   /** The log is opened, or deleted. */
-  void forget(TopicPartition partition) {
+  public void forget(TopicPartition partition) {
     logs.remove(partition);
   }
 

@@ -121,8 +121,8 @@ final class LogFlusher {
 
   /**
    * Forces everything for a clean shutdown: the remaining records, the files of the active segment,
-   * and the names in the log's directory. {@link LogDirectory#closeCleanly} forces the names of
-   * these directories.
+   * and the names in the log's directory. {@link
+   * dev.ritsem.log.directory.LogDirectory#closeCleanly} forces the names of these directories.
    *
    * @param view the last view of the log
    * @param snapshot the producers' state at the log end, or null if there are no producers; a lost

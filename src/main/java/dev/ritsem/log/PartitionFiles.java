@@ -70,7 +70,7 @@ public final class PartitionFiles {
    *
    * @return the new name
    */
-  static Path markDeleted(Disk disk, Path directory, TopicIdPartition id, long nowMs) {
+  public static Path markDeleted(Disk disk, Path directory, TopicIdPartition id, long nowMs) {
     Path renamed = directory.resolveSibling(LogFileNames.deletedDirectory(id, ""));
     try {
       if (disk.exists(renamed)) {

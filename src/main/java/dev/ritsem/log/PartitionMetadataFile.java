@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * changed bit makes its topic id look like that of a deleted topic. Kafka ignores that line and
  * writes none; a file without it gets it when the log is opened.
  */
-final class PartitionMetadataFile {
+public final class PartitionMetadataFile {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionMetadataFile.class);
 
   private static final String VERSION_LINE = "version: 0";
@@ -83,7 +83,7 @@ final class PartitionMetadataFile {
    * The topic's id; empty if the file is missing or corrupt. It is flushed with the log's first
    * flush, so after an earlier crash of the machine it can have any content.
    */
-  static Optional<StoredTopicId> read(Disk disk, Path directory) throws IOException {
+  public static Optional<StoredTopicId> read(Disk disk, Path directory) throws IOException {
     Path file = directory.resolve(LogFileNames.PARTITION_METADATA);
     try {
       String text = AtomicFile.readText(disk, file);

@@ -27,7 +27,7 @@ public record StoredTopicId(TopicId id, Checksum checksum) {
   }
 
   /** Whether Apache Kafka has written the file. */
-  boolean isKafkas() {
+  public boolean isKafkas() {
     return checksum == Checksum.NONE;
   }
 

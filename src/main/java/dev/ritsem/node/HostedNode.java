@@ -6,7 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
-import dev.ritsem.log.LogDirectories;
+import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.metrics.Metrics;
 import dev.ritsem.node.akka.NodeActorSystem;
 import dev.ritsem.node.akka.NodeAkkaConfig;

@@ -1,6 +1,6 @@
 package dev.ritsem.replication;
 
-import dev.ritsem.log.PartitionDirectory;
+import dev.ritsem.log.directory.PartitionDirectory;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;

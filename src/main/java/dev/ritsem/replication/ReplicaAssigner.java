@@ -1,8 +1,8 @@
 package dev.ritsem.replication;
 
 import dev.ritsem.log.ClosedLog;
-import dev.ritsem.log.PartitionDirectory;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.directory.PartitionDirectory;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.image.ClusterImage;

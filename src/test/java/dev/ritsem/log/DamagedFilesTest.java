@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.model.TopicId;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;

@@ -3,7 +3,7 @@ package dev.ritsem.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.log.LogDirectoryException;
+import dev.ritsem.log.directory.LogDirectoryException;
 import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.node.takeover.KafkaRelease;
 import dev.ritsem.node.takeover.KafkaRelease.Released;

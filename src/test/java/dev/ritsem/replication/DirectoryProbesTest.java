@@ -2,8 +2,8 @@ package dev.ritsem.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.LogDirectory;
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.replication.DirectoryProbes.Fault;

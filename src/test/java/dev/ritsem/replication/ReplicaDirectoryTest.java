@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogDirectory;
 import dev.ritsem.log.LogMove;
-import dev.ritsem.log.PartitionDirectory;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.directory.LogDirectory;
+import dev.ritsem.log.directory.PartitionDirectory;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.image.ClusterEvent.ClusterFormatted;
 import dev.ritsem.metadata.image.ClusterImage;

@@ -10,7 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogDirectory;
+import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.controller.Controller;

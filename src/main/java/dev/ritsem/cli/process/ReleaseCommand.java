@@ -4,7 +4,7 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogDirectoryException;
+import dev.ritsem.log.directory.LogDirectoryException;
 import dev.ritsem.node.SystemResources;
 import dev.ritsem.node.cluster.MissingNodes;
 import dev.ritsem.node.takeover.KafkaRelease;

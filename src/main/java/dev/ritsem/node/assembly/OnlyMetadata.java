@@ -1,7 +1,7 @@
 package dev.ritsem.node.assembly;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogDirectories;
+import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.FileFaults;

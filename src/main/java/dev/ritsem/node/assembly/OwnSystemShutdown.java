@@ -4,7 +4,7 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import dev.ritsem.log.LogDirectories;
+import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.transport.EventLoops;
 import java.time.Duration;
 import java.util.List;

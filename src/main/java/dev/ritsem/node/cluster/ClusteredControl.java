@@ -12,7 +12,7 @@ import dev.ritsem.liveness.BrokerSession;
 import dev.ritsem.liveness.ClusterTimings;
 import dev.ritsem.liveness.ControllerSingleton;
 import dev.ritsem.liveness.VoterCandidates;
-import dev.ritsem.log.LogDirectories;
+import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.ConfigRules;
 import dev.ritsem.metadata.MetadataSubjects;

@@ -1,7 +1,7 @@
 package dev.ritsem.node.cluster;
 
 import akka.actor.typed.ActorSystem;
-import dev.ritsem.log.LogDirectories;
+import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImageArrivals;
 import dev.ritsem.metadata.image.ImagePublisher;

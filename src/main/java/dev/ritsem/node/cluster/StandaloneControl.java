@@ -6,7 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
 import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.group.GroupConfigs;
-import dev.ritsem.log.LogDirectories;
+import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.metadata.ConfigRules;
 import dev.ritsem.metadata.MetadataSubjects;
 import dev.ritsem.metadata.broker.BrokerRequest.RegisterBroker;

@@ -1,9 +1,9 @@
 package dev.ritsem.node.takeover;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.LogDirectories;
-import dev.ritsem.log.LogDirectoryException;
 import dev.ritsem.log.PartitionFiles;
+import dev.ritsem.log.directory.LogDirectories;
+import dev.ritsem.log.directory.LogDirectoryException;
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.broker.Endpoint;

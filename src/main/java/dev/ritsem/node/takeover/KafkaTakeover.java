@@ -2,8 +2,8 @@ package dev.ritsem.node.takeover;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.group.GroupConfigs;
-import dev.ritsem.log.LogDirectories;
-import dev.ritsem.log.LogDirectoryException;
+import dev.ritsem.log.directory.LogDirectories;
+import dev.ritsem.log.directory.LogDirectoryException;
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.FileLockedException;

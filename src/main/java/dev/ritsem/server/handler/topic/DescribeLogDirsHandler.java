@@ -1,8 +1,8 @@
 package dev.ritsem.server.handler.topic;
 
-import dev.ritsem.log.LogDirectoryUsage;
-import dev.ritsem.log.LogDirectoryUsage.OfPartition;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.directory.LogDirectoryUsage;
+import dev.ritsem.log.directory.LogDirectoryUsage.OfPartition;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicsImage;

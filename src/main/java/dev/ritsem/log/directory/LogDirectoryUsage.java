@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.directory;
 
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;

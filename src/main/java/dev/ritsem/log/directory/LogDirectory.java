@@ -1,5 +1,15 @@
-package dev.ritsem.log;
+package dev.ritsem.log.directory;
 
+import dev.ritsem.log.Checkpointed;
+import dev.ritsem.log.ClosedLog;
+import dev.ritsem.log.ClosedLogs;
+import dev.ritsem.log.Log;
+import dev.ritsem.log.LogCompaction;
+import dev.ritsem.log.LogMove;
+import dev.ritsem.log.OpenState;
+import dev.ritsem.log.PartitionFiles;
+import dev.ritsem.log.PartitionMetadataFile;
+import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;

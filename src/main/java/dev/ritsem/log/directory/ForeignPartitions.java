@@ -1,5 +1,7 @@
-package dev.ritsem.log;
+package dev.ritsem.log.directory;
 
+import dev.ritsem.log.PartitionMetadataFile;
+import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.StoredTopicId.Checksum;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;

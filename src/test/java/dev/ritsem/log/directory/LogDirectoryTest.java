@@ -1,8 +1,13 @@
-package dev.ritsem.log;
+package dev.ritsem.log.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.Log;
+import dev.ritsem.log.OpenState;
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.StoredTopicId;
+import dev.ritsem.log.TestBatches;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.IndependentOperations;

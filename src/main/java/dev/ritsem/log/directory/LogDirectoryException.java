@@ -1,4 +1,4 @@
-package dev.ritsem.log;
+package dev.ritsem.log.directory;
 
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
-package dev.ritsem.log;
+package dev.ritsem.log.directory;
 
+import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
 import java.nio.file.Path;

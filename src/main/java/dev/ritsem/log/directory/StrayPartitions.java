@@ -1,5 +1,6 @@
-package dev.ritsem.log;
+package dev.ritsem.log.directory;
 
+import dev.ritsem.log.PartitionFiles;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.IndependentOperations;
 import dev.ritsem.log.disk.LogFileNames;

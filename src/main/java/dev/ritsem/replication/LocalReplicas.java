@@ -127,7 +127,7 @@ public final class LocalReplicas implements Replicas {
                     parts.brokerEpoch(),
                     parts.lease(),
                     parts.controller(),
-                    self -> node(parts, isrWatch, blockingIo, self),
+                    listener -> node(parts, isrWatch, blockingIo, listener),
                     blockingIo,
                     parts.eventLoops(),
                     ready)),
@@ -144,10 +144,7 @@ public final class LocalReplicas implements Replicas {
   }
 
   private static PartitionReplica.Node node(
-      Parts parts,
-      IsrWatch isrWatch,
-      Executor blockingIo,
-      ActorRef<ReplicaSupervisor.Command> supervisor) {
+      Parts parts, IsrWatch isrWatch, Executor blockingIo, ReplicaListener listener) {
     Settings settings = parts.settings().get();
     return new PartitionReplica.Node(
         new LeaderReplica.Node(
@@ -161,7 +158,7 @@ public final class LocalReplicas implements Replicas {
         parts.links(),
         settings.get(ReplicationSettings.FETCH_BYTES_MAX),
         blockingIo,
-        supervisor);
+        listener);
   }
 
   private static LogDirectoryPlacement placement(Parts parts, Executor blockingIo) {

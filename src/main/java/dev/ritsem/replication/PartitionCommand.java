@@ -45,10 +45,10 @@ sealed interface PartitionCommand {
   record Reconfigure(LogConfig config) implements PartitionCommand {}
 
   /** Close the log and stop, if the replica is still unused: {@link PartitionIdling}. */
-  record BecomeIdle(PartitionHandle target, ActorRef<ReplicaSupervisor.Command> supervisor)
+  record BecomeIdle(PartitionHandle target, ReplicaListener listener)
       implements PartitionCommand, DeadLetterSuppression {
     void refuse() {
-      supervisor.tell(new ReplicaSupervisor.ReplicaStaysInUse(target));
+      listener.staysInUse(target);
     }
   }
 

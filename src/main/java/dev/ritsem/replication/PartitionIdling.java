@@ -73,10 +73,7 @@ final class PartitionIdling extends AbstractBehavior<PartitionCommand> {
       return Behaviors.stopped();
     }
     PartitionHandle partition = request.target();
-    IdleReplica state =
-        new IdleReplica(
-            closed,
-            () -> request.supervisor().tell(new ReplicaSupervisor.ReplicaNeeded(partition)));
+    IdleReplica state = new IdleReplica(closed, () -> request.listener().needed(partition));
     idle = state;
     actor.becomeIdle(state);
     // Requests that were sent before the replica was idle are in the mailbox before this.

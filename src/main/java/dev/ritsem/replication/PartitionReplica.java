@@ -110,7 +110,7 @@ final class PartitionReplica
       PeerLinks links,
       int fetchBytesMax,
       Executor blockingIo,
-      ActorRef<ReplicaSupervisor.Command> supervisor) {
+      ReplicaListener listener) {
     BrokerId self() {
       return leading.self();
     }
@@ -145,10 +145,7 @@ final class PartitionReplica
     this.owner = context.spawn(PartitionActor.create(ownerParts), "log", parts.loop());
     context.watch(owner);
     partition.attach(owner);
-    parts
-        .node()
-        .supervisor()
-        .tell(new ReplicaSupervisor.ReplicaStarted(partition, context.getSelf()));
+    parts.node().listener().started(partition, context.getSelf());
   }
 
   static Behavior<Command> create(Parts parts) {
@@ -265,7 +262,7 @@ final class PartitionReplica
   /** Sends the owner the role in force; the same role again changes nothing. */
   private void enterRole(ReplicaState state, Assignment assignment) {
     if (ownerFailed) {
-      parts.node().supervisor().tell(new ReplicaSupervisor.ReplicaSettled(partition));
+      parts.node().listener().settled(partition);
       return;
     }
     owner.tell(
@@ -296,7 +293,7 @@ final class PartitionReplica
   }
 
   private Effect<ReplicaEvent, ReplicaState> onRoleSettled() {
-    parts.node().supervisor().tell(new ReplicaSupervisor.ReplicaSettled(partition));
+    parts.node().listener().settled(partition);
     return Effect().none();
   }
 
@@ -306,7 +303,7 @@ final class PartitionReplica
   }
 
   private Effect<ReplicaEvent, ReplicaState> onBecomeIdle() {
-    owner.tell(new PartitionCommand.BecomeIdle(partition, parts.node().supervisor()));
+    owner.tell(new PartitionCommand.BecomeIdle(partition, parts.node().listener()));
     return Effect().none();
   }
 
@@ -347,6 +344,6 @@ final class PartitionReplica
   }
 
   private void report(String what, @Nullable Throwable fault) {
-    parts.node().supervisor().tell(new ReplicaSupervisor.ReplicaFailed(partition, what, fault));
+    parts.node().listener().failed(partition, what, fault);
   }
 }

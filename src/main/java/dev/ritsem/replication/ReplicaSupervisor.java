@@ -114,7 +114,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
    * @param brokerEpoch of this broker's registration since it started; -1 before that
    * @param lease while it is held the image is up to date, so that files may be deleted
    * @param controller gets reports of offline replicas
-   * @param replicas makes what all replicas share, given the supervisor
+   * @param replicas makes what all replicas share, given the listener for their reports
    */
   record Parts(
       BrokerId self,
@@ -125,7 +125,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       LongSupplier brokerEpoch,
       LeadershipLease lease,
       Controller controller,
-      Function<ActorRef<Command>, PartitionReplica.Node> replicas,
+      Function<ReplicaListener, PartitionReplica.Node> replicas,
       Executor blockingIo,
       int eventLoops,
       CompletableFuture<Done> ready) {}
@@ -160,7 +160,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     every(
         settings.get(LogSettings.PRODUCER_ID_EXPIRATION_CHECK_INTERVAL_MS),
         new MaintenanceDue(PartitionCommand.Maintenance.PRODUCER_EXPIRATION));
-    PartitionReplica.Node node = parts.replicas().apply(context.getSelf());
+    PartitionReplica.Node node = parts.replicas().apply(new SupervisorReports(context.getSelf()));
     this.directoryMaintenance =
         context.spawn(
             LogDirectoryMaintenance.create(
@@ -190,14 +190,13 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
             new ReplicaMoves.Parts(
                 parts.settings(), node.leading().clock(), parts.blockingIo(), context.getSelf()));
     this.reopenings = new Reopenings(timers);
-    ActorRef<Command> self = context.getSelf();
     this.idle =
         new IdleReplicas(
             parts.self(),
             parts.placement(),
             parts.registry(),
             node.leading().clock(),
-            replica -> self.tell(new ReplicaNeeded(replica)));
+            node.listener()::needed);
     this.assigner =
         new ReplicaAssigner(parts, replicas, idle, settling, offline, directoryChanges, reopenings);
     parts

@@ -1,0 +1,26 @@
+package dev.ritsem.replication;
+
+import akka.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/** The receiver of what the actors of a replica report. Called on their threads; does not block. */
+interface ReplicaListener {
+  /** The replica's actor has started. */
+  void started(PartitionHandle partition, ActorRef<PartitionReplica.Command> actor);
+
+  /** The replica has applied its last assignment. */
+  void settled(PartitionHandle partition);
+
+  /**
+   * The replica is offline.
+   *
+   * @param what the operation that has failed, for the log
+   */
+  void failed(PartitionHandle partition, String what, @Nullable Throwable fault);
+
+  /** A request needs the log of an {@link IdleReplica}. */
+  void needed(PartitionHandle partition);
+
+  /** The replica was to become idle, but has been used meanwhile. */
+  void staysInUse(PartitionHandle partition);
+}

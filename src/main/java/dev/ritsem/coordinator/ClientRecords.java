@@ -1,8 +1,8 @@
 package dev.ritsem.coordinator;
 
 import dev.ritsem.log.LogView;
+import dev.ritsem.model.Waiter;
 import dev.ritsem.replication.Partition;
-import dev.ritsem.replication.Waiter;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,6 +6,7 @@ import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.Waiter;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.BrokerTopicMetrics.Event;
 import dev.ritsem.replication.peer.FollowerFetchRequest;

@@ -1,6 +1,7 @@
 package dev.ritsem.replication;
 
 import dev.ritsem.log.LogView;
+import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
 
@@ -26,7 +27,7 @@ final class FollowerTruncation {
    */
   static Repair repair(LogView log, FollowerFetchResponse.Diverging answer) {
     long end = log.logEndOffset();
-    if (answer.epoch() == PartitionRead.NO_EPOCH) {
+    if (answer.epoch() == LeaderEpoch.NONE.value()) {
       // The leader's log begins after the end of this one, or ends before it.
       return answer.endOffset() > end
           ? new Repair.StartAt(answer.endOffset())
@@ -36,7 +37,7 @@ final class FollowerTruncation {
     if (mine.leaderEpoch() == answer.epoch()) {
       return new Repair.TruncateTo(Math.min(end, Math.min(mine.offset(), answer.endOffset())));
     }
-    if (mine.leaderEpoch() == PartitionRead.NO_EPOCH) {
+    if (mine.leaderEpoch() == LeaderEpoch.NONE.value()) {
       return new Repair.TruncateTo(Math.min(end, answer.endOffset()));
     }
     // This log has no records of that epoch: continue with the previous epoch.

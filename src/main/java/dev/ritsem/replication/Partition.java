@@ -6,6 +6,7 @@ import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.Waiter;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
 import java.util.List;

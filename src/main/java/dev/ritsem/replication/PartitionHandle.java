@@ -18,6 +18,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.Waiter;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
 import java.util.List;

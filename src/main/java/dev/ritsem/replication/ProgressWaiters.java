@@ -1,5 +1,6 @@
 package dev.ritsem.replication;
 
+import dev.ritsem.model.Waiter;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;

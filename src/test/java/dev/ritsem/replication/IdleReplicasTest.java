@@ -15,6 +15,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.model.Waiter;
 import dev.ritsem.model.WireException;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Patience;

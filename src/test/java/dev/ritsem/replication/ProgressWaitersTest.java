@@ -2,6 +2,7 @@ package dev.ritsem.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.model.Waiter;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

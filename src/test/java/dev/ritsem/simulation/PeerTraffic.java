@@ -1,7 +1,7 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.replication.Waiter;
+import dev.ritsem.model.Waiter;
 import dev.ritsem.replication.peer.FollowerConnectionPort;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchResponse;

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.replication.Waiter;
+import dev.ritsem.model.Waiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -2,7 +2,7 @@ package dev.ritsem.replication.peer;
 
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.replication.Waiter;
+import dev.ritsem.model.Waiter;
 import dev.ritsem.replication.peer.PendingFollowerFetch.State;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

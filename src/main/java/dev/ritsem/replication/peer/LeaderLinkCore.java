@@ -3,7 +3,7 @@ package dev.ritsem.replication.peer;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.TopicId;
-import dev.ritsem.replication.Waiter;
+import dev.ritsem.model.Waiter;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

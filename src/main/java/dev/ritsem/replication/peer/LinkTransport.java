@@ -1,6 +1,6 @@
 package dev.ritsem.replication.peer;
 
-import dev.ritsem.replication.Waiter;
+import dev.ritsem.model.Waiter;
 
 /**
  * The connection, thread and timer of a {@link LeaderLinkCore}. All methods but {@link #inLoop} and

@@ -1,7 +1,7 @@
 package dev.ritsem.replication.peer;
 
 import dev.ritsem.model.TopicId;
-import dev.ritsem.replication.Waiter;
+import dev.ritsem.model.Waiter;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 

@@ -9,8 +9,8 @@
  * dev.ritsem.replication.peer.FollowerFetchRequest}). A fetch request without new records waits at
  * the leader, so partitions without traffic send nothing.
  *
- * <p>May use: {@code model}, {@code config}, {@code record}, {@link dev.ritsem.replication.Waiter},
- * and {@code log} and {@code metadata} for the throttles' settings. Start reading at {@link
+ * <p>May use: {@code model}, {@code config}, {@code record}, {@link dev.ritsem.model.Waiter}, and
+ * {@code log} and {@code metadata} for the throttles' settings. Start reading at {@link
  * dev.ritsem.replication.peer.FollowerFetchRequest}. A replica implements {@link
  * dev.ritsem.replication.peer.FollowerFetchTarget} as a leader and {@link
  * dev.ritsem.replication.peer.FollowerFetchListener} as a follower.

@@ -3,7 +3,7 @@ package dev.ritsem.server.peer;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
-import dev.ritsem.replication.Waiter;
+import dev.ritsem.model.Waiter;
 import dev.ritsem.replication.peer.FollowedPartition;
 import dev.ritsem.replication.peer.FollowerFetchListener;
 import dev.ritsem.replication.peer.FollowerFetchRequest;

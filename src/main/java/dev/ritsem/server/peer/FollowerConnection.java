@@ -1,8 +1,8 @@
 package dev.ritsem.server.peer;
 
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.Waiter;
 import dev.ritsem.record.RecordsSlice;
-import dev.ritsem.replication.Waiter;
 import dev.ritsem.replication.peer.FollowerConnectionPort;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
 import dev.ritsem.replication.peer.FollowerFetchSession;

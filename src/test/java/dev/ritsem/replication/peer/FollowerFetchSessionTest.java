@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicId;
-import dev.ritsem.replication.Waiter;
+import dev.ritsem.model.Waiter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

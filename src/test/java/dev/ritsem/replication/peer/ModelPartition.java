@@ -2,8 +2,8 @@ package dev.ritsem.replication.peer;
 
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.model.Waiter;
 import dev.ritsem.record.RecordsSlice;
-import dev.ritsem.replication.Waiter;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package dev.ritsem.replication.peer;
 
+import dev.ritsem.model.Waiter;
 import dev.ritsem.record.RecordsSlice;
-import dev.ritsem.replication.Waiter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

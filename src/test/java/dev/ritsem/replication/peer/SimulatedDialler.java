@@ -1,6 +1,6 @@
 package dev.ritsem.replication.peer;
 
-import dev.ritsem.replication.Waiter;
+import dev.ritsem.model.Waiter;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 

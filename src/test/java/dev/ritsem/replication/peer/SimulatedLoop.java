@@ -1,7 +1,7 @@
 package dev.ritsem.replication.peer;
 
 import dev.ritsem.model.Clock;
-import dev.ritsem.replication.Waiter;
+import dev.ritsem.model.Waiter;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 

@@ -1,8 +1,8 @@
 package dev.ritsem.server.peer;
 
 import dev.ritsem.model.TopicId;
+import dev.ritsem.model.Waiter;
 import dev.ritsem.record.RecordsSlice;
-import dev.ritsem.replication.Waiter;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
 import dev.ritsem.replication.peer.FollowerFetchTarget;

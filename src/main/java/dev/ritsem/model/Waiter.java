@@ -1,9 +1,6 @@
-package dev.ritsem.replication;
+package dev.ritsem.model;
 
-/**
- * A listener that waits for a partition's progress; see {@link Partition#awaitProgress}. It runs at
- * most once.
- */
+/** A listener that waits, for example for the progress of a partition. It runs at most once. */
 @FunctionalInterface
 public interface Waiter {
   /**

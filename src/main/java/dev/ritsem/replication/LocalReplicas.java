@@ -16,6 +16,8 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
+import dev.ritsem.replication.dispatch.BoundedExecutor;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import dev.ritsem.replication.peer.PeerLinks;
 import java.nio.file.Path;
@@ -68,8 +70,8 @@ public final class LocalReplicas implements Replicas {
    * @param directories open and locked; closed by {@link Replicas#close}
    * @param offlineDirectories directories that were unusable when the node started
    * @param images the metadata images, which assign replicas to this broker
-   * @param eventLoops how many loops the system's {@link EventLoopsSetup} has; replicas are spread
-   *     over them
+   * @param eventLoops how many loops the system's {@link
+   *     dev.ritsem.replication.dispatch.EventLoopsSetup} has; replicas are spread over them
    * @param lease required to acknowledge, to read, and to remove stray replicas
    * @param links to the brokers whose partitions are followed here
    * @param controller decides on proposed ISRs
@@ -99,8 +101,9 @@ public final class LocalReplicas implements Replicas {
 
   /**
    * Starts following the images. The system must have been started with {@link
-   * ActorDispatchers#config}, {@link ReplicaEventSerializer#config}, an {@link EventLoopsSetup} and
-   * the plugins {@code ritsem.journal} and {@code ritsem.snapshots}.
+   * ActorDispatchers#config}, {@link ReplicaEventSerializer#config}, an {@link
+   * dev.ritsem.replication.dispatch.EventLoopsSetup} and the plugins {@code ritsem.journal} and
+   * {@code ritsem.snapshots}.
    */
   public static Replicas start(ActorSystem<?> system, Parts parts) {
     Executor blockingIo = system.dispatchers().lookup(ActorDispatchers.blockingIo());

@@ -15,6 +15,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.LogTasks.Task;
 import dev.ritsem.replication.PartitionCommand.Maintenance;
+import dev.ritsem.replication.dispatch.ErrorContainment;
 import dev.ritsem.replication.peer.PeerLinks;
 import java.util.Optional;
 import java.util.concurrent.Executor;

@@ -21,6 +21,7 @@ import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.DirectoryProbes.Fault;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;

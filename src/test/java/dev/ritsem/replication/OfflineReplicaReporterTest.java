@@ -17,6 +17,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.WireException;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.TestActors;
 import java.lang.reflect.Proxy;

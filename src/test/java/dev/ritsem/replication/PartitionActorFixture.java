@@ -11,6 +11,7 @@ import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.TestActors;

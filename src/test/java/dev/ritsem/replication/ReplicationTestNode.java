@@ -21,6 +21,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.replication.journal.LocalJournalSetup;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import dev.ritsem.replication.peer.PeerLinks;

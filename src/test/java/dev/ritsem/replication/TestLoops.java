@@ -1,5 +1,6 @@
 package dev.ritsem.replication;
 
+import dev.ritsem.replication.dispatch.EventLoopsSetup;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -11,14 +12,14 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Stand-ins for a node's event loops: plain single-threaded executors, one thread each. Register
  * with a lower {@code @Order} than the actors that run on them, so that they are stopped later.
  */
-final class TestLoops implements AfterEachCallback {
+public final class TestLoops implements AfterEachCallback {
   private final List<ExecutorService> loops;
 
   private TestLoops(List<ExecutorService> loops) {
     this.loops = loops;
   }
 
-  static TestLoops of(int count) {
+  public static TestLoops of(int count) {
     return new TestLoops(
         IntStream.range(0, count)
             .mapToObj(
@@ -32,11 +33,11 @@ final class TestLoops implements AfterEachCallback {
             .toList());
   }
 
-  EventLoopsSetup setup() {
+  public EventLoopsSetup setup() {
     return new EventLoopsSetup(loops, loops.get(0));
   }
 
-  ExecutorService loop(int index) {
+  public ExecutorService loop(int index) {
     return loops.get(index);
   }
 

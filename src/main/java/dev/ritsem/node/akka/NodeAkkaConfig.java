@@ -3,8 +3,8 @@ package dev.ritsem.node.akka;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.metadata.MetadataSerializer;
-import dev.ritsem.replication.ActorDispatchers;
 import dev.ritsem.replication.ReplicaEventSerializer;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
 
 /** The configuration of a node's actor system, put together from what its parts need. */
 public final class NodeAkkaConfig {

@@ -7,7 +7,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.pattern.Patterns;
 import dev.ritsem.log.directory.LogDirectories;
-import dev.ritsem.replication.EventLoopsSetup;
+import dev.ritsem.replication.dispatch.EventLoopsSetup;
 import dev.ritsem.transport.EventLoops;
 import java.time.Duration;
 import java.util.ArrayDeque;

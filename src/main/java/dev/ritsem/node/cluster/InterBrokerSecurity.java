@@ -3,7 +3,7 @@ package dev.ritsem.node.cluster;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.config.Settings;
-import dev.ritsem.replication.ActorDispatchers;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.security.BrokerLogin;
 import dev.ritsem.security.TlsKeys;
 import dev.ritsem.server.Listener;

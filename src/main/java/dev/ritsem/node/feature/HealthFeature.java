@@ -8,7 +8,7 @@ import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metrics.MetricName;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.cluster.ClusterSettings;
-import dev.ritsem.replication.ActorDispatchers;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -20,7 +20,7 @@ import dev.ritsem.coordinator.transaction.record.TransactionEvent;
 import dev.ritsem.coordinator.transaction.record.TransactionRecordFormat;
 import dev.ritsem.metadata.producer.ProducerIdRequest.ConfirmVersion;
 import dev.ritsem.record.Compression;
-import dev.ritsem.replication.ActorDispatchers;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.group.TxnOffsetCommitHandler;
 import dev.ritsem.server.handler.transaction.AddOffsetsToTxnHandler;

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.dispatch;
 
 import akka.Done;
 import akka.actor.setup.Setup;

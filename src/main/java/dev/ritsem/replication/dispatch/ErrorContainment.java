@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.dispatch;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.javadsl.Behaviors;
+import dev.ritsem.replication.TestLoops;
 import dev.ritsem.testing.TestActors;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.dispatch;
 
 import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
@@ -74,7 +74,7 @@ public final class ActorDispatchers {
     return eventLoop(Math.floorMod(id.topicId().hashCode() + id.partition(), eventLoops));
   }
 
-  static DispatcherSelector blockingIo() {
+  public static DispatcherSelector blockingIo() {
     return DispatcherSelector.fromConfig(BLOCKING_IO);
   }
 }

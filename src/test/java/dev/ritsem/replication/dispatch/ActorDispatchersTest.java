@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.replication.TestLoops;
 import dev.ritsem.testing.TestActors;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.dispatch;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;

@@ -1,6 +1,6 @@
 package dev.ritsem.coordinator;
 
-import dev.ritsem.replication.VerificationGuard;
+import dev.ritsem.replication.role.VerificationGuard;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

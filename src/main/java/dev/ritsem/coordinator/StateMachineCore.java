@@ -7,7 +7,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.WireException;
-import dev.ritsem.replication.VerificationGuard;
+import dev.ritsem.replication.role.VerificationGuard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package dev.ritsem.coordinator;
 
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.replication.VerificationGuard;
+import dev.ritsem.replication.role.VerificationGuard;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -4,9 +4,9 @@ import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.TransactionEnd;
-import dev.ritsem.replication.AppendRequest;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.Replicas;
+import dev.ritsem.replication.role.AppendRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

@@ -10,6 +10,11 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.replication.peer.FollowedPartition;
+import dev.ritsem.replication.role.FollowerReplica;
+import dev.ritsem.replication.role.LeaderAndIsr;
+import dev.ritsem.replication.role.LeaderReplica;
+import dev.ritsem.replication.role.ReplicaRole;
+import dev.ritsem.replication.role.VerificationGuards;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

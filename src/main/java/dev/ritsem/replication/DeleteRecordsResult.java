@@ -1,6 +1,7 @@
 package dev.ritsem.replication;
 
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.replication.role.AppendResult;
 import org.jspecify.annotations.Nullable;
 
 /**

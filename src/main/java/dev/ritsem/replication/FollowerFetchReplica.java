@@ -13,6 +13,7 @@ import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
 import dev.ritsem.replication.peer.FollowerFetchTarget;
 import dev.ritsem.replication.peer.FollowerId;
+import dev.ritsem.replication.role.LeaderResponse;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;

@@ -6,6 +6,7 @@ import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.replication.role.VerificationGuards;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -17,6 +17,8 @@ import dev.ritsem.replication.LogTasks.Task;
 import dev.ritsem.replication.PartitionCommand.Maintenance;
 import dev.ritsem.replication.dispatch.ErrorContainment;
 import dev.ritsem.replication.peer.PeerLinks;
+import dev.ritsem.replication.role.FollowerReplica;
+import dev.ritsem.replication.role.LeaderReplica;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

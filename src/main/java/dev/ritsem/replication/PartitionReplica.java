@@ -24,6 +24,7 @@ import dev.ritsem.replication.ReplicaState.Assignment;
 import dev.ritsem.replication.ReplicaState.Follower;
 import dev.ritsem.replication.ReplicaState.Leader;
 import dev.ritsem.replication.peer.PeerLinks;
+import dev.ritsem.replication.role.LeaderReplica;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -2,6 +2,7 @@ package dev.ritsem.replication;
 
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.replication.role.LeaderAndIsr;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

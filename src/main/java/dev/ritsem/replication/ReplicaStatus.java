@@ -5,6 +5,7 @@ import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.replication.role.VerificationGuards;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

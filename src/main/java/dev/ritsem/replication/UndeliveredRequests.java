@@ -8,6 +8,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.model.WireException;
+import dev.ritsem.replication.role.AppendResult;
 import java.util.Objects;
 import java.util.Optional;
 

@@ -10,7 +10,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.replication.VerificationGuard;
+import dev.ritsem.replication.role.VerificationGuard;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

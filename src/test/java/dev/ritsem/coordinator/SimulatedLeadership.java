@@ -11,7 +11,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.record.Compression;
-import dev.ritsem.replication.AppendRequest;
+import dev.ritsem.replication.role.AppendRequest;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -7,6 +7,7 @@ import akka.actor.typed.ActorRef;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.replication.role.Batches;
 import dev.ritsem.testing.Patience;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -14,6 +14,8 @@ import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.WireException;
+import dev.ritsem.replication.role.Batches;
+import dev.ritsem.replication.role.VerificationGuards;
 import dev.ritsem.testing.ManualClock;
 import java.nio.file.Path;
 import java.util.List;

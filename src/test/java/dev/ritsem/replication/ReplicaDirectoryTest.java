@@ -23,6 +23,7 @@ import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.role.Batches;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import java.io.IOException;

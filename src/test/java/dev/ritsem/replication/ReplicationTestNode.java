@@ -25,6 +25,7 @@ import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.replication.journal.LocalJournalSetup;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import dev.ritsem.replication.peer.PeerLinks;
+import dev.ritsem.replication.role.Leaders;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.Seeds;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.producer.TransactionTerms;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.replication.role.VerificationGuard;
+import dev.ritsem.replication.role.VerificationGuards;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

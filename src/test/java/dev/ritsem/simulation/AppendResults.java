@@ -2,7 +2,7 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.replication.AppendResult;
+import dev.ritsem.replication.role.AppendResult;
 
 /** Answers of a broker that has no leader for a partition. */
 final class AppendResults {

@@ -3,7 +3,7 @@ package dev.ritsem.simulation;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
-import dev.ritsem.replication.AppendResult;
+import dev.ritsem.replication.role.AppendResult;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -8,10 +8,10 @@ import dev.ritsem.metadata.quorum.QuorumMessage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.replication.AppendRequest;
-import dev.ritsem.replication.RefusedBatches;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerId;
+import dev.ritsem.replication.role.AppendRequest;
+import dev.ritsem.replication.role.RefusedBatches;
 import java.util.List;
 
 /**

@@ -2,7 +2,7 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
-import dev.ritsem.replication.AppendResult;
+import dev.ritsem.replication.role.AppendResult;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package dev.ritsem.simulation;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.replication.AppendResult;
+import dev.ritsem.replication.role.AppendResult;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

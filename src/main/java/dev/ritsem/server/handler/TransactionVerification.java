@@ -4,7 +4,7 @@ import dev.ritsem.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.model.TopicPartition;
-import dev.ritsem.replication.VerificationGuard;
+import dev.ritsem.replication.role.VerificationGuard;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;

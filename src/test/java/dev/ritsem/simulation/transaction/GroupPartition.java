@@ -26,7 +26,7 @@ import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.replication.VerificationGuard;
+import dev.ritsem.replication.role.VerificationGuard;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;

@@ -6,7 +6,7 @@ import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.model.TopicId;
-import dev.ritsem.replication.VerificationGuard;
+import dev.ritsem.replication.role.VerificationGuard;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

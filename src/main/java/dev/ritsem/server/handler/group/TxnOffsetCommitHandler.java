@@ -12,7 +12,7 @@ import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.replication.VerificationGuard;
+import dev.ritsem.replication.role.VerificationGuard;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;

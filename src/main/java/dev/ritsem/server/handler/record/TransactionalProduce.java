@@ -6,7 +6,7 @@ import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.replication.Partition;
-import dev.ritsem.replication.VerificationGuard;
+import dev.ritsem.replication.role.VerificationGuard;
 import dev.ritsem.server.handler.TransactionVerification;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -12,7 +12,7 @@ import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
-import dev.ritsem.replication.VerificationGuard;
+import dev.ritsem.replication.role.VerificationGuard;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;

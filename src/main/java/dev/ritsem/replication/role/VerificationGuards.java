@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.model.ErrorCode;
@@ -29,7 +29,7 @@ public final class VerificationGuards {
   /** The leader's role is over: connections that still know these guards get forgotten ones. */
   private boolean ended;
 
-  VerificationGuards() {}
+  public VerificationGuards() {}
 
   /**
    * The guard of a batch; null if its transaction is open in the log: then it needs none.
@@ -73,7 +73,7 @@ public final class VerificationGuards {
     }
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return count == 0;
   }
 
@@ -119,7 +119,7 @@ public final class VerificationGuards {
   }
 
   /** The leader's role is over. */
-  synchronized void forgetAll() {
+  public synchronized void forgetAll() {
     ended = true;
     guards.values().forEach(all -> all.values().forEach(VerificationGuard::forget));
     guards.clear();
@@ -129,7 +129,7 @@ public final class VerificationGuards {
   /**
    * Removes guards that were not used since the last call, because their producers have stopped.
    */
-  synchronized void forgetUnsettled() {
+  public synchronized void forgetUnsettled() {
     Iterator<Map<Short, VerificationGuard>> producers = guards.values().iterator();
     while (producers.hasNext()) {
       Map<Short, VerificationGuard> ofProducer = producers.next();

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 /**
  * When a follower is no longer in sync. Times in ms.

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import dev.ritsem.log.producer.TransactionTerms;
 import dev.ritsem.model.ErrorCode;
@@ -101,7 +101,7 @@ public record AppendRequest(
   }
 
   /** The header of the first batch; producers send one at a time. */
-  RecordBatch firstBatch() {
+  public RecordBatch firstBatch() {
     ByteBuffer buffer = batches.buffer();
     return RecordBatch.at(buffer, buffer.position());
   }

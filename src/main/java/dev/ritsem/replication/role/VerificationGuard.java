@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import dev.ritsem.log.producer.TransactionTerms;
 import dev.ritsem.model.ErrorCode;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VerificationGuard {
   /** Bound of waiting batches of one producer; more are refused with a retriable error. */
-  static final int WAITING_MAX = 1_000;
+  public static final int WAITING_MAX = 1_000;
 
   private final boolean adds;
 
@@ -59,7 +59,7 @@ public final class VerificationGuard {
   }
 
   /** Another batch comes to this guard. */
-  synchronized void seen(int baseSequence) {
+  public synchronized void seen(int baseSequence) {
     lowestSequence = Math.min(lowestSequence, baseSequence);
     inUse = true;
   }
@@ -112,7 +112,7 @@ public final class VerificationGuard {
    *
    * <p>The caller appends a batch only after the verdict NONE.
    */
-  @Nullable TransactionTerms terms() {
+  public @Nullable TransactionTerms terms() {
     if (isVoid || isForgotten) {
       return null;
     }
@@ -121,7 +121,7 @@ public final class VerificationGuard {
     }
   }
 
-  void makeVoid() {
+  public void makeVoid() {
     isVoid = true;
   }
 
@@ -131,12 +131,12 @@ public final class VerificationGuard {
   }
 
   /** Whether its batches have to be sent again, for another guard. */
-  boolean isForgotten() {
+  public boolean isForgotten() {
     return isForgotten;
   }
 
   /** Whether it was not used since the last call, and nothing waits. */
-  synchronized boolean isUnused() {
+  public synchronized boolean isUnused() {
     boolean unused = !inUse && state != State.SOUGHT;
     inUse = false;
     return unused;

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

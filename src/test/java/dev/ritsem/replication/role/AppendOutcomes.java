@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The collected outcomes of appends. */
-final class AppendOutcomes implements Consumer<AppendResult> {
+public final class AppendOutcomes implements Consumer<AppendResult> {
   private static final long WAIT_SECONDS_MAX = 20;
 
   private final BlockingQueue<AppendResult> results = new LinkedBlockingQueue<>();
@@ -19,7 +19,7 @@ final class AppendOutcomes implements Consumer<AppendResult> {
   }
 
   /** The next answer; fails if none comes. */
-  AppendResult next() {
+  public AppendResult next() {
     try {
       AppendResult result = results.poll(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
       assertThat(result).as("an answer").isNotNull();
@@ -29,7 +29,7 @@ final class AppendOutcomes implements Consumer<AppendResult> {
     }
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return results.isEmpty();
   }
 }

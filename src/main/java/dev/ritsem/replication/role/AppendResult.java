@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.record.RecordBatch;
@@ -24,7 +24,7 @@ public record AppendResult(
     long logAppendTimeMs,
     long logStartOffset,
     int currentLeaderEpoch) {
-  static final long NO_OFFSET = -1L;
+  public static final long NO_OFFSET = -1L;
 
   static AppendResult stored(
       long baseOffset, long logAppendTimeMs, long logStartOffset, int currentLeaderEpoch) {
@@ -32,7 +32,8 @@ public record AppendResult(
         ErrorCode.NONE, null, baseOffset, logAppendTimeMs, logStartOffset, currentLeaderEpoch);
   }
 
-  static AppendResult failed(ErrorCode error, @Nullable String message, int currentLeaderEpoch) {
+  public static AppendResult failed(
+      ErrorCode error, @Nullable String message, int currentLeaderEpoch) {
     return new AppendResult(
         error, message, NO_OFFSET, RecordBatch.NO_TIMESTAMP, NO_OFFSET, currentLeaderEpoch);
   }

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogAppend;
@@ -105,7 +105,7 @@ public final class LeaderReplica implements ReplicaRole {
   /**
    * @param guards those that were given before the log was open
    */
-  LeaderReplica(
+  public LeaderReplica(
       Log log,
       RefusedBatches refused,
       VerificationGuards guards,
@@ -263,7 +263,7 @@ public final class LeaderReplica implements ReplicaRole {
   }
 
   // An exception of a listener must not stop the partition.
-  static void answer(Consumer<AppendResult> listener, AppendResult result) {
+  public static void answer(Consumer<AppendResult> listener, AppendResult result) {
     try {
       listener.accept(result);
     } catch (RuntimeException | Error e) {
@@ -299,7 +299,7 @@ public final class LeaderReplica implements ReplicaRole {
    * @return the log start offset
    * @throws WireException POLICY_VIOLATION or OFFSET_OUT_OF_RANGE
    */
-  long deleteRecordsBefore(long beforeOffset) {
+  public long deleteRecordsBefore(long beforeOffset) {
     if (!config.deletes()) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,

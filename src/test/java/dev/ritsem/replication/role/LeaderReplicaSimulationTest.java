@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

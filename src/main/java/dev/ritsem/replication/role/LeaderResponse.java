@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import dev.ritsem.log.LogView;
 import dev.ritsem.model.OffsetAndEpoch;

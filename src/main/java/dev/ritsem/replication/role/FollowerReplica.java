@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
@@ -8,10 +8,10 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.replication.FollowerTruncation.Repair;
 import dev.ritsem.replication.peer.FollowedPartition;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
+import dev.ritsem.replication.role.FollowerTruncation.Repair;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import dev.ritsem.log.LogView;
 import dev.ritsem.model.TransactionEnd;
@@ -22,23 +22,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Small batches as clients send them. */
-final class Batches {
+public final class Batches {
   private static final long TIMESTAMP_MS = 1_700_000_000_000L;
 
   private Batches() {}
 
-  static ValidatedBatches of(String... values) {
+  public static ValidatedBatches of(String... values) {
     return from(new BatchBuilder(Compression.NONE), values);
   }
 
   /** A batch of an idempotent producer. */
-  static ValidatedBatches of(long producerId, int sequence, String... values) {
+  public static ValidatedBatches of(long producerId, int sequence, String... values) {
     return from(
         new BatchBuilder(Compression.NONE).producer(producerId, (short) 0, sequence), values);
   }
 
   /** A batch of a transaction. */
-  static ValidatedBatches transactional(
+  public static ValidatedBatches transactional(
       long producerId, int epoch, int sequence, String... values) {
     return from(
         new BatchBuilder(Compression.NONE)
@@ -48,13 +48,13 @@ final class Batches {
   }
 
   /** The first batch of a transaction, behind a guard, for all replicas. */
-  static AppendRequest guarded(ValidatedBatches batches, @Nullable VerificationGuard guard) {
+  public static AppendRequest guarded(ValidatedBatches batches, @Nullable VerificationGuard guard) {
     return new AppendRequest(
         batches, AppendRequest.ACKS_ALL, 30_000, AppendRequest.ANY_EPOCH, guard, (short) 0);
   }
 
   /** A marker. */
-  static AppendRequest end(
+  public static AppendRequest end(
       long producerId, int epoch, int coordinatorEpoch, boolean committed, int version) {
     return AppendRequest.ending(
         new TransactionEnd(producerId, (short) epoch, coordinatorEpoch, committed, (short) version),
@@ -63,16 +63,16 @@ final class Batches {
         AppendRequest.ANY_EPOCH);
   }
 
-  static AppendRequest leaderOnly(String... values) {
+  public static AppendRequest leaderOnly(String... values) {
     return new AppendRequest(of(values), (short) 1, 30_000);
   }
 
-  static AppendRequest allReplicas(String... values) {
+  public static AppendRequest allReplicas(String... values) {
     return new AppendRequest(of(values), AppendRequest.ACKS_ALL, 30_000);
   }
 
   /** The committed records of a log. */
-  static List<String> values(LogView log) {
+  public static List<String> values(LogView log) {
     List<String> values = new ArrayList<>();
     long offset = log.logStartOffset();
     while (offset < log.highWatermark()) {

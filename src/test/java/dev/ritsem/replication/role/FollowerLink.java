@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import dev.ritsem.replication.peer.FollowerFetchRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps what a follower requests. */
-final class FollowerLink implements FollowedPartition {
+public final class FollowerLink implements FollowedPartition {
   private @Nullable FollowerFetchRequest request;
 
   @Override
@@ -17,7 +17,7 @@ final class FollowerLink implements FollowedPartition {
   }
 
   /** The request that was sent since the last call, or null. */
-  @Nullable FollowerFetchRequest take() {
+  public @Nullable FollowerFetchRequest take() {
     FollowerFetchRequest sent = request;
     request = null;
     return sent;

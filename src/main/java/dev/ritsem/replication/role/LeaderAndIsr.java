@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeaderEpoch;

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import dev.ritsem.metadata.broker.BrokerEvent.BrokerRegistered;
 import dev.ritsem.metadata.broker.BrokerRegistration;
@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.UUID;
 
 /** What leaders of tests are built with, where the test is about something else. */
-final class Leaders {
-  static final long BROKER_EPOCH = 1;
-  static final IsrRules RULES = IsrRules.of(10_000);
+public final class Leaders {
+  public static final long BROKER_EPOCH = 1;
+  public static final IsrRules RULES = IsrRules.of(10_000);
 
   /** All registered brokers are active, with {@link #BROKER_EPOCH}. */
   static final IsrCandidates ALL_ACTIVE =
@@ -32,7 +32,7 @@ final class Leaders {
   private Leaders() {}
 
   /** A cluster that knows these brokers, each with {@link #BROKER_EPOCH}. */
-  static ClusterImage cluster(String clusterId, BrokerId... brokers) {
+  public static ClusterImage cluster(String clusterId, BrokerId... brokers) {
     ClusterImage image = ClusterImage.EMPTY.apply(new ClusterFormatted(clusterId));
     for (BrokerId id : brokers) {
       image =
@@ -45,7 +45,7 @@ final class Leaders {
   }
 
   /** A node that always holds its lease. */
-  static LeaderReplica.Node node(BrokerId self, Clock clock) {
+  public static LeaderReplica.Node node(BrokerId self, Clock clock) {
     return node(self, clock, LeadershipLease.ALWAYS);
   }
 

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.replication.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -7,7 +7,7 @@ import dev.ritsem.metadata.topic.IsrMember;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
-import dev.ritsem.replication.LeaderCore.Released;
+import dev.ritsem.replication.role.LeaderCore.Released;
 import dev.ritsem.testing.Seeds;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
  * during a round begin together after it. So each covers more records, and the flushes of a round
  * share commits of the file system's journal. Thread-safe.
  */
-final class FlushRounds {
+public final class FlushRounds {
   /**
    * @param start passes the flush to the threads that may block
    * @param eventLoop of the log

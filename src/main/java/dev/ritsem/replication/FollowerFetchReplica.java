@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Serves the fetch requests of followers on other brokers: reads the published view on the caller's
  * thread, and sends the owner of the log one message for each new fetch offset.
  */
-final class FollowerFetchReplica implements FollowerFetchTarget {
+public final class FollowerFetchReplica implements FollowerFetchTarget {
   private static final Logger logger = LoggerFactory.getLogger(FollowerFetchReplica.class);
 
   private final PartitionHandle partition;

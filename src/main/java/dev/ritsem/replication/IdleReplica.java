@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * state of the log can answer. The first request that needs more has the replica started, and waits
  * for the owner of the log. Thread-safe.
  */
-final class IdleReplica {
+public final class IdleReplica {
   private final ClosedLog log;
   private final Runnable start;
 
@@ -40,17 +40,17 @@ final class IdleReplica {
   /**
    * @param start requests the start of the replica
    */
-  IdleReplica(ClosedLog log, Runnable start) {
+  public IdleReplica(ClosedLog log, Runnable start) {
     this.log = log;
     this.start = start;
   }
 
-  ClosedLog log() {
+  public ClosedLog log() {
     return log;
   }
 
   /** This broker leads the partition in an epoch; null if it does not. */
-  void lead(@Nullable LeaderEpoch epoch) {
+  public void lead(@Nullable LeaderEpoch epoch) {
     View before = view;
     if (epoch == null) {
       view = null;
@@ -74,17 +74,17 @@ final class IdleReplica {
   }
 
   /** The replica starts now, whatever the reason. */
-  synchronized void begin() {
+  public synchronized void begin() {
     needed = true;
   }
 
   /** Whether something has requested the start. */
-  synchronized boolean isNeeded() {
+  public synchronized boolean isNeeded() {
     return needed;
   }
 
   /** Has the replica started. */
-  void need() {
+  public void need() {
     synchronized (this) {
       if (needed || ended) {
         return;
@@ -95,7 +95,7 @@ final class IdleReplica {
   }
 
   /** Complete when the replica has its role, or has failed. */
-  CompletableFuture<Void> whenOpen() {
+  public CompletableFuture<Void> whenOpen() {
     CompletableFuture<Void> result;
     synchronized (this) {
       if (opened == null) {

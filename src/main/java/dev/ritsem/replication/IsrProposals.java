@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * until the controller responds, because only the response says whether it was committed. Also
  * triggers the leaders' periodic check for lagging followers.
  */
-final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
+public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
   private static final Logger logger = LoggerFactory.getLogger(IsrProposals.class);
 
   /** How many partitions one request may name: far below what a message between nodes may hold. */
@@ -53,7 +53,7 @@ final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
           ErrorCode.STALE_BROKER_EPOCH,
           ErrorCode.UNKNOWN_SERVER_ERROR);
 
-  sealed interface Command {}
+  public sealed interface Command {}
 
   /** From a leader; answered with {@link PartitionCommand.IsrAnswered}. */
   record Propose(IsrProposal proposal, ActorRef<PartitionCommand> replyTo) implements Command {}
@@ -65,7 +65,7 @@ final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
    * The image names a controller of this epoch. A new controller has not received what was sent to
    * the one before, so the open proposals are sent again.
    */
-  record ControllerKnown(int epoch) implements Command {}
+  public record ControllerKnown(int epoch) implements Command {}
 
   private record CheckDue(IsrWatch watch) implements Command {}
 
@@ -109,7 +109,8 @@ final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
   }
 
   /** An exception in this actor is a broken invariant, so it is not restarted. */
-  static Behavior<Command> create(Controller controller, BrokerId self, LongSupplier brokerEpoch) {
+  public static Behavior<Command> create(
+      Controller controller, BrokerId self, LongSupplier brokerEpoch) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * cost nothing. Thread-safe: leaders add and remove themselves, {@link IsrProposals} triggers the
  * checks.
  */
-final class IsrWatch {
+public final class IsrWatch {
   private final Set<PartitionHandle> unsettled = ConcurrentHashMap.newKeySet();
 
   /** {@link IsrProposals} checks periodically; false only while it is empty. */
@@ -19,7 +19,7 @@ final class IsrWatch {
 
   private final ActorRef<IsrProposals.Command> proposals;
 
-  IsrWatch(ActorRef<IsrProposals.Command> proposals) {
+  public IsrWatch(ActorRef<IsrProposals.Command> proposals) {
     this.proposals = proposals;
   }
 
@@ -39,7 +39,7 @@ final class IsrWatch {
   }
 
   /** Lets each leader check its followers and the lease. */
-  void checkNow() {
+  public void checkNow() {
     for (PartitionHandle partition : unsettled) {
       partition.tellOwner(PartitionCommand.CheckFollowers.INSTANCE);
     }

@@ -5,8 +5,8 @@ import dev.ritsem.log.LogCompaction;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** The log directory of one replica, as the owner of the log needs it: {@link ReplicaDirectory}. */
-interface LogHome {
+/** The log directory of one replica, as the owner of the log needs it: {@code ReplicaDirectory}. */
+public interface LogHome {
   /**
    * Opens the log on another thread; creates it if there is none.
    *

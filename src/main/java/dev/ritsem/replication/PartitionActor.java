@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>After a disk error or a broken invariant the log is not touched again, and the replica is
  * offline until the node restarts.
  */
-final class PartitionActor extends AbstractBehavior<PartitionCommand> {
+public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
   /** Requests that may wait for the first role, or for a leadership; more are refused. */
   static final int STASHED_MAX = 1_000;
 
@@ -45,7 +45,7 @@ final class PartitionActor extends AbstractBehavior<PartitionCommand> {
    *
    * @param clean whether all records are flushed, so that the next start need not scan them
    */
-  record Closed(PartitionHandle partition, boolean clean) {}
+  public record Closed(PartitionHandle partition, boolean clean) {}
 
   /**
    * @param fetchBytesMax how much a follower fetches at once

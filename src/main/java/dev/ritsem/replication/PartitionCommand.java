@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The messages to a {@link PartitionActor}. */
-sealed interface PartitionCommand {
+public sealed interface PartitionCommand {
   // From the parent, PartitionReplica.
 
   /** Once: the log is being opened. Requests wait for it. */

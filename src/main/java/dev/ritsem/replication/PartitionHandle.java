@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe handle of a replica: the state that {@link PartitionActor} has published last, and
  * the way into that actor's mailbox.
  */
-final class PartitionHandle implements Partition {
+public final class PartitionHandle implements Partition {
   private static final long NOTHING_READABLE = -2L;
 
   private final TopicIdPartition id;
@@ -82,7 +82,7 @@ final class PartitionHandle implements Partition {
    * @param lease without it the replica is shown as offline: it may be out of date
    * @param metrics of the topic
    */
-  PartitionHandle(
+  public PartitionHandle(
       TopicIdPartition id,
       LogConfig config,
       LogHome home,
@@ -107,7 +107,7 @@ final class PartitionHandle implements Partition {
   }
 
   /** The same replica in another log directory. Its producers keep the order of their batches. */
-  PartitionHandle movedTo(LogHome other) {
+  public PartitionHandle movedTo(LogHome other) {
     return new PartitionHandle(id, status.config(), other, lease, metrics, refusedBatches);
   }
 
@@ -169,7 +169,7 @@ final class PartitionHandle implements Partition {
   }
 
   /** A compaction has found damaged records. */
-  void markUncleanable() {
+  public void markUncleanable() {
     uncleanable = true;
   }
 
@@ -211,7 +211,7 @@ final class PartitionHandle implements Partition {
   }
 
   /** The image makes this replica the leader; the role follows as soon as it is journaled. */
-  void assignedToLead(LeaderEpoch epoch) {
+  public void assignedToLead(LeaderEpoch epoch) {
     assignedEpoch = epoch;
   }
 
@@ -294,12 +294,12 @@ final class PartitionHandle implements Partition {
   }
 
   /** Has periodic work done, if the replica is there. */
-  void maintain(PartitionCommand.Maintenance task) {
+  public void maintain(PartitionCommand.Maintenance task) {
     tellOwner(new PartitionCommand.Maintain(task));
   }
 
   /** Begins a compaction of the log; nothing is begun if there is no log to compact now. */
-  CompletionStage<Optional<LogCompaction>> beginCleaning(
+  public CompletionStage<Optional<LogCompaction>> beginCleaning(
       CleanableLog target, CleanerLimits limits) {
     CompletableFuture<Optional<LogCompaction>> reply = new CompletableFuture<>();
     askOwner(new PartitionCommand.BeginCleaning(target, limits, reply));
@@ -307,7 +307,7 @@ final class PartitionHandle implements Partition {
   }
 
   /** Has a cleaned segment put in place; false if it comes too late. */
-  CompletionStage<Boolean> replace(CleanedSegment cleaned) {
+  public CompletionStage<Boolean> replace(CleanedSegment cleaned) {
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
     askOwner(new PartitionCommand.ReplaceSegments(cleaned, reply));
     return reply;
@@ -357,12 +357,12 @@ final class PartitionHandle implements Partition {
     return AppendResult.failed(error, message, now.leaderEpoch().value());
   }
 
-  LogHome home() {
+  public LogHome home() {
     return home;
   }
 
   /** The replica as other brokers' followers see it. */
-  FollowerFetchReplica fetchTarget() {
+  public FollowerFetchReplica fetchTarget() {
     return fetchTarget;
   }
 
@@ -370,7 +370,7 @@ final class PartitionHandle implements Partition {
     return waiters;
   }
 
-  ReplicaStatus status() {
+  public ReplicaStatus status() {
     return status;
   }
 
@@ -385,7 +385,7 @@ final class PartitionHandle implements Partition {
   }
 
   /** The replica has no actors, and no open log, until it is needed. */
-  void rest(IdleReplica state) {
+  public void rest(IdleReplica state) {
     closedLog = state.log();
     log = null;
     // In this order each request finds the old owner or the idle state.
@@ -394,21 +394,21 @@ final class PartitionHandle implements Partition {
   }
 
   /** See {@link IdleReplica}; null if it has a role or is offline. */
-  @Nullable IdleReplica idle() {
+  public @Nullable IdleReplica idle() {
     return status.idle();
   }
 
   /** The replica is copied to another log directory: its log stays open. */
-  void moves(boolean begins) {
+  public void moves(boolean begins) {
     moving = begins;
   }
 
-  boolean isMoving() {
+  public boolean isMoving() {
     return moving;
   }
 
   /** From now on requests are refused on the caller's thread. */
-  void goOffline(ErrorCode reason) {
+  public void goOffline(ErrorCode reason) {
     ReplicaStatus before = status;
     publish(ReplicaStatus.offline(before.leaderEpoch(), before.config(), reason));
     owner = null;
@@ -435,30 +435,30 @@ final class PartitionHandle implements Partition {
   }
 
   /** The log; null if it was never opened. */
-  @Nullable Log log() {
+  public @Nullable Log log() {
     return log;
   }
 
   /** The log for the checkpoint files; null if it has no files, or is being opened. */
-  @Nullable Checkpointed checkpointed() {
+  public @Nullable Checkpointed checkpointed() {
     Log open = log;
     ClosedLog closed = closedLog;
     return open != null || closed == null || closed.isUnwritten() ? open : closed;
   }
 
   /** Whether the log is closed in order, or has no files. */
-  boolean isAtRest() {
+  public boolean isAtRest() {
     return closedLog != null;
   }
 
   /** Whether the log has no files, because nothing has used it. */
-  boolean isUnwritten() {
+  public boolean isUnwritten() {
     ClosedLog closed = closedLog;
     return closed != null && closed.isUnwritten();
   }
 
   /** Whether the log is not open yet, and has not failed to be opened either. */
-  boolean isOpening() {
+  public boolean isOpening() {
     return log == null
         && closedLog == null
         && status.offlineReason() == ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -475,7 +475,7 @@ final class PartitionHandle implements Partition {
   }
 
   /** Publishes another configuration. */
-  void reconfigure(LogConfig config) {
+  public void reconfigure(LogConfig config) {
     ReplicaStatus now = status;
     if (!now.config().equals(config)) {
       status = now.with(config);

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * metadata image. It does not continue in the journaled role, because the controller may have
  * assigned another one meanwhile.
  */
-final class PartitionReplica
+public final class PartitionReplica
     extends EventSourcedBehavior<PartitionReplica.Command, ReplicaEvent, ReplicaState> {
   /** Part of the configuration: which journal and snapshot store keep the decisions. */
   static final String JOURNAL = "ritsem.journal";
@@ -48,35 +48,36 @@ final class PartitionReplica
   private static final int EVENTS_PER_SNAPSHOT = 100;
   private static final int SNAPSHOTS_KEPT = 1;
 
-  sealed interface Command {}
+  public sealed interface Command {}
 
   /** From the host, first: this only starts the actor. */
-  record Begin() implements Command {}
+  public record Begin() implements Command {}
 
   /** From the host: the node leaves the cluster. The supervisor has closed the log before. */
-  record Leave() implements Command {}
+  public record Leave() implements Command {}
 
   /** From the supervisor: the registration and configuration in the newest image. */
-  record Assign(Assignment assignment, LogConfig config) implements Command {}
+  public record Assign(Assignment assignment, LogConfig config) implements Command {}
 
   /**
    * From the supervisor: open the log, but take and keep no role, and journal nothing. The
    * registration is older than the broker's start or gone, or there is no leader and the replica
    * had no role since the start.
    */
-  record StayOut() implements Command {}
+  public record StayOut() implements Command {}
 
   /** From the supervisor: the replica was not used for long. */
-  record BecomeIdle() implements Command {}
+  public record BecomeIdle() implements Command {}
 
   /** From the supervisor: the log directory has failed. */
-  record GoOffline(String reason) implements Command {}
+  public record GoOffline(String reason) implements Command {}
 
   /** From the supervisor: flush, close, stop. */
-  record Close(ErrorCode reason, ActorRef<PartitionActor.Closed> replyTo) implements Command {}
+  public record Close(ErrorCode reason, ActorRef<PartitionActor.Closed> replyTo)
+      implements Command {}
 
   /** From the supervisor: the topic was deleted, or this replica was moved away. */
-  record Delete(ErrorCode reason) implements Command {}
+  public record Delete(ErrorCode reason) implements Command {}
 
   /** From the log's owner, once for each assigned role: it has taken the role or has failed. */
   record RoleSettled() implements Command {}
@@ -98,14 +99,14 @@ final class PartitionReplica
    *
    * @param node the parts that all replicas of the node share
    */
-  record Parts(PartitionHandle partition, Node node, DispatcherSelector loop) {}
+  public record Parts(PartitionHandle partition, Node node, DispatcherSelector loop) {}
 
   /**
    * What all replicas of a node share.
    *
    * @param fetchBytesMax how much a follower fetches at once
    */
-  record Node(
+  public record Node(
       LeaderReplica.Node leading,
       IsrWatch isrWatch,
       PeerLinks links,
@@ -149,7 +150,7 @@ final class PartitionReplica
     parts.node().listener().started(partition, context.getSelf());
   }
 
-  static Behavior<Command> create(Parts parts) {
+  public static Behavior<Command> create(Parts parts) {
     return Behaviors.setup(context -> new PartitionReplica(context, parts));
   }
 

@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** The receiver of what the actors of a replica report. Called on their threads; does not block. */
-interface ReplicaListener {
+public interface ReplicaListener {
   /** The replica's actor has started. */
   void started(PartitionHandle partition, ActorRef<PartitionReplica.Command> actor);
 

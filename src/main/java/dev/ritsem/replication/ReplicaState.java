@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param logStartOffset the highest journaled log start offset; decreases only if a truncation
  *     removes all records and the log begins at another offset
  */
-record ReplicaState(RoleState role, int partitionEpoch, long logStartOffset) {
-  static final ReplicaState INITIAL =
+public record ReplicaState(RoleState role, int partitionEpoch, long logStartOffset) {
+  public static final ReplicaState INITIAL =
       new ReplicaState(new Offline(LeaderEpoch.NONE), /* partitionEpoch= */ -1, 0L);
 
   LeaderEpoch leaderEpoch() {
@@ -25,7 +25,7 @@ record ReplicaState(RoleState role, int partitionEpoch, long logStartOffset) {
   }
 
   /** One of {@link Offline}, {@link Follower}, {@link Leader}. */
-  sealed interface RoleState {
+  public sealed interface RoleState {
     /** The leader epoch of the role; NONE before the first. */
     LeaderEpoch leaderEpoch();
   }
@@ -34,15 +34,15 @@ record ReplicaState(RoleState role, int partitionEpoch, long logStartOffset) {
   record Offline(LeaderEpoch leaderEpoch) implements RoleState {}
 
   /** Copies {@code leader}. */
-  record Follower(LeaderEpoch leaderEpoch, BrokerId leader) implements RoleState {}
+  public record Follower(LeaderEpoch leaderEpoch, BrokerId leader) implements RoleState {}
 
   /**
    * Leads.
    *
    * @param isr the in-sync replicas when it began to, this broker among them
    */
-  record Leader(LeaderEpoch leaderEpoch, List<BrokerId> isr) implements RoleState {
-    Leader {
+  public record Leader(LeaderEpoch leaderEpoch, List<BrokerId> isr) implements RoleState {
+    public Leader {
       isr = List.copyOf(isr);
     }
   }
@@ -53,13 +53,13 @@ record ReplicaState(RoleState role, int partitionEpoch, long logStartOffset) {
    * @param leader the leader, or null if there is none
    * @param replicas the replicas of the partition
    */
-  record Assignment(
+  public record Assignment(
       @Nullable BrokerId leader,
       LeaderEpoch leaderEpoch,
       int partitionEpoch,
       List<BrokerId> replicas,
       List<BrokerId> isr) {
-    Assignment {
+    public Assignment {
       replicas = List.copyOf(replicas);
       isr = List.copyOf(isr);
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param guards of a leader; else null
  * @param idle from the time when the replica becomes idle until it has a role again; else null
  */
-record ReplicaStatus(
+public record ReplicaStatus(
     Role role,
     LeaderEpoch leaderEpoch,
     @Nullable Log log,

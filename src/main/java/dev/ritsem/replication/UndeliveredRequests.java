@@ -17,11 +17,11 @@ import java.util.Optional;
  * such messages as dead letters, to which this actor subscribes. Otherwise their senders would wait
  * without end, and the records of a leader's response would not be released.
  */
-final class UndeliveredRequests {
+public final class UndeliveredRequests {
   private UndeliveredRequests() {}
 
   /** Answers all messages that become dead letters after this call. */
-  static void listen(ActorSystem<?> system) {
+  public static void listen(ActorSystem<?> system) {
     ActorRef<SuppressedDeadLetter> listener =
         system.systemActorOf(create(), "undelivered-appends", Props.empty());
     Adapter.toClassic(system)

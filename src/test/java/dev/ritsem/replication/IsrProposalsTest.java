@@ -13,6 +13,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
+import dev.ritsem.replication.hosting.TestController;
 import dev.ritsem.testing.TestActors;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

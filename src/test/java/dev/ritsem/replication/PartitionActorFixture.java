@@ -12,6 +12,7 @@ import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
+import dev.ritsem.replication.hosting.FaultyDisk;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.AppendOutcomes;
 import dev.ritsem.replication.role.LeaderAndIsr;

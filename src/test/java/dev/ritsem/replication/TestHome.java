@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A home that has one log, opened by the test. */
-record TestHome(@Nullable CompletionStage<Log> log) implements LogHome {
+public record TestHome(@Nullable CompletionStage<Log> log) implements LogHome {
   @Override
   public CompletionStage<Log> open(PartitionHandle partition, ReplicaState decided) {
     if (log == null) {

@@ -46,7 +46,7 @@ public final class TestLoops implements AfterEachCallback {
     stop();
   }
 
-  void stop() {
+  public void stop() {
     loops.forEach(ExecutorService::shutdown);
   }
 }

@@ -6,7 +6,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.Behaviors;
-import dev.ritsem.replication.LogDirectoryFailed;
+import dev.ritsem.replication.hosting.LogDirectoryFailed;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,0 +1,266 @@
+package dev.ritsem.replication.hosting;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Props;
+import dev.ritsem.config.Settings;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.log.directory.LogDirectory;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.metadata.controller.Controller;
+import dev.ritsem.metadata.image.ImagePublisher;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.Clock;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.LeadershipLease;
+import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.BrokerTopicMetrics;
+import dev.ritsem.replication.IsrProposals;
+import dev.ritsem.replication.IsrWatch;
+import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.PartitionReplica;
+import dev.ritsem.replication.ReplicaListener;
+import dev.ritsem.replication.Replicas;
+import dev.ritsem.replication.ReplicationSettings;
+import dev.ritsem.replication.UndeliveredRequests;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
+import dev.ritsem.replication.dispatch.BoundedExecutor;
+import dev.ritsem.replication.peer.FollowerFetchTargets;
+import dev.ritsem.replication.peer.PeerLinks;
+import dev.ritsem.replication.role.IsrCandidates;
+import dev.ritsem.replication.role.IsrRules;
+import dev.ritsem.replication.role.LeaderReplica;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The replicas of a running node. */
+public final class LocalReplicas implements Replicas {
+  private final ReplicaRegistry registry;
+  private final ActorRef<ReplicaSupervisor.Command> supervisor;
+  private final CompletableFuture<Done> ready;
+  private final List<ReplicaDirectory> directories;
+  private final List<Path> offlineDirectories;
+  private final CompletableFuture<Done> closed = new CompletableFuture<>();
+  private final ImagePublisher.Subscription subscription;
+
+  private LocalReplicas(
+      ReplicaRegistry registry,
+      ActorRef<ReplicaSupervisor.Command> supervisor,
+      ActorRef<IsrProposals.Command> proposals,
+      CompletableFuture<Done> ready,
+      List<ReplicaDirectory> directories,
+      List<Path> offlineDirectories,
+      ImagePublisher images) {
+    this.registry = registry;
+    this.supervisor = supervisor;
+    this.ready = ready;
+    this.directories = directories;
+    this.offlineDirectories = offlineDirectories;
+    this.subscription =
+        images.subscribe(
+            image -> {
+              supervisor.tell(new ReplicaSupervisor.ImageChanged(images::current));
+              proposals.tell(new IsrProposals.ControllerKnown(image.controllerEpoch()));
+            });
+  }
+
+  /**
+   * The parts of a node that its replicas need.
+   *
+   * @param self this broker
+   * @param settings the node's settings as they are now
+   * @param disk on which the directories lie
+   * @param directories open and locked; closed by {@link Replicas#close}
+   * @param offlineDirectories directories that were unusable when the node started
+   * @param images the metadata images, which assign replicas to this broker
+   * @param eventLoops how many loops the system's {@link
+   *     dev.ritsem.replication.dispatch.EventLoopsSetup} has; replicas are spread over them
+   * @param lease required to acknowledge, to read, and to remove stray replicas
+   * @param links to the brokers whose partitions are followed here
+   * @param controller decides on proposed ISRs
+   * @param brokerEpoch of this broker's registration in its present life; -1 before that. While the
+   *     image has another one, this broker does not become leader
+   * @param host where the replicas' actors live
+   */
+  public record Parts(
+      BrokerId self,
+      Supplier<Settings> settings,
+      Clock clock,
+      Disk disk,
+      List<LogDirectory> directories,
+      List<Path> offlineDirectories,
+      ImagePublisher images,
+      int eventLoops,
+      LeadershipLease lease,
+      PeerLinks links,
+      Controller controller,
+      LongSupplier brokerEpoch,
+      ReplicaHost host) {
+    public Parts {
+      directories = List.copyOf(directories);
+      offlineDirectories = List.copyOf(offlineDirectories);
+    }
+  }
+
+  /**
+   * Starts following the images. The system must have been started with {@link
+   * ActorDispatchers#config}, {@link dev.ritsem.replication.ReplicaEventSerializer#config}, an
+   * {@link dev.ritsem.replication.dispatch.EventLoopsSetup} and the plugins {@code ritsem.journal}
+   * and {@code ritsem.snapshots}.
+   */
+  public static Replicas start(ActorSystem<?> system, Parts parts) {
+    Executor blockingIo = system.dispatchers().lookup(ActorDispatchers.blockingIo());
+    ReplicaRegistry registry = new ReplicaRegistry();
+    CompletableFuture<Done> ready = new CompletableFuture<>();
+    UndeliveredRequests.listen(system);
+    ActorRef<IsrProposals.Command> proposals =
+        system.systemActorOf(
+            IsrProposals.create(parts.controller(), parts.self(), parts.brokerEpoch()),
+            "isr-proposals",
+            Props.empty());
+    IsrWatch isrWatch = new IsrWatch(proposals);
+    parts.lease().onLapse(isrWatch::checkNow);
+    LogDirectoryPlacement placement = placement(parts, blockingIo);
+    ActorRef<ReplicaSupervisor.Command> supervisor =
+        system.systemActorOf(
+            ReplicaSupervisor.create(
+                new ReplicaSupervisor.Parts(
+                    parts.self(),
+                    parts.settings(),
+                    placement,
+                    registry,
+                    parts.host(),
+                    parts.brokerEpoch(),
+                    parts.lease(),
+                    parts.controller(),
+                    listener -> node(parts, isrWatch, blockingIo, listener),
+                    blockingIo,
+                    parts.eventLoops(),
+                    ready)),
+            "replicas",
+            Props.empty());
+    return new LocalReplicas(
+        registry,
+        supervisor,
+        proposals,
+        ready,
+        placement.directories(),
+        parts.offlineDirectories(),
+        parts.images());
+  }
+
+  private static PartitionReplica.Node node(
+      Parts parts, IsrWatch isrWatch, Executor blockingIo, ReplicaListener listener) {
+    Settings settings = parts.settings().get();
+    return new PartitionReplica.Node(
+        new LeaderReplica.Node(
+            parts.self(),
+            parts.clock(),
+            parts.lease(),
+            IsrRules.of(settings.get(ReplicationSettings.LAG_TIME_MAX_MS)),
+            IsrCandidates.in(parts.images()::current),
+            parts.brokerEpoch()),
+        isrWatch,
+        parts.links(),
+        settings.get(ReplicationSettings.FETCH_BYTES_MAX),
+        blockingIo,
+        listener);
+  }
+
+  private static LogDirectoryPlacement placement(Parts parts, Executor blockingIo) {
+    int openersMax = parts.settings().get().get(LogSettings.RECOVERY_THREADS_PER_DATA_DIR);
+    List<ReplicaDirectory> homes =
+        parts.directories().stream()
+            .map(
+                directory ->
+                    new ReplicaDirectory(
+                        directory,
+                        parts.disk(),
+                        parts.clock(),
+                        new BoundedExecutor(blockingIo, openersMax),
+                        parts.directories().stream().filter(one -> one != directory).toList(),
+                        !parts.offlineDirectories().isEmpty()))
+            .toList();
+    return new LogDirectoryPlacement(
+        parts.self(), homes, path -> LogSettings.isCordoned(parts.settings().get(), path));
+  }
+
+  @Override
+  public @Nullable Partition find(TopicPartition topicPartition) {
+    return registry.find(topicPartition);
+  }
+
+  @Override
+  public @Nullable Partition find(TopicId topicId, int partition) {
+    return registry.find(topicId, partition);
+  }
+
+  @Override
+  public FollowerFetchTargets followerFetchTargets() {
+    return (topicId, partition) -> {
+      PartitionHandle found = registry.find(topicId, partition);
+      return found == null ? null : found.fetchTarget();
+    };
+  }
+
+  @Override
+  public Collection<? extends Partition> all() {
+    return registry.all();
+  }
+
+  @Override
+  public BrokerTopicMetrics metrics() {
+    return registry.metricsOfAllTopics();
+  }
+
+  @Override
+  public boolean isOffline(Path logDirectory) {
+    return offlineDirectories.contains(logDirectory)
+        || directories.stream().anyMatch(one -> one.path().equals(logDirectory) && one.hasFailed());
+  }
+
+  @Override
+  public Collection<TopicPartition> withoutFiles(Path logDirectory) {
+    return registry.all().stream()
+        .filter(one -> one.isUnwritten() || one.isOpening())
+        .filter(one -> one.home() instanceof ReplicaDirectory at && at.path().equals(logDirectory))
+        .map(one -> one.id().topicPartition())
+        .toList();
+  }
+
+  @Override
+  public CompletionStage<ErrorCode> move(TopicPartition partition, Path logDirectory) {
+    CompletableFuture<ErrorCode> reply = new CompletableFuture<>();
+    supervisor.tell(new ReplicaSupervisor.MoveReplica(partition, logDirectory, reply));
+    return reply;
+  }
+
+  @Override
+  public CompletionStage<Done> ready() {
+    return ready.copy();
+  }
+
+  @Override
+  public CompletionStage<Done> following(long imageVersion) {
+    CompletableFuture<Done> done = new CompletableFuture<>();
+    supervisor.tell(new ReplicaSupervisor.AwaitImage(imageVersion, done));
+    return done;
+  }
+
+  @Override
+  public CompletionStage<Done> close() {
+    subscription.cancel();
+    supervisor.tell(new ReplicaSupervisor.Shutdown(closed));
+    return closed.copy();
+  }
+}

@@ -1,0 +1,157 @@
+package dev.ritsem.replication.hosting;
+
+import dev.ritsem.log.directory.PartitionDirectory;
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TopicPartition;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the log directory of each replica. A replica stays where its files are; a new one goes
+ * where the fewest are, but not to a cordoned directory (KIP-1066) while there is another one.
+ * Owned by one thread.
+ */
+final class LogDirectoryPlacement {
+  /** Bounds the memory that clients can use. */
+  private static final int WANTED_MAX = 100_000;
+
+  private final BrokerId self;
+  private final List<ReplicaDirectory> directories;
+  private final Predicate<Path> isCordoned;
+  private final Map<TopicIdPartition, ReplicaDirectory> placed = new HashMap<>();
+
+  /** Directories that clients have chosen for partitions without a replica here. */
+  private final Map<TopicPartition, ReplicaDirectory> wanted = new HashMap<>();
+
+  /** The number of {@link #placed} replicas per directory. */
+  private final Map<ReplicaDirectory, Integer> counts = new HashMap<>();
+
+  LogDirectoryPlacement(
+      BrokerId self, List<ReplicaDirectory> directories, Predicate<Path> isCordoned) {
+    this.self = self;
+    this.directories = List.copyOf(directories);
+    this.isCordoned = isCordoned;
+  }
+
+  List<ReplicaDirectory> directories() {
+    return directories;
+  }
+
+  /** The directory with this path; null if the node has none. */
+  @Nullable ReplicaDirectory find(Path path) {
+    return directories.stream()
+        .filter(one -> one.path().toAbsolutePath().equals(path))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Whether a directory gets no new replicas. */
+  boolean isCordoned(ReplicaDirectory directory) {
+    return isCordoned.test(directory.path());
+  }
+
+  /** Whether a directory has failed, now or before the node started. */
+  boolean isAnyOffline() {
+    return directories.stream().anyMatch(one -> one.hasFailed() || one.lacksOthers());
+  }
+
+  boolean allHaveFailed() {
+    return directories.stream().allMatch(ReplicaDirectory::hasFailed);
+  }
+
+  /** The directory of a replica, chosen now if it has none. */
+  ReplicaDirectory place(TopicIdPartition id) {
+    ReplicaDirectory known = placed.get(id);
+    if (known != null) {
+      return known;
+    }
+    ReplicaDirectory chosen = choose(id);
+    placed.put(id, chosen);
+    counts.merge(chosen, 1, Integer::sum);
+    return chosen;
+  }
+
+  private ReplicaDirectory choose(TopicIdPartition id) {
+    for (ReplicaDirectory directory : directories) {
+      if (directory.holds(id)) {
+        return directory;
+      }
+    }
+    for (ReplicaDirectory directory : directories) {
+      if (directory.holdsUnconfirmed(id.topicPartition())) {
+        return directory;
+      }
+    }
+    ReplicaDirectory chosen = wanted.remove(id.topicPartition());
+    if (chosen != null && !chosen.hasFailed() && !isCordoned(chosen)) {
+      return chosen;
+    }
+    // If all directories have failed, any of them takes the replica offline.
+    return directories.stream()
+        .filter(directory -> !directory.hasFailed())
+        .min(
+            Comparator.comparing(this::isCordoned)
+                .thenComparing(directory -> counts.getOrDefault(directory, 0)))
+        .orElse(directories.get(0));
+  }
+
+  /** A replica that is created later goes to this directory. */
+  void want(TopicPartition partition, ReplicaDirectory directory) {
+    if (wanted.size() < WANTED_MAX) {
+      wanted.put(partition, directory);
+    }
+  }
+
+  /** The replica was moved. */
+  void moved(TopicIdPartition id, ReplicaDirectory to) {
+    forget(id);
+    placed.put(id, to);
+    counts.merge(to, 1, Integer::sum);
+  }
+
+  void forget(TopicIdPartition id) {
+    ReplicaDirectory at = placed.remove(id);
+    if (at != null) {
+      counts.merge(at, -1, Integer::sum);
+    }
+  }
+
+  /**
+   * Partition directories that are not replicas of this broker any more, because the topic was
+   * deleted or the replica was moved while the node was down.
+   *
+   * <p>The image must belong to the directory's cluster. An image without any topic, beside a
+   * directory full of them, means lost metadata, not deleted topics. A topic id without a checksum
+   * may be corrupt: then only the directory's name counts, and if this broker has a replica of that
+   * name, the files belong to it.
+   */
+  List<PartitionDirectory> strays(ReplicaDirectory directory, ClusterImage image) {
+    if (!image.clusterId().equals(directory.clusterId()) || TopicsImage.of(image).size() == 0) {
+      return List.of();
+    }
+    return directory.found().stream().filter(found -> isStray(found, image)).toList();
+  }
+
+  private boolean isStray(PartitionDirectory found, ClusterImage image) {
+    if (found.topicId().isEmpty()) {
+      return false;
+    }
+    TopicImage topic =
+        found.isUnconfirmed()
+            ? TopicsImage.of(image).find(found.partition().topic())
+            : TopicsImage.of(image).find(found.topicId().get().id());
+    PartitionRegistration registration =
+        topic == null ? null : topic.partition(found.partition().partition());
+    return registration == null || !registration.hasReplica(self);
+  }
+}

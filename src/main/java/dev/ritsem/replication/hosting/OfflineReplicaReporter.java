@@ -1,0 +1,174 @@
+package dev.ritsem.replication.hosting;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.metadata.broker.BrokerRegistration;
+import dev.ritsem.metadata.broker.BrokersImage;
+import dev.ritsem.metadata.controller.Controller;
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.PartitionRef;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicRequest;
+import dev.ritsem.metadata.topic.TopicRequest.ReportOfflineReplicas;
+import dev.ritsem.metadata.topic.TopicRequest.ReportOnlineReplicas;
+import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.TopicIdPartition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports this broker's offline replicas to the controller, so that other brokers lead their
+ * partitions, and those that are in use again. Repeats the report until the metadata image contains
+ * it, also after a change of the controller or a new registration of this broker.
+ */
+final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReporter.Command> {
+  private static final Logger logger = LoggerFactory.getLogger(OfflineReplicaReporter.class);
+
+  /** How many partitions one report may name: far below what a message between nodes may hold. */
+  private static final int PARTITIONS_PER_REPORT_MAX = 1_000;
+
+  private static final Duration RETRY_DELAY_MIN = Duration.ofMillis(200);
+
+  /** Reached if the controller's own journal lies on the disk that has failed. */
+  private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(30);
+
+  sealed interface Command {}
+
+  /**
+   * From the supervisor, whenever one of them has changed: the replicas and the newest image.
+   *
+   * @param returned replicas that were offline and are not any more
+   */
+  record Offline(Set<TopicIdPartition> replicas, Set<TopicIdPartition> returned, ClusterImage image)
+      implements Command {
+    Offline {
+      replicas = Set.copyOf(replicas);
+      returned = Set.copyOf(returned);
+    }
+  }
+
+  private record Answered(@Nullable Throwable fault) implements Command {}
+
+  private record RetryDue() implements Command {}
+
+  private final Controller controller;
+  private final BrokerId self;
+  private final LongSupplier brokerEpoch;
+  private final TimerScheduler<Command> timers;
+  private Offline known = new Offline(Set.of(), Set.of(), ClusterImage.EMPTY);
+
+  /** A report is in flight or will be repeated. */
+  private boolean reporting;
+
+  private Duration retryDelay = RETRY_DELAY_MIN;
+
+  private OfflineReplicaReporter(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Controller controller,
+      BrokerId self,
+      LongSupplier brokerEpoch) {
+    super(context);
+    this.timers = timers;
+    this.controller = controller;
+    this.self = self;
+    this.brokerEpoch = brokerEpoch;
+  }
+
+  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  static Behavior<Command> create(Controller controller, BrokerId self, LongSupplier brokerEpoch) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new OfflineReplicaReporter(context, timers, controller, self, brokerEpoch)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Offline.class, this::onOffline)
+        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(RetryDue.class, message -> onRetryDue())
+        .build();
+  }
+
+  private Behavior<Command> onOffline(Offline offline) {
+    known = offline;
+    report();
+    return this;
+  }
+
+  private void report() {
+    long epoch = brokerEpoch.getAsLong();
+    BrokerRegistration registered = BrokersImage.of(known.image()).find(self);
+    if (reporting || registered == null || registered.epoch() != epoch) {
+      return;
+    }
+    List<PartitionRef> failed = replicasThatAre(false, known.replicas());
+    List<PartitionRef> returned = replicasThatAre(true, known.returned());
+    if (!failed.isEmpty()) {
+      report(new ReportOfflineReplicas(self, epoch, failed));
+    } else if (!returned.isEmpty()) {
+      report(new ReportOnlineReplicas(self, epoch, returned));
+    }
+  }
+
+  private void report(TopicRequest<BrokerRegistration> request) {
+    reporting = true;
+    getContext().pipeToSelf(controller.ask(request), (registration, fault) -> new Answered(fault));
+  }
+
+  /** Those of some replicas that the image has as reported offline, or does not have so. */
+  private List<PartitionRef> replicasThatAre(
+      boolean reportedOffline, Set<TopicIdPartition> replicas) {
+    return replicas.stream()
+        .filter(id -> isIn(id, reportedOffline))
+        .limit(PARTITIONS_PER_REPORT_MAX)
+        .map(id -> new PartitionRef(id.topicId(), id.partition()))
+        .toList();
+  }
+
+  private boolean isIn(TopicIdPartition id, boolean reportedOffline) {
+    TopicImage topic = TopicsImage.of(known.image()).find(id.topicId());
+    PartitionRegistration partition = topic == null ? null : topic.partition(id.partition());
+    return partition != null
+        && partition.hasReplica(self)
+        && partition.isReportedOffline(self, BrokersImage.of(known.image())) == reportedOffline;
+  }
+
+  private Behavior<Command> onAnswered(Answered answered) {
+    if (answered.fault() == null) {
+      retryDelay = RETRY_DELAY_MIN;
+    } else {
+      logger.info(
+          "Cannot report offline replicas to the controller ({}); trying again in {} ms",
+          answered.fault().toString(),
+          retryDelay.toMillis());
+    }
+    // After a success too: the image that has the report may still be on its way.
+    timers.startSingleTimer(new RetryDue(), retryDelay);
+    if (answered.fault() != null) {
+      Duration doubled = retryDelay.multipliedBy(2);
+      retryDelay = doubled.compareTo(RETRY_DELAY_MAX) < 0 ? doubled : RETRY_DELAY_MAX;
+    }
+    return this;
+  }
+
+  private Behavior<Command> onRetryDue() {
+    reporting = false;
+    report();
+    return this;
+  }
+}

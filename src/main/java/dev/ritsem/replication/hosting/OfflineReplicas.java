@@ -1,0 +1,149 @@
+package dev.ritsem.replication.hosting;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import dev.ritsem.log.disk.BrokenLogException;
+import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.model.CompletionCause;
+import dev.ritsem.model.FileFaults;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.hosting.DirectoryProbes.Fault;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replicas of this broker that have failed: until they are opened again they get no role, and
+ * other brokers lead. Mostly that is at the next start. Finds out whether a fault is one of a
+ * replica or of its log directory. Used on the supervisor's thread only.
+ */
+final class OfflineReplicas {
+  private static final Logger logger = LoggerFactory.getLogger(OfflineReplicas.class);
+
+  private final ActorContext<ReplicaSupervisor.Command> supervisor;
+  private final Executor blockingIo;
+  private final ActorRef<OfflineReplicaReporter.Command> reporter;
+  private final DirectoryProbes probes = new DirectoryProbes(this::probe);
+  private final Set<TopicIdPartition> offline = new HashSet<>();
+
+  /** Replicas that are being opened again. For other brokers they are still offline. */
+  private final Set<TopicIdPartition> returning = new HashSet<>();
+
+  /** Replicas that are in use again, of which the controller may not know it. */
+  private final Set<TopicIdPartition> returned = new HashSet<>();
+
+  private ClusterImage image = ClusterImage.EMPTY;
+
+  OfflineReplicas(
+      ActorContext<ReplicaSupervisor.Command> supervisor,
+      Executor blockingIo,
+      ActorRef<OfflineReplicaReporter.Command> reporter) {
+    this.supervisor = supervisor;
+    this.blockingIo = blockingIo;
+    this.reporter = reporter;
+  }
+
+  boolean contains(TopicIdPartition id) {
+    return offline.contains(id);
+  }
+
+  /** Reports replicas as offline, for any reason. */
+  void add(Collection<TopicIdPartition> failed) {
+    offline.addAll(failed);
+    returning.removeAll(failed);
+    returned.removeAll(failed);
+    report();
+  }
+
+  private void report() {
+    Set<TopicIdPartition> unusable = new HashSet<>(offline);
+    unusable.addAll(returning);
+    reporter.tell(new OfflineReplicaReporter.Offline(unusable, returned, image));
+  }
+
+  /** A failed replica is being opened again, and can get a role. */
+  void reopened(TopicIdPartition id) {
+    offline.remove(id);
+    returning.add(id);
+  }
+
+  /** A replica has its role. Returns whether it had failed before. */
+  boolean settled(TopicIdPartition id) {
+    if (!returning.remove(id)) {
+      return false;
+    }
+    returned.add(id);
+    report();
+    return true;
+  }
+
+  /** Removes a deleted replica. */
+  void remove(TopicIdPartition id) {
+    offline.remove(id);
+    returning.remove(id);
+    returned.remove(id);
+  }
+
+  void follow(ClusterImage newest) {
+    image = newest;
+    if (!offline.isEmpty() || !returning.isEmpty() || !returned.isEmpty()) {
+      report();
+    }
+  }
+
+  /** Logs the failure of a replica after the probe of its directory. */
+  void explain(PartitionHandle replica, String what, @Nullable Throwable fault) {
+    Throwable cause = CompletionCause.ofNullable(fault);
+    Fault explained = new Fault(replica, what, cause);
+    if ((cause instanceof LogIoException || cause instanceof BrokenLogException)
+        && replica.home() instanceof ReplicaDirectory directory) {
+      probes.add(directory, explained);
+    } else {
+      say(explained);
+    }
+  }
+
+  /** An operation on the files of a directory itself has failed. */
+  void suspect(ReplicaDirectory directory, String what, Throwable fault) {
+    if (!FileFaults.isPassing(fault)) {
+      probes.add(directory, new Fault(null, what, fault));
+    }
+  }
+
+  private void probe(ReplicaDirectory directory, List<Fault> faults) {
+    supervisor.pipeToSelf(
+        CompletableFuture.runAsync(directory::probe, blockingIo),
+        (nothing, broken) ->
+            new ReplicaSupervisor.DirectoryProbed(
+                directory,
+                faults,
+                FileFaults.isPassing(broken) ? null : CompletionCause.ofNullable(broken)));
+  }
+
+  /** Processes the result of a probe, after the supervisor has processed a failed directory. */
+  void probed(ReplicaSupervisor.DirectoryProbed probed) {
+    if (probed.broken() == null) {
+      probed.faults().stream().filter(fault -> fault.replica() != null).forEach(this::say);
+    } else {
+      logger.error(
+          "Log directory {} has failed ({}); its partitions are offline until the node restarts",
+          probed.directory().path(),
+          probed.faults().get(0).subject(),
+          probed.broken());
+    }
+    probes.ended(probed.directory());
+  }
+
+  private void say(Fault fault) {
+    logger.error(
+        "{}; the replica is offline until the node restarts", fault.subject(), fault.cause());
+  }
+}

@@ -1,0 +1,280 @@
+package dev.ritsem.replication.hosting;
+
+import dev.ritsem.log.ClosedLog;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.directory.PartitionDirectory;
+import dev.ritsem.metadata.broker.BrokerRegistration;
+import dev.ritsem.metadata.broker.BrokersImage;
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.PartitionReplica;
+import dev.ritsem.replication.ReplicaState.Assignment;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives this broker's replicas the roles of the metadata image: starts, assigns and deletes them.
+ * Used on the supervisor's thread only.
+ */
+final class ReplicaAssigner implements LocalReplicaChanges.Listener {
+  private static final Logger logger = LoggerFactory.getLogger(ReplicaAssigner.class);
+
+  private final ReplicaSupervisor.Parts parts;
+  private final HostedReplicas replicas;
+  private final SettlingReplicas settling;
+  private final OfflineReplicas offline;
+  private final DirectoryChanges directoryChanges;
+  private final Reopenings reopenings;
+  private final IdleReplicas idle;
+  private final LocalReplicaChanges changes;
+  private ClusterImage image = ClusterImage.EMPTY;
+
+  /** Partitions that the metadata do not have here were set aside. */
+  private boolean tidied;
+
+  ReplicaAssigner(
+      ReplicaSupervisor.Parts parts,
+      HostedReplicas replicas,
+      IdleReplicas idle,
+      SettlingReplicas settling,
+      OfflineReplicas offline,
+      DirectoryChanges directoryChanges,
+      Reopenings reopenings) {
+    this.parts = parts;
+    this.replicas = replicas;
+    this.idle = idle;
+    this.settling = settling;
+    this.offline = offline;
+    this.directoryChanges = directoryChanges;
+    this.reopenings = reopenings;
+    this.changes = new LocalReplicaChanges(parts.self(), parts.settings(), this);
+  }
+
+  void follow(ClusterImage next) {
+    image = next;
+    changes.follow(image);
+  }
+
+  /** Version of the image whose roles the replicas get; 0 before the first one. */
+  long version() {
+    return image.version();
+  }
+
+  /**
+   * Removes replicas that the image no longer assigns to this broker, and sets partitions aside
+   * that it does not know. Only with the lease: the images that a node starts with may be old, and
+   * a replica may have been moved away and back since.
+   */
+  void removeStrayReplicasOnce() {
+    if (tidied || image.version() == 0 || !parts.lease().held()) {
+      return;
+    }
+    tidied = true;
+    Set<TopicIdPartition> known = new HashSet<>(replicas.ids());
+    known.addAll(idle.ids());
+    for (TopicIdPartition id : known) {
+      TopicImage topic = TopicsImage.of(image).find(id.topicId());
+      PartitionRegistration registration = topic == null ? null : topic.partition(id.partition());
+      if (registration == null || !registration.hasReplica(parts.self())) {
+        deleted(id);
+      }
+    }
+    for (ReplicaDirectory directory : parts.placement().directories()) {
+      for (PartitionDirectory stray : parts.placement().strays(directory, image)) {
+        if (!replicas.isDeleting(stray.partition())) {
+          setAside(directory, stray);
+        }
+      }
+    }
+  }
+
+  private static void setAside(ReplicaDirectory directory, PartitionDirectory stray) {
+    directory
+        .setAsideLater(stray)
+        .exceptionally(
+            fault -> {
+              logger.warn("Cannot set the stray partition {} aside", stray.path(), fault);
+              return null;
+            });
+  }
+
+  @Override
+  public void changed(TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
+    if (registration.hasReplica(parts.self())) {
+      assign(id, registration, config);
+    } else if (tidied) {
+      deleted(id);
+    } else {
+      // It stays until removeStrayReplicasOnce, without a role.
+      PartitionHandle needed = idle.leadNoMore(id);
+      HostedReplica replica = needed == null ? replicas.find(id) : replicas.start(needed);
+      if (replica != null && !isClosing(id.topicPartition())) {
+        stayOut(replica);
+      }
+    }
+  }
+
+  /**
+   * Whether a log is being closed, to be opened again or not. Its replica, and a newer topic's of
+   * the same name, get their roles afterwards: see {@link #reopen}, {@link #reopenAfterFault} and
+   * {@link #followAgain}.
+   */
+  private boolean isClosing(TopicPartition partition) {
+    return directoryChanges.contains(partition)
+        || idle.isClosing(partition)
+        || reopenings.isClosing(partition);
+  }
+
+  private void stayOut(HostedReplica replica) {
+    settling.begin(replica.partition());
+    replica.tell(new PartitionReplica.StayOut());
+  }
+
+  private void assign(TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
+    // One that has failed is not started again.
+    if (offline.contains(id)
+        || replicas.isDeleting(id.topicPartition())
+        || isClosing(id.topicPartition())) {
+      return;
+    }
+    // A replica that only starts has no role to end. Journaling that for all replicas would delay
+    // the start of a cluster.
+    HostedReplica running = replicas.find(id);
+    if (running == null && staysIdle(id, registration, config)) {
+      return;
+    }
+    boolean hasNoRole = registration.leader() == null && running == null;
+    HostedReplica replica = running == null ? start(id, registration, config) : running;
+    if (hasNoRole || (registration.isLedBy(parts.self()) && !isCurrentRegistration())) {
+      stayOut(replica);
+      return;
+    }
+    settling.begin(replica.partition());
+    if (registration.isLedBy(parts.self())) {
+      replica.partition().assignedToLead(new LeaderEpoch(registration.leaderEpoch()));
+    }
+    Assignment assignment =
+        new Assignment(
+            registration.leader(),
+            new LeaderEpoch(registration.leaderEpoch()),
+            registration.partitionEpoch(),
+            registration.replicas(),
+            registration.isr());
+    replica.tell(new PartitionReplica.Assign(assignment, config));
+  }
+
+  /** Whether the replica needs no actor yet: see {@link IdleReplicas}. */
+  private boolean staysIdle(
+      TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
+    if (!idle.contains(id)) {
+      ClosedLog log = idle.logOf(id, registration, config);
+      if (log == null) {
+        return false;
+      }
+      idle.add(newHandle(id, config), log);
+    }
+    return idle.follow(
+        id, registration, config, registration.isLedBy(parts.self()) && isCurrentRegistration());
+  }
+
+  private PartitionHandle newHandle(TopicIdPartition id, LogConfig config) {
+    return new PartitionHandle(
+        id, config, parts.placement().place(id), parts.lease(), parts.registry().metricsOf(id));
+  }
+
+  /**
+   * Whether the image has the registration that this broker made since it started. An older image
+   * may name it as leader although the ISR has changed, and its log may have lost records.
+   */
+  private boolean isCurrentRegistration() {
+    BrokerRegistration registration = BrokersImage.of(image).find(parts.self());
+    return registration != null && registration.epoch() == parts.brokerEpoch().getAsLong();
+  }
+
+  private HostedReplica start(
+      TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
+    ReplicaDirectory home = parts.placement().place(id);
+    if (registration.isr().equals(List.of(parts.self()))) {
+      home.hasOnlyCopy(id);
+    }
+    PartitionHandle rested = idle.take(id);
+    return replicas.start(rested == null ? newHandle(id, config) : rested);
+  }
+
+  /** Starts an idle replica; nothing happens if it has started or was deleted. */
+  void startIdle(PartitionHandle replica) {
+    if (idle.contains(replica.id())) {
+      changes.repeat(replica.id());
+    }
+  }
+
+  @Override
+  public void deleted(TopicIdPartition id) {
+    if (isClosing(id.topicPartition())) {
+      return;
+    }
+    offline.remove(id);
+    // As Kafka: only a replica that was moved away leads clients to the new leader.
+    ErrorCode reason =
+        TopicsImage.of(image).find(id.topicId()) == null
+            ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+            : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    PartitionHandle rested = idle.take(id);
+    if (rested != null && rested.isUnwritten()) {
+      parts.registry().remove(rested);
+      rested.goOffline(reason);
+      parts.placement().forget(id);
+      return;
+    }
+    if (rested != null) {
+      replicas.start(rested);
+    }
+    HostedReplica replica = replicas.delete(id, reason);
+    if (replica != null) {
+      settling.remove(replica.partition());
+      parts.placement().forget(id);
+    }
+  }
+
+  /** Gives a replica its newest role, or deletes it if its topic is gone. */
+  void followAgain(TopicIdPartition id) {
+    changes.repeat(id);
+  }
+
+  /** Starts the replica that waited until that of a deleted topic of the same name was gone. */
+  void followAgain(TopicPartition partition) {
+    TopicImage topic = TopicsImage.of(image).find(partition.topic());
+    if (topic != null && topic.partition(partition.partition()) != null) {
+      changes.repeat(new TopicIdPartition(topic.id(), topic.name(), partition.partition()));
+    }
+  }
+
+  /** Opens a replica again that lacked file handles or memory, unless its topic was deleted. */
+  void reopenAfterFault(PartitionHandle failed) {
+    if (failed.home() instanceof ReplicaDirectory directory) {
+      directory.recoverNext(failed);
+    }
+    replicas.start(failed.movedTo(failed.home()));
+    changes.repeat(failed.id());
+  }
+
+  /** Opens a replica again after a change of its directory, unless its topic was deleted. */
+  void reopen(PartitionHandle moved) {
+    TopicIdPartition id = moved.id();
+    replicas.start(moved);
+    if (TopicsImage.of(image).find(id.topicId()) == null) {
+      deleted(id);
+    }
+    followAgain(id.topicPartition());
+  }
+}

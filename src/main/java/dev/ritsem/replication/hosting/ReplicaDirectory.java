@@ -1,0 +1,497 @@
+package dev.ritsem.replication.hosting;
+
+import dev.ritsem.log.Checkpointed;
+import dev.ritsem.log.ClosedLog;
+import dev.ritsem.log.Log;
+import dev.ritsem.log.LogCompaction;
+import dev.ritsem.log.LogMove;
+import dev.ritsem.log.OpenState;
+import dev.ritsem.log.StoredTopicId;
+import dev.ritsem.log.StoredTopicId.Checksum;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.log.directory.LogDirectory;
+import dev.ritsem.log.directory.PartitionDirectory;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.IndependentOperations;
+import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.model.Clock;
+import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.FlushRounds;
+import dev.ritsem.replication.LogHome;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.ReplicaState;
+import dev.ritsem.replication.ReplicaState.Leader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One log directory with its replicas. Opens up to {@code num.recovery.threads.per.data.dir} logs
+ * at the same time. After an I/O error nothing is written to it until the node restarts.
+ */
+final class ReplicaDirectory implements LogHome {
+  private static final Logger logger = LoggerFactory.getLogger(ReplicaDirectory.class);
+
+  private final LogDirectory directory;
+  private final Disk disk;
+  private final Clock clock;
+
+  /** Opens and reads, as many at a time as the directory has threads. */
+  private final Executor openers;
+
+  private final FlushRounds flushes = new FlushRounds();
+
+  private final TruncationCheckpoints truncations;
+
+  /**
+   * Directories of partitions that lay here when the node started, and those that could not be
+   * opened or removed since.
+   */
+  private final Map<TopicPartition, PartitionDirectory> found = new ConcurrentHashMap<>();
+
+  private volatile boolean failed;
+
+  /**
+   * Whether another directory of the node was offline at the start; it may have the missing logs.
+   */
+  private final boolean othersOffline;
+
+  /** The node's other directories that were usable at the start. */
+  private final List<LogDirectory> others;
+
+  /** Directories of the node that were empty at a start; their disks may not be mounted. */
+  private final List<Path> added;
+
+  /** Replicas whose records no other broker has, until they are open. */
+  private final Set<TopicIdPartition> onlyHere = ConcurrentHashMap.newKeySet();
+
+  /** Logs that this process has closed in order, here or in another directory, and opens again. */
+  private final Map<TopicIdPartition, OpenState> reopening = new ConcurrentHashMap<>();
+
+  /** Replicas that have failed here and are opened again. */
+  private final Map<TopicIdPartition, PartitionHandle> failedBefore = new ConcurrentHashMap<>();
+
+  ReplicaDirectory(
+      LogDirectory directory,
+      Disk disk,
+      Clock clock,
+      Executor openers,
+      List<LogDirectory> others,
+      boolean othersOffline) {
+    this.others = List.copyOf(others);
+    this.othersOffline = othersOffline;
+    this.added =
+        Stream.concat(Stream.of(directory), others.stream())
+            .filter(LogDirectory::wasAdded)
+            .map(LogDirectory::path)
+            .toList();
+    this.directory = directory;
+    this.disk = disk;
+    this.clock = clock;
+    this.openers = openers;
+    this.truncations = new TruncationCheckpoints(directory::checkpointTruncations);
+    directory.partitions().forEach(partition -> found.put(partition.partition(), partition));
+  }
+
+  Path path() {
+    return directory.path();
+  }
+
+  String clusterId() {
+    return directory.clusterId();
+  }
+
+  boolean hasFailed() {
+    return failed;
+  }
+
+  boolean lacksOthers() {
+    return othersOffline;
+  }
+
+  void fail() {
+    failed = true;
+  }
+
+  /**
+   * Probes the directory after a failed operation. Blocks.
+   *
+   * @throws LogIoException with the reason if it cannot
+   */
+  void probe() {
+    try {
+      directory.probe();
+    } catch (IOException e) {
+      throw new LogIoException("write to", path(), e);
+    }
+  }
+
+  /** The partitions found when the node started. */
+  Collection<PartitionDirectory> found() {
+    return List.copyOf(found.values());
+  }
+
+  /** Whether files of this replica lay here when the node started. */
+  boolean holds(TopicIdPartition id) {
+    PartitionDirectory known = found.get(id.topicPartition());
+    return known != null && known.belongsTo(id.topicId());
+  }
+
+  /**
+   * Whether files of this name lay here when the node started that say another topic id, but have
+   * no checksum for it: what the replica has journaled decides whose they are.
+   */
+  boolean holdsUnconfirmed(TopicPartition partition) {
+    PartitionDirectory known = found.get(partition);
+    return known != null && known.isUnconfirmed();
+  }
+
+  /**
+   * The state of a log that need not be opened now; null if it must be. One without files was never
+   * used, unless a disk is missing.
+   */
+  @Nullable ClosedLog takeClosed(TopicIdPartition id) {
+    if (failed || othersOffline) {
+      return null;
+    }
+    if (holds(id)) {
+      return directory.takeClosed(id);
+    }
+    return added.isEmpty() && !found.containsKey(id.topicPartition())
+        ? ClosedLog.unwritten(id)
+        : null;
+  }
+
+  /** The log of an idle replica is opened next. */
+  void reopens(ClosedLog log) {
+    if (!log.isUnwritten()) {
+      reopening.put(log.id(), log.openState());
+    }
+  }
+
+  @Override
+  public CompletionStage<Log> open(PartitionHandle partition, ReplicaState decided) {
+    return CompletableFuture.supplyAsync(
+        () -> openNow(partition.id(), partition.status().config(), decided), openers);
+  }
+
+  /**
+   * Must be called before a replica is opened again after a fault: its last records may be
+   * incomplete, so the log is recovered as after a crash.
+   *
+   * @param failed the replica as it was; its actor has stopped
+   */
+  void recoverNext(PartitionHandle failed) {
+    failedBefore.put(failed.id(), failed);
+  }
+
+  /** Must be called before a replica is opened whose records no other broker has. */
+  void hasOnlyCopy(TopicIdPartition id) {
+    if (!added.isEmpty()) {
+      onlyHere.add(id);
+    }
+  }
+
+  /** The state of a log after a fault. Its files are let go of. */
+  private OpenState stateAfterFault(PartitionHandle failed) {
+    Log log = failed.log();
+    OpenState known = directory.stateOf(failed.id().topicPartition());
+    if (log == null) {
+      return new OpenState(
+          false, known.recoveryPoint(), known.logStartOffset(), known.highWatermark());
+    }
+    log.abandon();
+    return new OpenState(
+        false, log.recoveryPoint(), log.view().logStartOffset(), log.view().highWatermark());
+  }
+
+  private Log openNow(TopicIdPartition id, LogConfig config, ReplicaState decided) {
+    if (failed) {
+      throw new LogIoException("open a log in", path(), new IOException("the disk has failed"));
+    }
+    LogMove.keepOne(disk, id, directory, others, !othersOffline);
+    boolean hadRole = !decided.equals(ReplicaState.INITIAL);
+    PartitionDirectory before = found.get(id.topicPartition());
+    // Without a role a replica never had records, so files that name no topic are not its own.
+    if (before != null
+        && (!holds(id) || (before.topicId().isEmpty() && !hadRole && hasRecords(before)))) {
+      if (before.isUnconfirmed() && hadRole) {
+        throw unclear(before, id);
+      }
+      setAside(before);
+    }
+    PartitionHandle failed = failedBefore.remove(id);
+    OpenState closed = reopening.remove(id);
+    if (closed != null && !isThere(directory.pathOf(id.topicPartition()))) {
+      // An empty log in its place would give the offsets of acknowledged records again.
+      throw new LogIoException(
+          "find the log of",
+          directory.pathOf(id.topicPartition()),
+          new IOException(
+              "it was there when it was closed. If a disk is not mounted, mount it, and restart the"
+                  + " node"));
+    }
+    if (othersOffline
+        && !holds(id)
+        && hadRole
+        && closed == null
+        && (failed == null || failed.log() == null)) {
+      // An empty log in its place could be elected, and acknowledged records would be lost.
+      throw new LogIoException(
+          "find the log of",
+          directory.pathOf(id.topicPartition()),
+          new IOException("it may lie in a log directory that is offline"));
+    }
+    if (onlyHere.remove(id)
+        && hadRole
+        && failed == null
+        && !isThere(directory.pathOf(id.topicPartition()))) {
+      // An empty log would be served as if it had never had records.
+      throw new LogIoException(
+          "find the log of",
+          directory.pathOf(id.topicPartition()),
+          new IOException(
+              "no other broker has its records, and %s was empty at a start. If a disk is not mounted, mount it, and restart the node. If the records are lost, delete %s there before"
+                  .formatted(added.get(0), LogDirectory.ADDED)));
+    }
+    OpenState state =
+        failed != null
+            ? stateAfterFault(failed)
+            : closed == null ? directory.stateOf(id.topicPartition()) : closed;
+    OpenState known =
+        new OpenState(
+            state.cleanShutdown(),
+            state.recoveryPoint(),
+            Math.max(state.logStartOffset(), decided.logStartOffset()),
+            state.highWatermark());
+    Log log;
+    try {
+      log = Log.open(disk, directory.pathOf(id.topicPartition()), id, config, clock, known);
+    } catch (LogIoException e) {
+      noteLeftFiles(id.topicPartition(), e);
+      throw e;
+    }
+    noteOwner(id);
+    if (decided.role() instanceof Leader leader) {
+      // Mostly it leads in the same epoch again; then its owner has nothing to write on its loop.
+      log.startEpoch(leader.leaderEpoch().value());
+    }
+    return log;
+  }
+
+  /** Partitions that were on their way to this directory when the node stopped. */
+  List<TopicPartition> interruptedMoves() {
+    return directory.interruptedMoves();
+  }
+
+  /** Begins to move an open log from here. Blocks. */
+  LogMove beginMove(Log log, ReplicaDirectory to) {
+    return new LogMove(disk, log, directory, to.directory);
+  }
+
+  /**
+   * Ends the move of a closed log. Blocks.
+   *
+   * @return whether the log lies in the other directory now; false if it is still here
+   * @throws LogIoException if the log must not be opened before the node starts again
+   */
+  boolean completeMove(LogMove move, ReplicaDirectory to) {
+    TopicIdPartition id = move.log().id();
+    try {
+      to.reopening.put(id, move.complete());
+      found.remove(id.topicPartition());
+      return true;
+    } catch (LogIoException e) {
+      if (isThere(directory.pathOf(id.topicPartition()))) {
+        logger.warn("{}: cannot be moved to {}; it stays where it is", id, to.path(), e);
+        move.abandon();
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /** Files that were found belong to this replica for sure once its log is open. */
+  private void noteOwner(TopicIdPartition id) {
+    found.computeIfPresent(
+        id.topicPartition(),
+        (partition, known) ->
+            new PartitionDirectory(
+                partition,
+                known.path(),
+                Optional.of(new StoredTopicId(id.topicId(), Checksum.CONFIRMED))));
+  }
+
+  /** The replica had a role here before, so the files may be its own log. */
+  private static LogIoException unclear(PartitionDirectory stray, TopicIdPartition id) {
+    return new LogIoException(
+        "tell whose files are in",
+        stray.path(),
+        new IOException(
+            ("partition.metadata names another topic id than %s, without a checksum. Nothing was"
+                    + " removed. If the records are those of this topic, delete"
+                    + " partition.metadata; if not, move the directory out of the log directory."
+                    + " Then restart the broker")
+                .formatted(id.topicId())));
+  }
+
+  /** Sets the files of a stray partition aside, on another thread. */
+  CompletionStage<Void> setAsideLater(PartitionDirectory stray) {
+    return CompletableFuture.runAsync(() -> setAside(stray), openers);
+  }
+
+  /** Once per directory: by then another topic of the same name may live in its place. */
+  private void setAside(PartitionDirectory stray) {
+    synchronized (found) {
+      if (stray.equals(found.get(stray.partition()))) {
+        rename(stray);
+        found.remove(stray.partition());
+      }
+    }
+  }
+
+  private void rename(PartitionDirectory stray) {
+    if (isThere(stray.path())) {
+      TopicId topicId = stray.topicId().map(StoredTopicId::id).orElse(TopicId.ZERO);
+      Path aside = directory.setAside(new TopicIdPartition(topicId, stray.partition()));
+      logger.warn(
+          "{}: the cluster's metadata have no replica of topic id {} here; set aside as {}. It is"
+              + " removed after {}; to keep its records, move it out of the log directory",
+          stray.path(),
+          topicId,
+          aside.getFileName(),
+          LogSettings.STRAY_RETENTION_MS.name());
+    }
+  }
+
+  /** A log that could not be created has files without records. */
+  private boolean hasRecords(PartitionDirectory partition) {
+    try {
+      return disk.list(partition.path()).stream()
+          .anyMatch(file -> file.name().endsWith(".log") && file.sizeInBytes() > 0);
+    } catch (IOException e) {
+      throw new LogIoException("look into", partition.path(), e);
+    }
+  }
+
+  private boolean isThere(Path path) {
+    try {
+      return disk.exists(path);
+    } catch (IOException e) {
+      throw new LogIoException("look for", path, e);
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> checkpointTruncation(Log log) {
+    return truncations.write(log);
+  }
+
+  @Override
+  public long cleanedUpTo(Log log) {
+    return directory.cleanedUpTo(log.id().topicPartition());
+  }
+
+  @Override
+  public void checkpointCleaned(LogCompaction cleaning, long cleanedUpToOffset) {
+    if (!failed) {
+      directory.checkpointCleaned(cleaning, cleanedUpToOffset);
+    }
+  }
+
+  @Override
+  public Executor reads() {
+    return openers;
+  }
+
+  @Override
+  public FlushRounds flushes() {
+    return flushes;
+  }
+
+  @Override
+  public void delete(Log log) {
+    try {
+      directory.delete(log);
+      // A log of a newer topic may be moved into its place.
+      found.remove(log.id().topicPartition());
+    } catch (LogIoException e) {
+      noteLeftFiles(log.id().topicPartition(), e);
+      throw e;
+    }
+  }
+
+  /** A new topic of the same name must delete these files first. */
+  private void noteLeftFiles(TopicPartition partition, LogIoException failure) {
+    try {
+      for (PartitionDirectory one : directory.partitions()) {
+        if (one.partition().equals(partition)) {
+          found.put(partition, one);
+        }
+      }
+    } catch (LogIoException e) {
+      failure.addSuppressed(e);
+    }
+  }
+
+  /**
+   * Removes the files of deleted partitions and segments after their delay, and those of stray
+   * partitions after the given time. Blocks.
+   */
+  void removeDeleted(Collection<Log> logs, long strayRetentionMs) {
+    if (!failed) {
+      IndependentOperations removals = new IndependentOperations();
+      removals.attempt(directory::removeDeleted);
+      removals.attempt(() -> directory.removeStrays(strayRetentionMs));
+      logs.forEach(log -> removals.attempt(log::removeDeletedFiles));
+      removals.reportFailure();
+    }
+  }
+
+  /** Writes the checkpoint files. Blocks. */
+  void write(Checkpoint checkpoint, Collection<Checkpointed> logs) {
+    if (!failed) {
+      switch (checkpoint) {
+        case HIGH_WATERMARKS -> directory.checkpointHighWatermarks(logs);
+        case RECOVERY_POINTS -> directory.checkpointRecoveryPoints(logs);
+        case LOG_START_OFFSETS -> directory.checkpointLogStartOffsets(logs);
+      }
+    }
+  }
+
+  /** The checkpoint files of a directory. */
+  enum Checkpoint {
+    HIGH_WATERMARKS,
+    RECOVERY_POINTS,
+    LOG_START_OFFSETS
+  }
+
+  /**
+   * Ends the use of the directory. Blocks.
+   *
+   * @param logs the logs of this directory that were closed cleanly
+   * @param allClosed whether these are all logs; otherwise the next start must check the others
+   */
+  void close(Collection<Checkpointed> logs, boolean allClosed) {
+    if (allClosed && !failed) {
+      directory.closeCleanly(logs);
+    } else {
+      directory.close();
+    }
+  }
+}

@@ -1,0 +1,533 @@
+package dev.ritsem.replication.hosting;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.eventstream.EventStream;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.config.Settings;
+import dev.ritsem.log.LogMove;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.metadata.controller.Controller;
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.LeadershipLease;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.IdleReplica;
+import dev.ritsem.replication.PartitionActor;
+import dev.ritsem.replication.PartitionCommand;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.PartitionReplica;
+import dev.ritsem.replication.ReplicaListener;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
+import dev.ritsem.replication.hosting.DirectoryProbes.Fault;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parent of this broker's replicas, which get their roles from {@link ReplicaAssigner}. Takes
+ * the replicas of a failed log directory offline, triggers periodic work, and stops all replicas in
+ * order.
+ */
+final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command> {
+  private static final Logger logger = LoggerFactory.getLogger(ReplicaSupervisor.class);
+
+  sealed interface Command {}
+
+  /** The cluster's metadata have changed. Several changes may be followed at once. */
+  record ImageChanged(Supplier<ClusterImage> newest) implements Command {}
+
+  /** Complete when all replicas have the roles of an image of at least this version. */
+  record AwaitImage(long version, CompletableFuture<Done> done) implements Command {}
+
+  /** From a replica: its actor has started. */
+  record ReplicaStarted(PartitionHandle partition, ActorRef<PartitionReplica.Command> actor)
+      implements Command {}
+
+  /** From a replica: it has applied its last assignment. */
+  record ReplicaSettled(PartitionHandle partition) implements Command {}
+
+  /** From a replica: it is offline until the node starts again. */
+  record ReplicaFailed(PartitionHandle partition, String what, @Nullable Throwable fault)
+      implements Command {}
+
+  /** From {@link Reopenings}: replicas that lacked file handles or memory can be tried again. */
+  record ReopeningDue() implements Command {}
+
+  /** From an {@link IdleReplica}: something needs its log. */
+  record ReplicaNeeded(PartitionHandle partition) implements Command {}
+
+  /** From the owner of a log that was to be closed because it was not used. */
+  record ReplicaStaysInUse(PartitionHandle partition) implements Command {}
+
+  /** From {@link LogDirectoryMaintenance}: an operation on a directory's own files has failed. */
+  record DirectoryFaulted(ReplicaDirectory directory, String what, Throwable fault)
+      implements Command {}
+
+  /**
+   * From {@link OfflineReplicas}: a directory was tried after these faults.
+   *
+   * @param broken why it cannot be used; null if it can
+   */
+  record DirectoryProbed(ReplicaDirectory directory, List<Fault> faults, @Nullable Throwable broken)
+      implements Command {}
+
+  /**
+   * Move a replica to another log directory (KIP-113). A partition without a replica here gets it
+   * there later.
+   *
+   * @param reply whether the move has begun, or why not
+   */
+  record MoveReplica(TopicPartition partition, Path directory, CompletableFuture<ErrorCode> reply)
+      implements Command {}
+
+  /** From {@link ReplicaMoves}: the copy lacks only the newest records. */
+  record CopyReady(PartitionHandle partition, LogMove files, ReplicaDirectory to)
+      implements Command {}
+
+  /** From {@link DirectoryChanges}: the copy has taken the place of the replica, or has not. */
+  record CopyInPlace(CopyReady copy, boolean moved, @Nullable Throwable fault) implements Command {}
+
+  /** Stop everything; complete when that is done. */
+  record Shutdown(CompletableFuture<Done> done) implements Command {}
+
+  private record ReplicaClosed(PartitionActor.Closed closed) implements Command {}
+
+  private record ReplicaStopped(PartitionHandle partition) implements Command {}
+
+  private record MaintenanceDue(PartitionCommand.Maintenance task) implements Command {}
+
+  /**
+   * The parts that it needs.
+   *
+   * @param brokerEpoch of this broker's registration since it started; -1 before that
+   * @param lease while it is held the image is up to date, so that files may be deleted
+   * @param controller gets reports of offline replicas
+   * @param replicas makes what all replicas share, given the listener for their reports
+   */
+  record Parts(
+      BrokerId self,
+      Supplier<Settings> settings,
+      LogDirectoryPlacement placement,
+      ReplicaRegistry registry,
+      ReplicaHost host,
+      LongSupplier brokerEpoch,
+      LeadershipLease lease,
+      Controller controller,
+      Function<ReplicaListener, PartitionReplica.Node> replicas,
+      Executor blockingIo,
+      int eventLoops,
+      CompletableFuture<Done> ready) {}
+
+  private final Parts parts;
+  private final TimerScheduler<Command> timers;
+  private final HostedReplicas replicas;
+  private final IdleReplicas idle;
+  private final SettlingReplicas settling = new SettlingReplicas();
+  private final OfflineReplicas offline;
+  private final DirectoryChanges directoryChanges;
+  private final Reopenings reopenings;
+  private final ReplicaAssigner assigner;
+  private final Set<PartitionHandle> closedCleanly = new HashSet<>();
+  private final ActorRef<LogDirectoryMaintenance.Command> directoryMaintenance;
+  private @Nullable CompletableFuture<Done> shutdown;
+  private boolean closingDirectories;
+
+  private ReplicaSupervisor(
+      ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
+    super(context);
+    this.timers = timers;
+    this.parts = parts;
+    this.replicas = new HostedReplicas(parts.self(), parts.host(), parts.registry());
+    Settings settings = parts.settings().get();
+    every(
+        settings.get(LogSettings.RETENTION_CHECK_INTERVAL_MS),
+        new MaintenanceDue(PartitionCommand.Maintenance.RETENTION));
+    every(
+        settings.get(LogSettings.FLUSH_SCHEDULER_INTERVAL_MS),
+        new MaintenanceDue(PartitionCommand.Maintenance.FLUSH));
+    every(
+        settings.get(LogSettings.PRODUCER_ID_EXPIRATION_CHECK_INTERVAL_MS),
+        new MaintenanceDue(PartitionCommand.Maintenance.PRODUCER_EXPIRATION));
+    PartitionReplica.Node node = parts.replicas().apply(new SupervisorReports(context.getSelf()));
+    this.directoryMaintenance =
+        context.spawn(
+            LogDirectoryMaintenance.create(
+                new LogDirectoryMaintenance.Parts(
+                    parts.settings(),
+                    parts.placement().directories(),
+                    parts.registry(),
+                    node.leading().clock(),
+                    parts.blockingIo(),
+                    parts.ready(),
+                    context.getSelf())),
+            "directories");
+    this.offline =
+        new OfflineReplicas(
+            context,
+            parts.blockingIo(),
+            context.spawn(
+                OfflineReplicaReporter.create(
+                    parts.controller(), parts.self(), parts.brokerEpoch()),
+                "offline-replicas"));
+    this.directoryChanges =
+        new DirectoryChanges(
+            context,
+            parts.placement(),
+            parts.registry(),
+            offline,
+            new ReplicaMoves.Parts(
+                parts.settings(), node.leading().clock(), parts.blockingIo(), context.getSelf()));
+    this.reopenings = new Reopenings(timers);
+    this.idle =
+        new IdleReplicas(
+            parts.self(),
+            parts.placement(),
+            parts.registry(),
+            node.leading().clock(),
+            node.listener()::needed);
+    this.assigner =
+        new ReplicaAssigner(parts, replicas, idle, settling, offline, directoryChanges, reopenings);
+    parts
+        .host()
+        .begin(
+            context,
+            entityId -> {
+              PartitionHandle partition = replicas.ofEntity(entityId);
+              if (partition == null) {
+                return Behaviors.stopped();
+              }
+              return PartitionReplica.create(
+                  new PartitionReplica.Parts(
+                      partition,
+                      node,
+                      ActorDispatchers.eventLoopOf(partition.id(), parts.eventLoops())));
+            });
+  }
+
+  /** Not restarted: without it no replica follows the metadata, so the node must not go on. */
+  static Behavior<Command> create(Parts parts) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new ReplicaSupervisor(context, timers, parts)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(ImageChanged.class, this::onImageChanged)
+        .onMessage(AwaitImage.class, this::onAwaitImage)
+        .onMessage(ReplicaStarted.class, this::onReplicaStarted)
+        .onMessage(ReplicaSettled.class, this::onReplicaSettled)
+        .onMessage(ReplicaFailed.class, this::onReplicaFailed)
+        .onMessage(ReopeningDue.class, message -> onReopeningDue())
+        .onMessage(ReplicaNeeded.class, this::onReplicaNeeded)
+        .onMessage(ReplicaStaysInUse.class, this::onReplicaStaysInUse)
+        .onMessage(DirectoryFaulted.class, this::onDirectoryFaulted)
+        .onMessage(DirectoryProbed.class, this::onDirectoryProbed)
+        .onMessage(ReplicaClosed.class, this::onReplicaClosed)
+        .onMessage(ReplicaStopped.class, this::onReplicaStopped)
+        .onMessage(MaintenanceDue.class, this::onMaintenanceDue)
+        .onMessage(MoveReplica.class, this::onMoveReplica)
+        .onMessage(CopyReady.class, this::onCopyReady)
+        .onMessage(CopyInPlace.class, this::onCopyInPlace)
+        .onMessage(Shutdown.class, this::onShutdown)
+        .build();
+  }
+
+  private Behavior<Command> onImageChanged(ImageChanged changed) {
+    ClusterImage newest = changed.newest().get();
+    if (shutdown == null && newest.version() > assigner.version()) {
+      assigner.follow(newest);
+      offline.follow(newest);
+      assigner.removeStrayReplicasOnce();
+      completeWhenSettled();
+    }
+    return this;
+  }
+
+  private Behavior<Command> onReplicaStarted(ReplicaStarted message) {
+    PartitionHandle partition = message.partition();
+    HostedReplica replica = replicas.awaitingActor(partition);
+    if (replica == null) {
+      logger.error("{}: stopping a replica that is not assigned to this broker", partition.id());
+      message.actor().tell(new PartitionReplica.Leave());
+      return this;
+    }
+    getContext().watchWith(message.actor(), new ReplicaStopped(partition));
+    replica.started(message.actor());
+    return this;
+  }
+
+  private Behavior<Command> onAwaitImage(AwaitImage request) {
+    settling.await(request);
+    completeWhenSettled();
+    return this;
+  }
+
+  private Behavior<Command> onReplicaSettled(ReplicaSettled settled) {
+    removeStrayReplicasOnce();
+    settling.settled(settled.partition());
+    if (!settled.partition().isOpening() && offline.settled(settled.partition().id())) {
+      reopenings.succeeded();
+    }
+    completeWhenSettled();
+    return this;
+  }
+
+  private void removeStrayReplicasOnce() {
+    if (shutdown == null) {
+      assigner.removeStrayReplicasOnce();
+    }
+  }
+
+  private void completeWhenSettled() {
+    if (settling.isEmpty() && assigner.version() > 0) {
+      if (parts.ready().complete(Done.getInstance())) {
+        directoryChanges.continueInterrupted();
+      }
+      settling.completeUpTo(assigner.version());
+    }
+  }
+
+  private Behavior<Command> onReplicaFailed(ReplicaFailed failed) {
+    settling.remove(failed.partition());
+    completeWhenSettled();
+    boolean hosted = replicas.find(failed.partition().id()) != null;
+    if (hosted) {
+      offline.add(List.of(failed.partition().id()));
+    }
+    endClosing(failed.partition());
+    if (!reopenings.add(failed)) {
+      offline.explain(failed.partition(), failed.what(), failed.fault());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onReplicaNeeded(ReplicaNeeded needed) {
+    if (shutdown == null) {
+      assigner.startIdle(needed.partition());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onReplicaStaysInUse(ReplicaStaysInUse message) {
+    endClosing(message.partition());
+    return this;
+  }
+
+  /** If the log of a replica was being closed, that is over: it follows the metadata again. */
+  private void endClosing(PartitionHandle partition) {
+    if (idle.isClosing(partition.id().topicPartition())) {
+      List<Command> waited = idle.closed(partition);
+      if (shutdown == null && !systemEnds()) {
+        assigner.followAgain(partition.id());
+      }
+      waited.forEach(getContext().getSelf()::tell);
+    }
+  }
+
+  private Behavior<Command> onReopeningDue() {
+    ActorRef<PartitionActor.Closed> closed =
+        getContext().messageAdapter(PartitionActor.Closed.class, ReplicaClosed::new);
+    for (PartitionHandle partition : reopenings.begin()) {
+      HostedReplica replica = replicas.find(partition.id());
+      if (replica != null && replica.partition() == partition) {
+        reopenings.closes(partition);
+        replica.tell(new PartitionReplica.Close(ErrorCode.KAFKA_STORAGE_ERROR, closed));
+      } else if (replica == null && offline.contains(partition.id())) {
+        // Its actor has stopped by itself, because it could not read the replica's decisions.
+        openAgain(partition);
+      }
+    }
+    return this;
+  }
+
+  private void openAgain(PartitionHandle partition) {
+    offline.reopened(partition.id());
+    if (!replicas.isDeleting(partition.id().topicPartition())) {
+      assigner.reopenAfterFault(partition);
+    }
+  }
+
+  private Behavior<Command> onDirectoryFaulted(DirectoryFaulted faulted) {
+    offline.suspect(faulted.directory(), faulted.what(), faulted.fault());
+    return this;
+  }
+
+  private Behavior<Command> onDirectoryProbed(DirectoryProbed probed) {
+    if (probed.broken() != null) {
+      takeOffline(probed.directory());
+    }
+    offline.probed(probed);
+    return this;
+  }
+
+  /** A disk that cannot be written is not used for its other partitions either. */
+  private void takeOffline(ReplicaDirectory directory) {
+    directory.fail();
+    List<HostedReplica> here =
+        replicas.assigned().stream().filter(one -> one.partition().home() == directory).toList();
+    for (HostedReplica replica : here) {
+      settling.remove(replica.partition());
+      replica.tell(new PartitionReplica.GoOffline("The log directory has failed"));
+    }
+    offline.add(here.stream().map(replica -> replica.partition().id()).toList());
+    here.forEach(replica -> endClosing(replica.partition()));
+    offline.add(idle.fail(directory));
+    getContext()
+        .getSystem()
+        .eventStream()
+        .tell(
+            new EventStream.Publish<>(
+                new LogDirectoryFailed(directory.path(), parts.placement().allHaveFailed())));
+    completeWhenSettled();
+  }
+
+  private Behavior<Command> onReplicaClosed(ReplicaClosed closed) {
+    if (closed.closed().clean()) {
+      closedCleanly.add(closed.closed().partition());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onReplicaStopped(ReplicaStopped stopped) {
+    PartitionHandle partition = stopped.partition();
+    TopicIdPartition id = partition.id();
+    if (replicas.stopped(partition)) {
+      if (shutdown == null) {
+        assigner.followAgain(id.topicPartition());
+      }
+    } else if (idle.isClosing(id.topicPartition())
+        && partition.idle() != null
+        && !offline.contains(id)) {
+      endClosing(partition);
+      if (shutdown != null) {
+        partition.goOffline(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      }
+    } else {
+      boolean returns = directoryChanges.stopped(partition, closedCleanly.contains(partition));
+      boolean opensAgain =
+          reopenings.stopped(partition) || (!returns && idle.isClosing(id.topicPartition()));
+      idle.closed(partition).forEach(getContext().getSelf()::tell);
+      if (opensAgain && shutdown == null && !systemEnds()) {
+        openAgain(partition);
+      } else if (!returns && shutdown == null && !systemEnds()) {
+        partition.goOffline(ErrorCode.KAFKA_STORAGE_ERROR);
+        offline.add(List.of(id));
+        if (!reopenings.isWaiting(partition)) {
+          logger.error("{}: the replica has failed; it is offline until the node restarts", id);
+        }
+        assigner.followAgain(id.topicPartition());
+      }
+      settling.remove(partition);
+      completeWhenSettled();
+    }
+    closeDirectoriesWhenAllAreGone();
+    return this;
+  }
+
+  /** Replicas stop before this actor gets {@link Shutdown}. */
+  private boolean systemEnds() {
+    return parts.host().isShutOut()
+        || CoordinatedShutdown.get(getContext().getSystem()).getShutdownReason().isPresent();
+  }
+
+  private Behavior<Command> onMoveReplica(MoveReplica request) {
+    PartitionHandle replica = parts.registry().find(request.partition());
+    if (replica != null && idle.defer(request.partition(), request)) {
+      return this;
+    }
+    IdleReplica resting = replica == null || shutdown != null ? null : replica.idle();
+    if (resting == null) {
+      request.reply().complete(directoryChanges.request(request.partition(), request.directory()));
+    } else {
+      getContext().pipeToSelf(resting.whenOpen(), (done, fault) -> request);
+    }
+    return this;
+  }
+
+  private Behavior<Command> onCopyReady(CopyReady copy) {
+    TopicIdPartition id = copy.partition().id();
+    // Only a cancelled move can meet a log that is being closed because it was not used.
+    boolean continues = shutdown == null && !idle.isClosing(id.topicPartition());
+    HostedReplica replica = continues ? replicas.find(id) : null;
+    directoryChanges.close(
+        copy,
+        replica,
+        new PartitionReplica.Close(
+            ErrorCode.NOT_LEADER_OR_FOLLOWER,
+            getContext().messageAdapter(PartitionActor.Closed.class, ReplicaClosed::new)));
+    return this;
+  }
+
+  private Behavior<Command> onCopyInPlace(CopyInPlace result) {
+    PartitionHandle moved = directoryChanges.ended(result);
+    if (moved != null && shutdown == null) {
+      assigner.reopen(moved);
+    }
+    closeDirectoriesWhenAllAreGone();
+    return this;
+  }
+
+  private Behavior<Command> onMaintenanceDue(MaintenanceDue due) {
+    removeStrayReplicasOnce();
+    replicas.assigned().forEach(replica -> replica.partition().maintain(due.task()));
+    if (due.task() == PartitionCommand.Maintenance.RETENTION) {
+      idle.startExpired();
+      idle.closeUnused(replicas.assigned().stream());
+    }
+    return this;
+  }
+
+  private Behavior<Command> onShutdown(Shutdown request) {
+    if (shutdown != null) {
+      // A second request waits for the same end.
+      return this;
+    }
+    shutdown = request.done();
+    settling.abandon();
+    timers.cancelAll();
+    ActorRef<PartitionActor.Closed> closed =
+        getContext().messageAdapter(PartitionActor.Closed.class, ReplicaClosed::new);
+    replicas.abandonStarts();
+    idle.close();
+    for (HostedReplica replica : replicas.assigned()) {
+      replica.tell(new PartitionReplica.Close(ErrorCode.NOT_LEADER_OR_FOLLOWER, closed));
+    }
+    closeDirectoriesWhenAllAreGone();
+    return this;
+  }
+
+  private void closeDirectoriesWhenAllAreGone() {
+    CompletableFuture<Done> done = shutdown;
+    if (done != null && !closingDirectories && replicas.isEmpty() && directoryChanges.isEmpty()) {
+      closingDirectories = true;
+      directoryMaintenance.tell(new LogDirectoryMaintenance.Close(closedCleanly, done));
+    }
+  }
+
+  private void every(long intervalMs, Command command) {
+    // Kafka's way to say "never" is the largest number.
+    if (intervalMs < Duration.ofDays(365).toMillis()) {
+      timers.startTimerWithFixedDelay(command, Duration.ofMillis(intervalMs));
+    }
+  }
+}

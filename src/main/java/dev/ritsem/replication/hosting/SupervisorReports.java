@@ -1,0 +1,36 @@
+package dev.ritsem.replication.hosting;
+
+import akka.actor.typed.ActorRef;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.PartitionReplica;
+import dev.ritsem.replication.ReplicaListener;
+import org.jspecify.annotations.Nullable;
+
+/** The listener that sends the reports of replicas to their supervisor. */
+record SupervisorReports(ActorRef<ReplicaSupervisor.Command> supervisor)
+    implements ReplicaListener {
+  @Override
+  public void started(PartitionHandle partition, ActorRef<PartitionReplica.Command> actor) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaStarted(partition, actor));
+  }
+
+  @Override
+  public void settled(PartitionHandle partition) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaSettled(partition));
+  }
+
+  @Override
+  public void failed(PartitionHandle partition, String what, @Nullable Throwable fault) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaFailed(partition, what, fault));
+  }
+
+  @Override
+  public void needed(PartitionHandle partition) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaNeeded(partition));
+  }
+
+  @Override
+  public void staysInUse(PartitionHandle partition) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaStaysInUse(partition));
+  }
+}

@@ -1,0 +1,13 @@
+/**
+ * The replicas that this broker has: follows the metadata, chooses their log directories, starts
+ * their actors, lets them become idle, moves and compacts their logs, takes them offline and stops
+ * them.
+ *
+ * <p>May use: {@code replication} and what it may use. Start reading at {@code ReplicaAssigner},
+ * which starts each replica. {@link dev.ritsem.replication.hosting.LocalReplicas} puts the parts
+ * together.
+ */
+@NullMarked
+package dev.ritsem.replication.hosting;
+
+import org.jspecify.annotations.NullMarked;

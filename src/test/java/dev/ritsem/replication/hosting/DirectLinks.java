@@ -1,0 +1,172 @@
+package dev.ritsem.replication.hosting;
+
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.TopicId;
+import dev.ritsem.replication.peer.FollowedPartition;
+import dev.ritsem.replication.peer.FollowerFetchListener;
+import dev.ritsem.replication.peer.FollowerFetchRequest;
+import dev.ritsem.replication.peer.FollowerFetchResponse;
+import dev.ritsem.replication.peer.FollowerFetchTarget;
+import dev.ritsem.replication.peer.FollowerFetchTargets;
+import dev.ritsem.replication.peer.FollowerId;
+import dev.ritsem.replication.peer.LeaderLink;
+import dev.ritsem.replication.peer.PeerLinks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A follower's links that reach into the leaders' replicas in the same JVM: the rules of the fetch
+ * protocol without bytes and sockets. All on one thread, as on a link's event loop.
+ */
+final class DirectLinks implements PeerLinks, AutoCloseable {
+  private final FollowerId self;
+  private final Function<BrokerId, @Nullable FollowerFetchTargets> brokers;
+  private final ExecutorService thread;
+  private final List<Direct> followed = new ArrayList<>();
+
+  /**
+   * @param brokers the brokers that can be reached; read again at {@link #look}
+   */
+  DirectLinks(FollowerId self, Function<BrokerId, @Nullable FollowerFetchTargets> brokers) {
+    this.self = self;
+    this.brokers = brokers;
+    this.thread =
+        Executors.newSingleThreadExecutor(
+            task -> {
+              Thread made = new Thread(task, "links-of-" + self.id());
+              made.setDaemon(true);
+              return made;
+            });
+  }
+
+  @Override
+  public LeaderLink link(BrokerId leader) {
+    return (topicId, partition, listener) -> {
+      Direct direct = new Direct(leader, topicId, partition, listener);
+      thread.execute(
+          () -> {
+            followed.add(direct);
+            direct.look();
+          });
+      return direct;
+    };
+  }
+
+  /** Connects and disconnects followers by the brokers that can be reached now. */
+  void look() {
+    if (!thread.isShutdown()) {
+      thread.execute(() -> List.copyOf(followed).forEach(Direct::look));
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+
+  private final class Direct implements FollowedPartition {
+    private final BrokerId leader;
+    private final TopicId topicId;
+    private final int number;
+    private final FollowerFetchListener listener;
+    private @Nullable FollowerFetchTargets source;
+    private @Nullable FollowerFetchRequest fetch;
+    private long toldHighWatermark = -1;
+    private boolean ended;
+
+    Direct(BrokerId leader, TopicId topicId, int number, FollowerFetchListener listener) {
+      this.leader = leader;
+      this.topicId = topicId;
+      this.number = number;
+      this.listener = listener;
+    }
+
+    void look() {
+      FollowerFetchTargets now = brokers.apply(leader);
+      if (ended || now == source) {
+        return;
+      }
+      if (source != null) {
+        FollowerFetchTarget partition = source.find(topicId, number);
+        if (partition != null) {
+          partition.linkLost(self);
+        }
+        fetch = null;
+        listener.linkDown();
+      }
+      source = now;
+      if (now != null) {
+        listener.linkUp();
+      }
+    }
+
+    @Override
+    public void fetch(FollowerFetchRequest next) {
+      onThread(
+          () -> {
+            if (source != null && !ended) {
+              fetch = next;
+              toldHighWatermark = next.seenHighWatermark();
+              serve(next);
+            }
+          });
+    }
+
+    private void serve(FollowerFetchRequest served) {
+      FollowerFetchTargets from = source;
+      if (!served.equals(fetch) || ended || from == null) {
+        return;
+      }
+      FollowerFetchTarget partition = from.find(topicId, number);
+      if (partition == null) {
+        fetch = null;
+        refuse();
+        return;
+      }
+      FollowerFetchResponse answer = partition.answer(self, served, served.maxBytes());
+      if (answer.endsFetch()) {
+        fetch = null;
+        Runnable release =
+            answer instanceof FollowerFetchResponse.Records records
+                ? records.records()::release
+                : () -> {};
+        listener.answered(answer, release);
+        return;
+      }
+      FollowerFetchResponse.Records progress = (FollowerFetchResponse.Records) answer;
+      if (progress.highWatermark() != toldHighWatermark) {
+        toldHighWatermark = progress.highWatermark();
+        listener.answered(progress, () -> {});
+      }
+      Runnable again = () -> onThread(() -> serve(served));
+      partition.awaitAppend(served, again);
+      partition.awaitProgress(progress.highWatermark(), progress.logStartOffset(), again);
+    }
+
+    private void refuse() {
+      listener.answered(
+          new FollowerFetchResponse.Refused(topicId, number, -1, ErrorCode.UNKNOWN_TOPIC_ID),
+          () -> {});
+    }
+
+    @Override
+    public void cancel() {
+      onThread(
+          () -> {
+            ended = true;
+            followed.remove(this);
+          });
+    }
+
+    private void onThread(Runnable task) {
+      if (!thread.isShutdown()) {
+        thread.execute(task);
+      }
+    }
+  }
+}

@@ -1,0 +1,278 @@
+package dev.ritsem.replication.hosting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.log.LogRead;
+import dev.ritsem.log.LogView;
+import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.TopicEvent.TopicConfigsChanged;
+import dev.ritsem.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.metadata.topic.TopicEvent.TopicDeleted;
+import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.TopicId;
+import dev.ritsem.model.Waiter;
+import dev.ritsem.model.WireException;
+import dev.ritsem.replication.DeleteRecordsResult;
+import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.PartitionRead;
+import dev.ritsem.replication.role.AppendOutcomes;
+import dev.ritsem.replication.role.Batches;
+import dev.ritsem.replication.role.Leaders;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Patience;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replicas that need no actor and no open log after a clean restart, until they are used. */
+class IdleReplicasTest {
+  private static final TopicId TOPIC = new TopicId(1, 1);
+  private static final int PARTITIONS = 3;
+  private static final ClusterImage IMAGE =
+      Leaders.cluster(ReplicationTestNode.CLUSTER_ID, ReplicationTestNode.SELF).apply(created());
+
+  @TempDir Path home;
+
+  private final ManualClock clock = new ManualClock(1_700_000_000_000L);
+  private final AppendOutcomes answers = new AppendOutcomes();
+
+  private static TopicCreated created() {
+    List<BrokerId> self = List.of(ReplicationTestNode.SELF);
+    return new TopicCreated(
+        new TopicImage(
+            "topic",
+            TOPIC,
+            Collections.nCopies(PARTITIONS, PartitionRegistration.initial(self, self)),
+            Map.of()));
+  }
+
+  private ReplicationTestNode start() {
+    ReplicationTestNode node = ReplicationTestNode.start(IMAGE, NioDisk.INSTANCE, home, clock);
+    node.awaitReady();
+    return node;
+  }
+
+  /** A node that stopped in order with two records in the first partition. */
+  private void stopWithRecords() {
+    try (ReplicationTestNode node = start()) {
+      node.leader("topic", 0).append(Batches.allReplicas("a", "b"), answers);
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.NONE);
+    }
+  }
+
+  private static LogView log(Partition partition) {
+    return partition.view().leaderLog(PartitionRead.NO_EPOCH);
+  }
+
+  private static int bytesFrom(Partition partition, long offset) throws Exception {
+    CompletableFuture<Void> opening = log(partition).opening(offset);
+    if (opening != null) {
+      opening.get(20, TimeUnit.SECONDS);
+    }
+    LogRead read = log(partition).read(offset, 1000, true, Long.MAX_VALUE);
+    int bytes = read.records().sizeInBytes();
+    read.records().release();
+    return bytes;
+  }
+
+  @Test
+  void anIdleReplicaAnswersWithoutItsLog() {
+    stopWithRecords();
+    for (int life = 0; life < 2; life++) {
+      try (ReplicationTestNode node = start()) {
+        Partition partition = node.leader("topic", 0);
+        assertThat(log(partition).logEndOffset()).isEqualTo(2);
+        assertThat(log(partition).read(2, 100, true, Long.MAX_VALUE).isEmpty()).isTrue();
+        CompletableFuture<Void> notified = new CompletableFuture<>();
+        Waiter waiter = partition.awaitProgress(2, false, () -> notified.complete(null));
+        assertThat(notified).isNotDone();
+        waiter.cancel();
+        assertThat(partition.isIdle()).isTrue();
+        assertThat(node.leader("topic", 1).isIdle()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void itStartsWithTheFirstAppendAndKeepsTheOrder() throws Exception {
+    stopWithRecords();
+    try (ReplicationTestNode node = start()) {
+      Partition partition = node.leader("topic", 0);
+      for (int i = 0; i < 50; i++) {
+        partition.append(Batches.allReplicas("value " + i), answers);
+      }
+      for (int i = 0; i < 50; i++) {
+        assertThat(answers.next().baseOffset()).isEqualTo(2 + i);
+      }
+      assertThat(partition.isIdle()).isFalse();
+      assertThat(bytesFrom(partition, 0)).isPositive();
+      assertThat(node.leader("topic", 1).isIdle()).isTrue();
+    }
+  }
+
+  @Test
+  void aLogWhoseFilesHaveGoneMeanwhileIsNotBegunAnew() throws Exception {
+    stopWithRecords();
+    try (ReplicationTestNode node = start()) {
+      Partition partition = node.leader("topic", 0);
+      assertThat(partition.isIdle()).isTrue();
+      Path directory = home.resolve("data").resolve("topic-0");
+      Files.move(directory, home.resolve("elsewhere"));
+      partition.append(Batches.allReplicas("c"), answers);
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+      assertThat(Files.exists(directory)).isFalse();
+    }
+  }
+
+  @Test
+  void readersAtTheEndAreNotifiedOfTheFirstAppend() {
+    stopWithRecords();
+    try (ReplicationTestNode node = start()) {
+      Partition partition = node.leader("topic", 0);
+      CompletableFuture<Void> notified = new CompletableFuture<>();
+      Waiter unused = partition.awaitProgress(2, false, () -> notified.complete(null));
+      partition.append(Batches.allReplicas("c"), answers);
+      assertThat(answers.next().baseOffset()).isEqualTo(2);
+      Patience.await("the reader is notified", notified::isDone);
+    }
+  }
+
+  @Test
+  void aReaderOfRecordsWaitsUntilTheLogIsOpen() throws Exception {
+    stopWithRecords();
+    try (ReplicationTestNode node = start()) {
+      Partition partition = node.leader("topic", 0);
+      assertThatThrownBy(() -> log(partition).read(0, 100, true, Long.MAX_VALUE))
+          .isInstanceOfSatisfying(
+              WireException.class, e -> assertThat(e.error().retriable()).isTrue());
+      assertThat(bytesFrom(partition, 0)).isPositive();
+    }
+  }
+
+  @Test
+  void aKilledNodeLosesNothingOfIdleReplicas() throws Exception {
+    try (ReplicationTestNode node = start()) {
+      Partition partition = node.leader("topic", 0);
+      partition.append(Batches.allReplicas("a", "b"), answers);
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.NONE);
+      assertThat(partition.deleteRecords(1).toCompletableFuture().get(20, TimeUnit.SECONDS))
+          .isEqualTo(DeleteRecordsResult.deleted(1));
+    }
+    ReplicationTestNode killed = start();
+    try {
+      assertThat(killed.leader("topic", 0).isIdle()).isTrue();
+    } finally {
+      killed.terminate();
+    }
+    try (ReplicationTestNode node = start()) {
+      Partition partition = node.leader("topic", 0);
+      assertThat(partition.isIdle()).isFalse();
+      assertThat(log(partition).logStartOffset()).isEqualTo(1);
+      assertThat(log(partition).logEndOffset()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void requestsThatNeedTheLogStartTheReplica() throws Exception {
+    stopWithRecords();
+    try (ReplicationTestNode node = start()) {
+      assertThat(
+              node.leader("topic", 0)
+                  .deleteRecords(1)
+                  .toCompletableFuture()
+                  .get(20, TimeUnit.SECONDS))
+          .isEqualTo(DeleteRecordsResult.deleted(1));
+      assertThat(
+              node.leader("topic", 1).producers().toCompletableFuture().get(20, TimeUnit.SECONDS))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void itStartsWhenTheTopicIsCompactedFromNowOn() {
+    stopWithRecords();
+    try (ReplicationTestNode node = start()) {
+      Partition partition = node.leader("topic", 0);
+      node.publish(new TopicConfigsChanged(TOPIC, Map.of("cleanup.policy", "compact"), Set.of()));
+      node.awaitPublished();
+      assertThat(partition.isIdle()).isFalse();
+      assertThat(partition.view().config().compacts()).isTrue();
+      assertThat(log(partition).logEndOffset()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aReplicaWithExpiredRecordsIsNotIdle() {
+    stopWithRecords();
+    clock.advanceMs(Duration.ofDays(8).toMillis());
+    try (ReplicationTestNode node = start()) {
+      assertThat(node.leader("topic", 0).isIdle()).isFalse();
+      assertThat(node.leader("topic", 1).isIdle()).isTrue();
+    }
+  }
+
+  @Test
+  void theTopicsOfTheNodesAreOpen() {
+    List<BrokerId> self = List.of(ReplicationTestNode.SELF);
+    TopicImage state =
+        new TopicImage(
+            "__state",
+            new TopicId(2, 2),
+            List.of(PartitionRegistration.initial(self, self)),
+            Map.of());
+    ClusterImage image = IMAGE.apply(new TopicCreated(state));
+    for (int life = 0; life < 2; life++) {
+      try (ReplicationTestNode node =
+          ReplicationTestNode.start(image, NioDisk.INSTANCE, home, clock)) {
+        node.awaitReady();
+        assertThat(node.leader("__state", 0).isIdle()).isFalse();
+      }
+    }
+  }
+
+  @Test
+  void aDeletedTopicGoesWithItsFiles() {
+    stopWithRecords();
+    try (ReplicationTestNode node = start()) {
+      Partition partition = node.leader("topic", 0);
+      node.publish(new TopicDeleted(TOPIC));
+      Patience.await(
+          "its directories are renamed",
+          () -> !Files.exists(home.resolve("data").resolve("topic-0")));
+      assertThat(partition.view().offlineReason()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+  }
+
+  @Test
+  void itCanBeMovedToAnotherDirectory() throws Exception {
+    List<Path> directories = List.of(home.resolve("data"), home.resolve("second"));
+    stopWithRecords();
+    try (ReplicationTestNode node =
+        ReplicationTestNode.withLogDirs(IMAGE, NioDisk.INSTANCE, home, directories, clock)) {
+      node.awaitReady();
+      assertThat(node.leader("topic", 0).isIdle()).isTrue();
+      assertThat(
+              node.replicas()
+                  .move(node.leader("topic", 0).id().topicPartition(), directories.get(1))
+                  .toCompletableFuture()
+                  .get(20, TimeUnit.SECONDS))
+          .isEqualTo(ErrorCode.NONE);
+      Patience.await("it is there", () -> Files.exists(directories.get(1).resolve("topic-0")));
+      assertThat(log(Objects.requireNonNull(node.leader("topic", 0))).logEndOffset()).isEqualTo(2);
+    }
+  }
+}

@@ -1,0 +1,389 @@
+package dev.ritsem.replication.hosting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.log.Log;
+import dev.ritsem.log.LogMove;
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.StoredTopicId;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.directory.LogDirectory;
+import dev.ritsem.log.directory.PartitionDirectory;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.metadata.image.ClusterEvent.ClusterFormatted;
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.TopicEvent.TopicCreated;
+import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.IdSource;
+import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.model.LeadershipLease;
+import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.BrokerTopicMetrics;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.ReplicaState;
+import dev.ritsem.replication.role.Batches;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Seeds;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** What a node makes of partitions that lie in its log directory when it starts. */
+class ReplicaDirectoryTest {
+  private static final BrokerId SELF = new BrokerId(1);
+  private static final BrokerId OTHER = new BrokerId(2);
+  private static final TopicId OLD = new TopicId(1, 1);
+  private static final TopicId NEW = new TopicId(2, 2);
+  private static final TopicPartition NAME = new TopicPartition("topic", 0);
+  private static final long DAY_MS = 86_400_000L;
+  private static final Path METADATA = Path.of("/data/topic-0/partition.metadata");
+  private static final ReplicaState FOLLOWER =
+      new ReplicaState(new ReplicaState.Follower(new LeaderEpoch(3), OTHER), 3, 0);
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final ManualClock clock = new ManualClock(1_700_000_000_000L);
+  private final IdSource ids = IdSource.from(Seeds.random(2));
+
+  @Test
+  void aReplicaFindsItsLogAfterARestart() {
+    before(OLD);
+    ReplicaDirectory home = home();
+    assertThat(home.holds(new TopicIdPartition(OLD, NAME))).isTrue();
+    assertThat(home.holds(new TopicIdPartition(NEW, NAME))).isFalse();
+    assertThat(open(home, OLD).view().logEndOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void aRecreatedTopicBeginsEmptyAndIsNotDeletedWithTheOldOne() {
+    before(OLD);
+    ReplicaDirectory home = home();
+    PartitionDirectory stray = home.found().iterator().next();
+
+    Log begun = open(home, NEW);
+    assertThat(begun.view().logEndOffset()).isZero();
+    begun.appendAsLeader(Batches.of("new"), 0);
+    home.setAsideLater(stray).toCompletableFuture().join();
+    begun.close();
+
+    assertThat(open(home, NEW).view().logEndOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void filesOfAnotherTopicAreSetAsideAndRemovedMuchLater() throws IOException {
+    before(OLD);
+    open(home(), NEW).close();
+    Path stray = stray();
+    assertThat(disk.files()).anyMatch(file -> file.startsWith(stray));
+
+    clock.advanceMs(DAY_MS - 1);
+    disk.killProcess();
+    home().removeDeleted(List.of(), DAY_MS);
+    assertThat(stray()).as("after a restart").isEqualTo(stray);
+
+    clock.advanceMs(1);
+    disk.killProcess();
+    ReplicaDirectory later = home();
+    later.removeDeleted(List.of(), -1);
+    assertThat(stray()).as("kept for ever").isEqualTo(stray);
+    later.removeDeleted(List.of(), DAY_MS);
+    assertThat(disk.exists(stray)).isFalse();
+  }
+
+  @Test
+  void filesThatKafkaHasWrittenAreNeverRemoved() throws IOException {
+    before(OLD);
+    disk.put(METADATA, withoutChecksum(ids.nextTopicId()));
+    open(home(), NEW).close();
+
+    clock.advanceMs(1000 * DAY_MS);
+    disk.killProcess();
+    home().removeDeleted(List.of(), 0);
+    Path stray = stray();
+    assertThat(disk.files()).anyMatch(file -> file.startsWith(stray));
+  }
+
+  private Path stray() throws IOException {
+    return disk.list(Path.of("/data")).stream()
+        .filter(entry -> entry.name().endsWith("-stray"))
+        .map(Disk.Entry::path)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void aLogThatIsMovedIntoThePlaceOfADeletedOneKeepsItsRecords() {
+    before(OLD);
+    ReplicaDirectory home = home();
+    ReplicaDirectory other = home("/other");
+    home.delete(open(home, OLD));
+    Log log = open(other, NEW);
+    log.appendAsLeader(Batches.of("new"), 0);
+    LogMove move = other.beginMove(log, home);
+    log.close();
+
+    assertThat(other.completeMove(move, home)).isTrue();
+    assertThat(open(home, NEW).view().logEndOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void aCopyThatCannotBeCompletedIsRemoved() throws IOException {
+    FaultyDisk full = new FaultyDisk(disk);
+    ReplicaDirectory home = home("/data");
+    ReplicaDirectory from =
+        new ReplicaDirectory(
+            directory(disk, "/other"), full.disk(), clock, Runnable::run, List.of(), false);
+    Log log = open(from, NEW);
+    log.appendAsLeader(Batches.of("new"), 0);
+    LogMove move = from.beginMove(log, home);
+    log.close();
+    full.refuseBelow("-future", "open");
+
+    assertThat(from.completeMove(move, home)).isFalse();
+    full.refuseNothing();
+    home.removeDeleted(List.of(), -1);
+    assertThat(disk.list(Path.of("/data"))).noneMatch(Disk.Entry::directory);
+    assertThat(open(from, NEW).view().logEndOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void onlyAValidImageIdentifiesStrayPartitions() {
+    before(OLD);
+    ReplicaDirectory home = home();
+    LogDirectoryPlacement placement = new LogDirectoryPlacement(SELF, List.of(home), path -> false);
+    ClusterImage empty = ClusterImage.EMPTY.apply(new ClusterFormatted(home.clusterId()));
+    ClusterImage foreign = ClusterImage.EMPTY.apply(new ClusterFormatted("another"));
+
+    assertThat(placement.strays(home, empty)).as("metadata that were lost").isEmpty();
+    assertThat(placement.strays(home, foreign.apply(created(NEW, SELF)))).isEmpty();
+    assertThat(placement.strays(home, empty.apply(created(OLD, SELF)))).isEmpty();
+    assertThat(placement.strays(home, empty.apply(created(NEW, SELF)))).hasSize(1);
+    assertThat(placement.strays(home, empty.apply(created(OLD, OTHER))))
+        .as("moved to another broker")
+        .hasSize(1);
+  }
+
+  @Test
+  void aFailedDirectoryGetsNoNewReplicas() {
+    ReplicaDirectory failed = home("/a");
+    ReplicaDirectory sound = home("/b");
+    failed.fail();
+    LogDirectoryPlacement placement =
+        new LogDirectoryPlacement(SELF, List.of(failed, sound), path -> false);
+    for (int partition = 0; partition < 3; partition++) {
+      assertThat(placement.place(new TopicIdPartition(NEW, "topic", partition))).isSameAs(sound);
+    }
+  }
+
+  @Test
+  void aCordonedDirectoryGetsNewReplicasOnlyIfAllAreCordoned() {
+    ReplicaDirectory first = home("/a");
+    ReplicaDirectory second = home("/b");
+    Set<Path> cordoned = new HashSet<>(Set.of(first.path()));
+    LogDirectoryPlacement placement =
+        new LogDirectoryPlacement(SELF, List.of(first, second), cordoned::contains);
+    placement.want(new TopicPartition("topic", 1), first);
+    for (int partition = 0; partition < 3; partition++) {
+      assertThat(placement.place(new TopicIdPartition(NEW, "topic", partition))).isSameAs(second);
+    }
+
+    cordoned.add(second.path());
+    assertThat(placement.place(new TopicIdPartition(NEW, "topic", 3))).isSameAs(first);
+  }
+
+  @Test
+  void aLogThatMayBeInAnOfflineDirectoryIsNotCreatedAgain() {
+    ReplicaDirectory home =
+        new ReplicaDirectory(directory(disk, "/data"), disk, clock, Runnable::run, List.of(), true);
+    assertThatThrownBy(() -> open(home, OLD, FOLLOWER)).hasMessageContaining("offline");
+    assertThat(open(home, NEW, ReplicaState.INITIAL).view().logEndOffset()).isZero();
+  }
+
+  /** The empty directory is often the place of a disk that is not mounted. */
+  @Test
+  void theOnlyCopyIsNotReplacedByAnEmptyLogIfADirectoryWasEmptyAtAStart() {
+    List<Path> paths = List.of(Path.of("/first"), Path.of("/second"));
+    closeAll(openAll(paths.subList(0, 1)));
+    closeAll(openAll(paths));
+    List<LogDirectory> opened = openAll(paths);
+    ReplicaDirectory home =
+        new ReplicaDirectory(
+            opened.get(0), disk, clock, Runnable::run, opened.subList(1, 2), false);
+
+    home.hasOnlyCopy(new TopicIdPartition(OLD, NAME));
+    assertThatThrownBy(() -> open(home, OLD, FOLLOWER))
+        .hasMessageContainingAll("/second was empty at a start", "mount it", "ritsem-added");
+    // Others have the records of this one.
+    assertThat(open(home, OLD, FOLLOWER).view().logEndOffset()).isZero();
+    home.hasOnlyCopy(new TopicIdPartition(OLD, NAME));
+    assertThat(open(home, OLD, FOLLOWER).view().logEndOffset()).isZero();
+    closeAll(opened);
+
+    disk.delete(Path.of("/second/ritsem-added"));
+    assertThat(openAll(paths)).noneMatch(LogDirectory::wasAdded);
+  }
+
+  private List<LogDirectory> openAll(List<Path> paths) {
+    return LogDirectory.openAll(disk, paths, SELF, IdSource.from(Seeds.random(1)), clock);
+  }
+
+  private static void closeAll(List<LogDirectory> directories) {
+    directories.forEach(LogDirectory::close);
+  }
+
+  @Test
+  void aDamagedTopicIdWithoutAChecksumCostsNoRecords() {
+    Seeds.forEach(
+        ReplicaDirectoryTest.class,
+        200,
+        seed -> {
+          Random random = Seeds.random(seed);
+          TopicId id = IdSource.from(random).nextTopicId();
+          SimulatedDisk disk = new SimulatedDisk();
+          before(disk, id);
+          byte[] damaged = withoutChecksum(id);
+          damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
+          disk.put(METADATA, damaged);
+
+          ReplicaDirectory home = home(disk, "/data");
+          LogDirectoryPlacement placement =
+              new LogDirectoryPlacement(SELF, List.of(home), path -> false);
+          assertThat(placement.strays(home, image(home).apply(created(id, SELF)))).isEmpty();
+          PartitionDirectory found = home.found().iterator().next();
+          assertThat(open(home, id, FOLLOWER).view().logEndOffset()).isEqualTo(1);
+          home.setAsideLater(found).toCompletableFuture().join();
+          disk.killProcess();
+          assertThat(home(disk, "/data").found())
+              .extracting(PartitionDirectory::topicId)
+              .containsExactly(
+                  Optional.of(new StoredTopicId(id, StoredTopicId.Checksum.CONFIRMED)));
+        });
+  }
+
+  @Test
+  void anUnconfirmedTopicIdRemovesNoFilesOfANameInUse() {
+    TopicId old = ids.nextTopicId();
+    TopicId living = ids.nextTopicId();
+    before(old);
+    disk.put(METADATA, withoutChecksum(old));
+    ReplicaDirectory home = home();
+    ReplicaDirectory other = home("/other");
+    LogDirectoryPlacement placement =
+        new LogDirectoryPlacement(SELF, List.of(other, home), path -> false);
+
+    assertThat(placement.strays(home, image(home).apply(created(living, SELF)))).isEmpty();
+    assertThat(placement.place(new TopicIdPartition(living, NAME))).isSameAs(home);
+    assertThatThrownBy(() -> open(home, living, FOLLOWER))
+        .hasMessageContaining("/data/topic-0")
+        .hasMessageContaining("delete partition.metadata");
+    assertThat(open(home, old).view().logEndOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void filesWithAnUnconfirmedTopicIdGoWhenTheNameIsFreeOrNewHere() {
+    TopicId old = ids.nextTopicId();
+    TopicId living = ids.nextTopicId();
+    before(old);
+    disk.put(METADATA, withoutChecksum(old));
+    ReplicaDirectory home = home();
+    LogDirectoryPlacement placement = new LogDirectoryPlacement(SELF, List.of(home), path -> false);
+
+    assertThat(placement.strays(home, image(home).apply(created("another", living, SELF))))
+        .hasSize(1);
+    assertThat(placement.strays(home, image(home).apply(created(living, OTHER)))).hasSize(1);
+    assertThat(open(home, living, ReplicaState.INITIAL).view().logEndOffset()).isZero();
+  }
+
+  @Test
+  void filesThatNameNoTopicBelongToAReplicaOnlyIfItHadARoleHere() {
+    assertThat(openUnnamed(OLD, FOLLOWER).view().logEndOffset()).isEqualTo(1);
+    assertThat(openUnnamed(NEW, ReplicaState.INITIAL).view().logEndOffset()).isZero();
+  }
+
+  private Log openUnnamed(TopicId topicId, ReplicaState decided) {
+    SimulatedDisk another = new SimulatedDisk();
+    before(another, OLD);
+    another.put(METADATA, "version: 0\n".getBytes(StandardCharsets.UTF_8));
+    return open(home(another, "/data"), topicId, decided);
+  }
+
+  private static byte[] withoutChecksum(TopicId id) {
+    return "version: 0\ntopic_id: %s\n".formatted(id).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static ClusterImage image(ReplicaDirectory home) {
+    return ClusterImage.EMPTY.apply(new ClusterFormatted(home.clusterId()));
+  }
+
+  private void before(TopicId topicId) {
+    before(disk, topicId);
+  }
+
+  /** A life of the node in which the topic had a record. */
+  private void before(SimulatedDisk disk, TopicId topicId) {
+    LogDirectory directory = directory(disk, "/data");
+    disk.createDirectories(Path.of("/data/ritsem-decisions"));
+    ReplicaDirectory home =
+        new ReplicaDirectory(directory, disk, clock, Runnable::run, List.of(), false);
+    Log log = open(home, topicId);
+    log.appendAsLeader(Batches.of("old"), 0);
+    log.close();
+    directory.closeCleanly(List.of(log));
+  }
+
+  private static Log open(ReplicaDirectory home, TopicId topicId) {
+    return open(home, topicId, ReplicaState.INITIAL);
+  }
+
+  private static Log open(ReplicaDirectory home, TopicId topicId, ReplicaState decided) {
+    PartitionHandle partition =
+        new PartitionHandle(
+            new TopicIdPartition(topicId, NAME),
+            LogConfig.defaults(),
+            home,
+            LeadershipLease.ALWAYS,
+            BrokerTopicMetrics.ofAllTopics());
+    return home.open(partition, decided).toCompletableFuture().join();
+  }
+
+  private ReplicaDirectory home() {
+    return home("/data");
+  }
+
+  private ReplicaDirectory home(String path) {
+    return home(disk, path);
+  }
+
+  private ReplicaDirectory home(SimulatedDisk disk, String path) {
+    return new ReplicaDirectory(
+        directory(disk, path), disk, clock, Runnable::run, List.of(), false);
+  }
+
+  private LogDirectory directory(SimulatedDisk disk, String path) {
+    return LogDirectory.openAll(
+            disk, List.of(Path.of(path)), SELF, IdSource.from(Seeds.random(1)), clock)
+        .get(0);
+  }
+
+  private static TopicCreated created(TopicId id, BrokerId holder) {
+    return created("topic", id, holder);
+  }
+
+  private static TopicCreated created(String name, TopicId id, BrokerId holder) {
+    List<BrokerId> replicas = List.of(holder);
+    return new TopicCreated(
+        new TopicImage(
+            name, id, List.of(PartitionRegistration.initial(replicas, replicas)), Map.of()));
+  }
+}

@@ -1,0 +1,271 @@
+package dev.ritsem.replication.hosting;
+
+import com.typesafe.config.ConfigFactory;
+import dev.ritsem.config.Settings;
+import dev.ritsem.metadata.broker.BrokerRegistration;
+import dev.ritsem.metadata.broker.BrokerRequest.FenceBroker;
+import dev.ritsem.metadata.broker.BrokerRequest.UnfenceBroker;
+import dev.ritsem.metadata.broker.BrokersImage;
+import dev.ritsem.metadata.broker.Endpoint;
+import dev.ritsem.metadata.controller.CoreController;
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.AlterPartitionResult;
+import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.metadata.topic.NewTopic;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.ReplicaAssignment;
+import dev.ritsem.metadata.topic.TopicRequest.AlterPartitions;
+import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.LeadershipLease;
+import dev.ritsem.model.TopicPartition;
+import dev.ritsem.model.WireException;
+import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.PartitionView;
+import dev.ritsem.replication.peer.FollowerFetchTargets;
+import dev.ritsem.replication.peer.FollowerId;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Patience;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster in one JVM for tests of replication: real replicas, the controller's core, and links
+ * without sockets. It has one topic with one partition on brokers 1 to 3, led by broker 1.
+ */
+final class ReplicationTestCluster implements AutoCloseable {
+  static final TopicPartition PARTITION = new TopicPartition("topic", 0);
+  private static final int BROKERS = 3;
+
+  final ManualClock clock = new ManualClock(1_700_000_000_000L);
+  private final Path home;
+  private final Settings settings;
+  private final CoreController core = CoreController.ofBrokers(BROKERS);
+  private final Map<BrokerId, ReplicationTestNode> nodes = new ConcurrentHashMap<>();
+  private final Map<BrokerId, DirectLinks> links = new ConcurrentHashMap<>();
+
+  /** Brokers that are cut off from all others. */
+  private final Set<BrokerId> isolated = ConcurrentHashMap.newKeySet();
+
+  /** Brokers without their lease. */
+  private final Set<BrokerId> lapsed = ConcurrentHashMap.newKeySet();
+
+  private final Map<BrokerId, Runnable> lapseListeners = new ConcurrentHashMap<>();
+
+  private ReplicationTestCluster(Path home, Settings settings, Map<String, String> configs) {
+    this.home = home;
+    this.settings = settings;
+    Map<String, @Nullable String> nullable = new ConcurrentHashMap<>(configs);
+    core.create(
+        new NewTopic(
+            PARTITION.topic(),
+            NewTopic.USE_DEFAULT,
+            NewTopic.USE_DEFAULT,
+            List.of(new ReplicaAssignment(0, List.of(1, 2, 3))),
+            nullable));
+    for (int id = 1; id <= BROKERS; id++) {
+      start(new BrokerId(id));
+    }
+  }
+
+  static ReplicationTestCluster start(Path home, Map<String, String> configs) {
+    return new ReplicationTestCluster(home, Settings.defaults(), configs);
+  }
+
+  static ReplicationTestCluster start(Path home, Settings settings, Map<String, String> configs) {
+    return new ReplicationTestCluster(home, settings, configs);
+  }
+
+  static BrokerId broker(int id) {
+    return new BrokerId(id);
+  }
+
+  private void start(BrokerId id) {
+    start(id, registration(id).epoch());
+  }
+
+  /** Starts a broker that was killed, before it is registered. */
+  void startUnregistered(BrokerId id) {
+    start(id, -1);
+  }
+
+  private void start(BrokerId id, long epoch) {
+    DirectLinks itsLinks =
+        new DirectLinks(new FollowerId(id, epoch), leader -> sourceOf(id, leader));
+    links.put(id, itsLinks);
+    ReplicationTestNode node =
+        ReplicationTestNode.member(
+            new ReplicationTestNode.Member(
+                id,
+                settings,
+                itsLinks,
+                TestController.of(proposals -> alter(id, epoch, proposals)),
+                () -> epoch,
+                new Lease(id),
+                ReplicaHost.spawned(),
+                ConfigFactory.empty()),
+            image(),
+            home.resolve("node-" + id),
+            clock);
+    nodes.put(id, node);
+    node.awaitReady();
+    look();
+  }
+
+  private @Nullable FollowerFetchTargets sourceOf(BrokerId follower, BrokerId leader) {
+    ReplicationTestNode node = nodes.get(leader);
+    boolean cut = isolated.contains(follower) || isolated.contains(leader);
+    return node == null || cut ? null : node.followerFetchTargets();
+  }
+
+  private void look() {
+    links.values().forEach(DirectLinks::look);
+  }
+
+  private synchronized CompletionStage<List<AlterPartitionResult>> alter(
+      BrokerId leader, long epoch, List<IsrProposal> proposals) {
+    if (isolated.contains(leader)) {
+      return CompletableFuture.failedFuture(
+          new WireException(ErrorCode.REQUEST_TIMED_OUT, "the controller is not reached"));
+    }
+    CompletionStage<List<AlterPartitionResult>> results =
+        core.ask(new AlterPartitions(leader, epoch, proposals));
+    tellAll();
+    return results;
+  }
+
+  private synchronized void tellAll() {
+    nodes.forEach(
+        (id, node) -> {
+          if (!isolated.contains(id)) {
+            node.tell(core.image());
+          }
+        });
+  }
+
+  synchronized ClusterImage image() {
+    return core.image();
+  }
+
+  private synchronized BrokerRegistration registration(BrokerId id) {
+    return Objects.requireNonNull(BrokersImage.of(core.image()).find(id));
+  }
+
+  PartitionRegistration registration() {
+    return Objects.requireNonNull(TopicsImage.of(image()).partition(PARTITION));
+  }
+
+  /** The controller takes the broker for gone. */
+  synchronized void fence(BrokerId id) {
+    core.ask(new FenceBroker(id, registration(id).epoch()));
+    tellAll();
+  }
+
+  /** The controller takes the broker, in the same life, for back. */
+  synchronized void unfence(BrokerId id) {
+    core.ask(new UnfenceBroker(id, registration(id).epoch()));
+    tellAll();
+  }
+
+  /** Cuts a broker off from all others and from the controller. */
+  void isolate(BrokerId id) {
+    isolated.add(id);
+    look();
+  }
+
+  void reconnect(BrokerId id) {
+    isolated.remove(id);
+    tellAll();
+    look();
+  }
+
+  void loseLease(BrokerId id) {
+    lapsed.add(id);
+    Objects.requireNonNull(lapseListeners.get(id)).run();
+  }
+
+  private final class Lease implements LeadershipLease {
+    private final BrokerId broker;
+
+    Lease(BrokerId broker) {
+      this.broker = broker;
+    }
+
+    @Override
+    public boolean held() {
+      return !lapsed.contains(broker);
+    }
+
+    @Override
+    public void onLapse(Runnable listener) {
+      lapseListeners.put(broker, listener);
+    }
+  }
+
+  void holdLease(BrokerId id) {
+    lapsed.remove(id);
+  }
+
+  /** As kill -9 does: nothing is closed in order. */
+  void kill(BrokerId id) {
+    ReplicationTestNode node = Objects.requireNonNull(nodes.remove(id));
+    Objects.requireNonNull(links.remove(id)).close();
+    look();
+    node.terminate();
+  }
+
+  /** Starts a broker that was killed, as a new incarnation. */
+  void restart(BrokerId id) {
+    register(id);
+    start(id);
+  }
+
+  /** Registers a broker that has started again. */
+  synchronized void register(BrokerId id) {
+    core.start(id.value(), new Endpoint("PLAINTEXT", "PLAINTEXT", "", 9090 + id.value()));
+    tellAll();
+  }
+
+  Partition partition(BrokerId id) {
+    return Objects.requireNonNull(Objects.requireNonNull(nodes.get(id)).replicas().find(PARTITION));
+  }
+
+  Partition leader(BrokerId id) {
+    return Objects.requireNonNull(nodes.get(id)).leader(PARTITION.topic(), 0);
+  }
+
+  /** Waits until a broker's copy is read up to an end, and that is committed there. */
+  void awaitHighWatermark(BrokerId id, long end) {
+    Patience.await(
+        "broker %s has high watermark %d".formatted(id, end),
+        () -> {
+          PartitionView view = partition(id).view();
+          return view.log() != null && view.log().highWatermark() == end;
+        });
+  }
+
+  void awaitIsr(BrokerId... isr) {
+    List<BrokerId> wanted = List.of(isr);
+    Patience.await(
+        "the ISR is " + wanted,
+        () -> {
+          List<BrokerId> now = registration().isr();
+          return now.size() == wanted.size() && now.containsAll(wanted);
+        });
+  }
+
+  @Override
+  public void close() {
+    links.values().forEach(DirectLinks::close);
+    new ArrayList<>(nodes.values()).forEach(ReplicationTestNode::close);
+  }
+}

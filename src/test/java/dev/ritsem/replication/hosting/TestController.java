@@ -1,0 +1,41 @@
+package dev.ritsem.replication.hosting;
+
+import dev.ritsem.metadata.controller.Controller;
+import dev.ritsem.metadata.controller.ControllerRequest;
+import dev.ritsem.metadata.topic.AlterPartitionResult;
+import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.metadata.topic.TopicRequest.AlterPartitions;
+import dev.ritsem.metadata.topic.TopicRequest.ReportOfflineReplicas;
+import dev.ritsem.metadata.topic.TopicRequest.ReportOnlineReplicas;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A controller that replicas may ask for one thing: another ISR. */
+@FunctionalInterface
+public interface TestController {
+  CompletionStage<List<AlterPartitionResult>> alterPartitions(List<IsrProposal> proposals);
+
+  /** One that never answers. */
+  static Controller silent() {
+    return of(proposals -> new CompletableFuture<>());
+  }
+
+  /** Any other request is an error of the test. */
+  static Controller of(TestController answers) {
+    return new Controller() {
+      @Override
+      @SuppressWarnings("unchecked") // AlterPartitions names this type as its response
+      public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
+        if (request instanceof AlterPartitions proposed) {
+          return (CompletionStage<R>) answers.alterPartitions(proposed.proposals());
+        }
+        if (request instanceof ReportOfflineReplicas || request instanceof ReportOnlineReplicas) {
+          return new CompletableFuture<>();
+        }
+        throw new UnsupportedOperationException(request.toString());
+      }
+    };
+  }
+}

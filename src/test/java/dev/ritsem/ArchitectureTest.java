@@ -1,6 +1,7 @@
 package dev.ritsem;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.dependOnClassesThat;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -228,6 +229,7 @@ class ArchitectureTest {
               inside("record"),
               inside("protocol"),
               inside("log"),
+              inside("replication.role"),
               "dev.ritsem.metadata.image..",
               "dev.ritsem.metadata.access..",
               "dev.ritsem.metadata.balance..",
@@ -408,6 +410,26 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule subjects_of_the_metadata_form_no_cycle =
       slices().matching("dev.ritsem.metadata.(*)..").should().beFreeOfCycles();
+
+  @ArchTest
+  static void parts_of_the_log_and_of_replication_form_no_cycle(JavaClasses all) {
+    slices()
+        .matching("dev.ritsem.(**)")
+        .should()
+        .beFreeOfCycles()
+        .check(all.that(resideInAnyPackage(inside("log"), inside("replication"))));
+  }
+
+  /** Their types are public for {@code replication.hosting} only. */
+  @ArchTest
+  static final ArchRule the_actors_of_a_replica_are_used_through_partition =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(inside("replication"))
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(
+              "dev.ritsem.replication.Partition(Actor|Command|Handle|Replica)(\\$.*)?");
 
   private static String inside(String name) {
     return "dev.ritsem." + name + "..";

@@ -3,7 +3,7 @@
  * can simulate the loss of data that was not flushed; the names of Kafka's files; small files that
  * are replaced in one step; and the faults of all these.
  *
- * <p>May use: {@code model}, {@code metrics}. Start reading at {@link dev.ritsem.log.disk.Disk}.
+ * <p>May use: {@code model}. Start reading at {@link dev.ritsem.log.disk.Disk}.
  */
 @NullMarked
 package dev.ritsem.log.disk;

@@ -8,7 +8,6 @@ import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,13 +23,13 @@ class LostMajorityTest {
   void everyCommandSaysWhyNobodyAnswers(RitsemCluster cluster) {
     String servers = cluster.bootstrapServers();
     List.of(1, 2).forEach(cluster::killNode);
-    List<ToolRun> first = new ArrayList<>();
-    Patience.await(
+    // A command that begins while the node still serves may wait for its whole time.
+    Patience.awaitAsserted(
         () -> {
-          first.add(0, run(servers, "health"));
-          return first.get(0).exitCode() == ExitCode.UNREACHABLE;
+          ToolRun run = ToolRun.at(servers, "", "health", "--timeout", "5");
+          assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.UNREACHABLE);
+          assertThat(run.err()).contains("majority of the voters");
         });
-    assertThat(first.get(0).err()).contains("majority of the voters");
 
     for (String command : List.of("health", "can-restart 3", "doctor", "top --count 1")) {
       ToolRun run = run(servers, command);

@@ -52,7 +52,9 @@ final class ToolCluster implements AutoCloseable {
     try {
       cluster.await(cluster.brokers.findResponding());
       return cluster;
-    } catch (NetworkException | DisconnectException e) {
+    } catch (NetworkException
+        | DisconnectException
+        | org.apache.kafka.common.errors.TimeoutException e) {
       cluster.close();
       throw new ToolException(
           ExitCode.UNREACHABLE, "%s. %s".formatted(e.getMessage(), BootstrapCheck.MAJORITY), e);

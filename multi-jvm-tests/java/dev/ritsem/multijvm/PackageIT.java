@@ -3,6 +3,7 @@ package dev.ritsem.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.ritsem.connect.ConnectDirectory;
 import dev.ritsem.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,8 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -26,6 +29,8 @@ class PackageIT {
   private static final String CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw";
 
   @TempDir Path directory;
+
+  @RegisterExtension final RealNodes nodes = new RealNodes();
 
   @Test
   void theImagesStartScriptAcceptsTheVariablesOfTestcontainersAndNeedsNoJava() throws Exception {
@@ -98,18 +103,58 @@ class PackageIT {
         .contains("ExecStart=/opt/ritsem/bin/ritsem start");
   }
 
-  private Path unpack(boolean withJava) throws IOException {
+  @Test
+  @Tag("heavy")
+  void aWorkerStartsFromTheArchiveOfConnectWithoutARepository() throws Exception {
+    extract(".*-connect", "run mvn package -Pconnect");
+    Path home = unpack(true);
+    String connect = directory.resolve("connect").toString();
+    RealNode node = nodes.start(directory.resolve("node"), NodeOptions.defaults());
+    Path runtime = new ConnectDirectory(Path.of(connect)).runtime();
+    assertThat(runtime).as("Kafka Connect before its first use").isNotEmptyDirectory();
+
+    try {
+      tool(
+          home,
+          "",
+          "connect",
+          "start",
+          "--daemon",
+          "--dir",
+          connect,
+          "--bootstrap-server",
+          node.bootstrap(),
+          "--listen",
+          "127.0.0.1:" + FreePorts.next(),
+          "--repository",
+          "http://127.0.0.1:" + FreePorts.next());
+      tool(home, "", "connect", "list", "--dir", connect);
+    } finally {
+      tool(home, "", "connect", "stop", "--dir", connect);
+    }
+  }
+
+  /**
+   * Extracts an archive of the build.
+   *
+   * @param name a regular expression, without the suffix
+   * @param remedy if there is none
+   */
+  private void extract(String name, String remedy) throws IOException {
     try (Stream<Path> files = Files.list(Checkout.root().resolve("target"))) {
-      List<Path> packages =
-          files
-              .filter(file -> file.toString().endsWith(".tar.gz"))
-              .filter(file -> file.toString().contains("-with-java") == withJava)
-              .toList();
-      assumeTrue(!packages.isEmpty(), "no package: run mvn package, with a JDK that has jmods");
+      List<Path> archives =
+          files.filter(file -> file.toString().matches(name + "\\.tar\\.gz")).toList();
+      assumeTrue(!archives.isEmpty(), "no such archive: " + remedy);
       Judge.command(
-              "", "tar", "xzf", packages.get(0).toString(), "-C", directory.toRealPath().toString())
+              "", "tar", "xzf", archives.get(0).toString(), "-C", directory.toRealPath().toString())
           .mustSucceed();
     }
+  }
+
+  private Path unpack(boolean withJava) throws IOException {
+    extract(
+        withJava ? ".*-with-java" : ".*(?<!-with-java|-connect)",
+        "run mvn package, with a JDK that has jmods");
     try (Stream<Path> unpacked = Files.list(directory.toRealPath())) {
       return unpacked
           .filter(path -> path.getFileName().toString().startsWith("ritsem-"))

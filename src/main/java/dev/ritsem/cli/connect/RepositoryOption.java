@@ -64,7 +64,7 @@ final class RepositoryOption {
       }
       throw new ToolException(
           ExitCode.FAILED,
-          "%s%nName a repository that this machine reaches with --repository URL, or copy %s from a machine that has it"
+          "%s%nName a repository that this machine reaches with --repository URL, or unpack the archive of `mvn package -Pconnect` as %s (docs/installation.md)"
               .formatted(e.getMessage(), directory.root()),
           e);
     }

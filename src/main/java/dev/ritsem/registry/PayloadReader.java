@@ -17,6 +17,7 @@ import dev.ritsem.record.ValidatedBatches;
 import dev.ritsem.schema.InvalidSchemaException;
 import dev.ritsem.schema.ParsedSchema;
 import dev.ritsem.schema.ReferencedSchema;
+import dev.ritsem.schema.SchemaCache;
 import dev.ritsem.schema.SchemaType;
 import dev.ritsem.security.access.RequestAccess;
 import java.nio.ByteBuffer;
@@ -53,22 +54,33 @@ final class PayloadReader {
 
   private final SchemaRegistry registry;
   private final Clock clock;
-  private final ReadSchemas schemas;
+  private final SchemaCache<NamedSchema, Known> schemas;
   private final int valueBytesMax;
   private final FairExecutor threads =
       FairExecutor.inOrder(IdleThreads.of("ritsem-validation", THREADS), THREADS);
 
+  /**
+   * A schema that records were read with.
+   *
+   * @param guid its global id
+   * @param length of its text, and of those that it uses
+   */
+  private record Known(String guid, ParsedSchema parsed, long length) {}
+
   PayloadReader(SchemaRegistry registry, Clock clock, long schemasBytesMax) {
     this.registry = registry;
     this.clock = clock;
-    this.schemas = new ReadSchemas(schemasBytesMax);
+    this.schemas = new SchemaCache<>(schemasBytesMax);
     this.valueBytesMax =
         (int) Math.min(Integer.MAX_VALUE, Math.max(VALUE_BYTES_MIN, schemasBytesMax / VALUE_PART));
   }
 
   /** Forgets a schema if the registry has another one with its id: it may have begun anew. */
   void isNow(NamedSchema schema, String guid) {
-    schemas.keepOnly(schema, guid);
+    Known known = schemas.find(schema);
+    if (known != null && !known.guid().equals(guid)) {
+      schemas.remove(schema);
+    }
   }
 
   /**
@@ -83,17 +95,36 @@ final class PayloadReader {
       List<NamedSchema> used,
       RequestAccess client) {
     Executor place = task -> threads.place(SchemaRegistry.ownerOf(client)).execute(task);
-    Map<NamedSchema, CompletableFuture<ParsedSchema>> parsed = new HashMap<>();
+    Map<NamedSchema, Known> parsed = new HashMap<>();
+    CompletionStage<Long> length = CompletableFuture.completedFuture(0L);
     for (NamedSchema schema : used) {
-      parsed.put(schema, find(schema, client, place).toCompletableFuture());
+      length =
+          length.thenCompose(
+              before ->
+                  find(schema, client, place)
+                      .thenApply(known -> hold(parsed, schema, known, before)));
     }
-    return CompletableFuture.allOf(parsed.values().toArray(CompletableFuture<?>[]::new))
-        .thenCompose(done -> new Reading(batches, keys, values, parsed, place).begin());
+    return length.thenCompose(all -> new Reading(batches, keys, values, parsed, place).begin());
   }
 
-  private CompletionStage<ParsedSchema> find(
-      NamedSchema schema, RequestAccess client, Executor place) {
-    ParsedSchema known = schemas.find(schema);
+  /**
+   * Adds a schema to those of a batch, which stay in memory until it is read.
+   *
+   * @param before the length of the others
+   * @return the length of all
+   */
+  private long hold(Map<NamedSchema, Known> parsed, NamedSchema schema, Known known, long before) {
+    if (!parsed.isEmpty() && before + known.length() > schemas.charactersMax()) {
+      throw new BatchRejected(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "The schemas of the records are too large together: send smaller batches");
+    }
+    parsed.put(schema, known);
+    return before + known.length();
+  }
+
+  private CompletionStage<Known> find(NamedSchema schema, RequestAccess client, Executor place) {
+    Known known = schemas.find(schema);
     return known != null
         ? CompletableFuture.completedFuture(known)
         : registry
@@ -102,7 +133,7 @@ final class PayloadReader {
             .thenApplyAsync(reply -> parse(schema, RemoteRegistry.read(reply)), place);
   }
 
-  private ParsedSchema parse(NamedSchema schema, JsonNode content) {
+  private Known parse(NamedSchema schema, JsonNode content) {
     List<ReferencedSchema> references = new ArrayList<>();
     content
         .path(ValidationReads.REFERENCES)
@@ -111,14 +142,14 @@ final class PayloadReader {
             one -> references.add(new ReferencedSchema(one.getKey(), one.getValue().asText())));
     String text = content.path(ValidationReads.TEXT).asText();
     try {
-      ParsedSchema parsed =
-          SchemaType.valueOf(content.path(ValidationReads.TYPE).asText()).parse(text, references);
-      schemas.add(
-          schema,
-          content.path(ValidationReads.GUID).asText(),
-          parsed,
-          text.length() + references.stream().mapToLong(one -> one.text().length()).sum());
-      return parsed;
+      Known known =
+          new Known(
+              content.path(ValidationReads.GUID).asText(),
+              SchemaType.valueOf(content.path(ValidationReads.TYPE).asText())
+                  .parse(text, references),
+              SchemaType.length(text, references));
+      schemas.add(schema, known, known.length());
+      return known;
     } catch (InvalidSchemaException e) {
       throw new BatchRejected(
           ErrorCode.INVALID_RECORD,
@@ -130,7 +161,7 @@ final class PayloadReader {
   private final class Reading {
     private final boolean keys;
     private final boolean values;
-    private final Map<NamedSchema, CompletableFuture<ParsedSchema>> parsed;
+    private final Map<NamedSchema, Known> parsed;
     private final Executor place;
     private final RecordIterator records;
     private final List<RecordError> errors = new ArrayList<>();
@@ -142,7 +173,7 @@ final class PayloadReader {
         ValidatedBatches batches,
         boolean keys,
         boolean values,
-        Map<NamedSchema, CompletableFuture<ParsedSchema>> parsed,
+        Map<NamedSchema, Known> parsed,
         Executor place) {
       this.keys = keys;
       this.values = values;
@@ -197,8 +228,7 @@ final class PayloadReader {
     }
   }
 
-  private String problem(
-      LogRecord record, boolean ofKey, Map<NamedSchema, CompletableFuture<ParsedSchema>> parsed) {
+  private String problem(LogRecord record, boolean ofKey, Map<NamedSchema, Known> parsed) {
     ByteBuffer whole = ofKey ? record.key() : record.value();
     if (whole == null) {
       return "";
@@ -209,11 +239,11 @@ final class PayloadReader {
       return "Its %s is too large to be read: the limit is %,d bytes".formatted(what, bytesMax);
     }
     SchemaPayload payload = SchemaPayload.of(record, ofKey);
-    CompletableFuture<ParsedSchema> schema = payload == null ? null : parsed.get(payload.schema());
+    Known schema = payload == null ? null : parsed.get(payload.schema());
     if (payload == null || schema == null) {
       return "The schema of its %s is behind too many headers".formatted(what);
     }
-    String problem = schema.join().problemOf(payload.data());
+    String problem = schema.parsed().problemOf(payload.data());
     return problem.isEmpty()
         ? ""
         : "Its %s does not fit schema %s: %s".formatted(what, payload.schema(), problem);

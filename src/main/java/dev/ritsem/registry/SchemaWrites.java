@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** The operations that register, compare and delete schemas. */
@@ -259,8 +260,8 @@ final class SchemaWrites {
   private static List<String> problems(
       RegistrySession session, ParsedSchema parsed, Comparison comparison) {
     SchemaReader reader = new SchemaReader(session.state());
-    NavigableMap<Integer, ParsedSchema> versions = new TreeMap<>();
-    comparison.versions().forEach(one -> versions.put(one.version(), reader.read(one)));
+    NavigableMap<Integer, Supplier<ParsedSchema>> versions = new TreeMap<>();
+    comparison.versions().forEach(one -> versions.put(one.version(), () -> reader.read(one)));
     return comparison.level().problems(parsed, versions, comparison.policy());
   }
 }

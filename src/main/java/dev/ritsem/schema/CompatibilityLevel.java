@@ -3,6 +3,7 @@ package dev.ritsem.schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.function.Supplier;
 
 /** Which versions a new schema must fit, and who must be able to read whose data. */
 public enum CompatibilityLevel {
@@ -47,16 +48,16 @@ public enum CompatibilityLevel {
    * that it does not fit.
    *
    * @param versions those that are not deleted, by number; may hold only the latest if the level is
-   *     not transitive
+   *     not transitive. One is parsed at a time, because all together may not fit into memory
    * @return one sentence for each problem; empty if the schema is accepted
    */
   public List<String> problems(
       ParsedSchema schema,
-      NavigableMap<Integer, ParsedSchema> versions,
+      NavigableMap<Integer, Supplier<ParsedSchema>> versions,
       CompatibilityPolicy policy) {
     List<String> problems = new ArrayList<>();
     for (var version : versions.descendingMap().entrySet()) {
-      ParsedSchema other = version.getValue();
+      ParsedSchema other = version.getValue().get();
       if (readsOthers) {
         schema.problemsReading(other, policy).stream()
             .map(("The new schema cannot read data of version " + version.getKey() + ": ")::concat)

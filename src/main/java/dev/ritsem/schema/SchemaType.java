@@ -22,6 +22,11 @@ public enum SchemaType {
   /** Schemas that one schema uses, directly or not. */
   public static final int REFERENCES_MAX = 200;
 
+  /** The characters of a schema and of all that it uses. */
+  public static long length(String text, List<ReferencedSchema> references) {
+    return text.length() + references.stream().mapToLong(one -> one.text().length()).sum();
+  }
+
   /**
    * Reads a schema.
    *
@@ -33,10 +38,7 @@ public enum SchemaType {
    */
   public ParsedSchema parse(String text, List<ReferencedSchema> references)
       throws InvalidSchemaException {
-    long length = text.length();
-    for (ReferencedSchema reference : references) {
-      length += reference.text().length();
-    }
+    long length = length(text, references);
     if (text.length() > LENGTH_MAX
         || length > TOTAL_LENGTH_MAX
         || references.size() > REFERENCES_MAX) {

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The schemas of records at a node that does not lead the topic of the registry. */
@@ -86,9 +87,25 @@ class RegisteredSchemasTest {
     assertThat(read(reader, 12)).contains("MESSAGE_TOO_LARGE", "send smaller batches");
   }
 
+  @Test
+  void aBatchWhoseSchemasDoNotFitIntoMemoryIsTooLarge() {
+    leader.reply = number -> avro("guid", "int");
+    // Room for ten times "int" with its quotes.
+    PayloadReader reader = new PayloadReader(leader.registry(), leader.clock, 1_000);
+
+    assertThat(read(reader, 1, 10)).isEqualTo("[]");
+    assertThat(read(reader, 1, 11)).contains("MESSAGE_TOO_LARGE", "too large together");
+  }
+
   private String read(PayloadReader reader, int records) {
+    return read(reader, records, 1);
+  }
+
+  private String read(PayloadReader reader, int records, int schemas) {
+    List<NamedSchema> used =
+        IntStream.rangeClosed(1, schemas).mapToObj(id -> new NamedSchema(id, null)).toList();
     return reader
-        .read(batch(records), false, true, List.of(new NamedSchema(1, null)), ada)
+        .read(batch(records), false, true, used, ada)
         .handle(
             (errors, failure) ->
                 CompletionCause.ofNullable(failure) instanceof BatchRejected refusal

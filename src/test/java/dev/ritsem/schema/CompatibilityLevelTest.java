@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,7 +70,9 @@ class CompatibilityLevelTest {
   private static List<String> problems(
       CompatibilityLevel level, String type, NavigableMap<Integer, ParsedSchema> versions)
       throws InvalidSchemaException {
-    return level.problems(avro(type), versions, CompatibilityPolicy.STRICT);
+    NavigableMap<Integer, Supplier<ParsedSchema>> readers = new TreeMap<>();
+    versions.forEach((number, schema) -> readers.put(number, () -> schema));
+    return level.problems(avro(type), readers, CompatibilityPolicy.STRICT);
   }
 
   private static ParsedSchema avro(String type) throws InvalidSchemaException {

@@ -10,12 +10,20 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** Looks schemas up in a registry, in the form of Confluent's API. Blocks. */
 interface SchemaLookup {
+  /**
+   * A schema that was read.
+   *
+   * @param length of its text, and of those that it uses
+   */
+  record Parsed(ParsedSchema schema, long length) {}
+
   /**
    * The schema with an id.
    *
@@ -34,7 +42,7 @@ interface SchemaLookup {
    * @throws IOException if no registry responds
    * @throws RuntimeException if the schema is not valid
    */
-  default ParsedSchema read(int id) throws IOException, InterruptedException {
+  default Parsed read(int id) throws IOException, InterruptedException {
     JsonNode schema = withId(id);
     // Values of JSON Schema can be read without it.
     return schema.path("schemaType").asText().equals(SchemaType.JSON.name())
@@ -47,7 +55,7 @@ interface SchemaLookup {
   }
 
   /** Reads the schemas that a schema uses, and itself; fails in the same ways. */
-  default ParsedSchema parse(JsonNode schema) throws IOException, InterruptedException {
+  default Parsed parse(JsonNode schema) throws IOException, InterruptedException {
     String name = schema.path("schemaType").asText("AVRO");
     SchemaType type =
         Stream.of(SchemaType.values())
@@ -57,12 +65,13 @@ interface SchemaLookup {
                 () -> new IllegalArgumentException("schemas of type " + name + " are not known"));
     Map<String, String> references = new LinkedHashMap<>();
     addReferences(schema, new HashSet<>(), references);
+    String text = schema.path("schema").asText();
+    List<ReferencedSchema> used =
+        references.entrySet().stream()
+            .map(entry -> new ReferencedSchema(entry.getKey(), entry.getValue()))
+            .toList();
     try {
-      return type.parse(
-          schema.path("schema").asText(),
-          references.entrySet().stream()
-              .map(entry -> new ReferencedSchema(entry.getKey(), entry.getValue()))
-              .toList());
+      return new Parsed(type.parse(text, used), SchemaType.length(text, used));
     } catch (InvalidSchemaException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }

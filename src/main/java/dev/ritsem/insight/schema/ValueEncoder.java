@@ -57,7 +57,8 @@ public record ValueEncoder(int id, ParsedSchema schema) {
 
   private static ValueEncoder read(JsonNode latest, RemoteRegistry registry) {
     try {
-      return new ValueEncoder(latest.path("id").asInt(), new ClusterLookup(registry).parse(latest));
+      return new ValueEncoder(
+          latest.path("id").asInt(), new ClusterLookup(registry).parse(latest).schema());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -8,10 +8,10 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.insight.schema.SchemaDecoder.Decoded;
+import dev.ritsem.model.Clock;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.schema.InvalidSchemaException;
-import dev.ritsem.schema.ParsedSchema;
 import dev.ritsem.schema.SchemaType;
 import dev.ritsem.security.TestCertificate;
 import dev.ritsem.testing.ManualClock;
@@ -31,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.avro.Conversions;
@@ -45,6 +46,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SchemaDecoderTest {
+  private static final int CACHE_BYTES = 1_000_000;
+
   private TestRegistry registry;
 
   @BeforeEach
@@ -64,6 +67,11 @@ class SchemaDecoderTest {
   /** The first schema of a kind loads a library, which takes seconds on a busy machine. */
   private static SchemaDecoder decoder(Map<String, String> properties) {
     return SchemaDecoder.of(properties, Duration.ofMinutes(1), SystemClock.INSTANCE).orElseThrow();
+  }
+
+  private static SchemaDecoder decoder(
+      KnownSchemas.Source source, Executor reading, Duration wait, Clock clock) {
+    return new SchemaDecoder(new KnownSchemas(source, CACHE_BYTES, reading, wait, clock), true);
   }
 
   /** Decodes as readers do: once more after the schema was read. */
@@ -136,9 +144,9 @@ class SchemaDecoderTest {
                 + "\"tags\":{\"weight\":1.5},\"notes\":[\"a\",\"ß\"],\"state\":\"PAID\"}");
   }
 
-  private static ParsedSchema anyJson() {
+  private static SchemaLookup.Parsed anyJson() {
     try {
-      return SchemaType.JSON.parse("true", List.of());
+      return new SchemaLookup.Parsed(SchemaType.JSON.parse("true", List.of()), 4);
     } catch (InvalidSchemaException e) {
       throw new AssertionError(e);
     }
@@ -147,7 +155,7 @@ class SchemaDecoderTest {
   @Test
   void furtherSchemasAreReadAfterOneOnWhichALibraryFails() {
     SchemaDecoder decoder =
-        new SchemaDecoder(
+        decoder(
             id -> {
               if (id == 1) {
                 throw new AssertionError("unexpected syntax");
@@ -314,11 +322,39 @@ class SchemaDecoderTest {
   }
 
   @Test
+  void aShortSchemaCountsWithThoseThatItUses() {
+    String large =
+        "{\"type\":\"fixed\",\"name\":\"Large\",\"size\":1,\"doc\":\"%s\"}"
+            .formatted("a".repeat(CACHE_BYTES / 30));
+    registry.add("/subjects/large/versions/1", "AVRO", large, List.of());
+    for (int id : List.of(1, 2)) {
+      registry.add(
+          "/schemas/ids/" + id,
+          "AVRO",
+          "[\"Large\"]",
+          List.of(Map.of("name", "Large", "subject", "large", "version", 1)));
+    }
+    SchemaDecoder decoder =
+        decoder(
+            new RegistryClient(Map.of("schema.registry.url", registry.url()))::read,
+            Runnable::run,
+            Duration.ofMinutes(1),
+            new ManualClock(0));
+    assertThat(decode(decoder, value(1, 0, 7)).json()).isNotNull();
+    assertThat(decode(decoder, value(2, 0, 7)).json()).isNotNull();
+
+    Set<Integer> missing = new HashSet<>();
+    decoder.decode(ByteBuffer.wrap(value(1, 0, 7)), missing);
+
+    assertThat(missing).as("it has made room for the second").containsExactly(1);
+  }
+
+  @Test
   void aSchemaIsRequestedOnceAndAFailureAgainLater() throws Exception {
     ManualClock clock = new ManualClock(0);
     List<Integer> read = new ArrayList<>();
     SchemaDecoder decoder =
-        new SchemaDecoder(
+        decoder(
             id -> {
               read.add(id);
               if (id == 2) {
@@ -345,8 +381,7 @@ class SchemaDecoderTest {
   void nobodyWaitsTwiceForARegistryThatIsSlow() {
     List<Runnable> held = new ArrayList<>();
     ManualClock clock = new ManualClock(0);
-    SchemaDecoder decoder =
-        new SchemaDecoder(id -> anyJson(), held::add, Duration.ofMillis(1), clock);
+    SchemaDecoder decoder = decoder(id -> anyJson(), held::add, Duration.ofMillis(1), clock);
 
     assertThat(decode(decoder, value(1, '1')).problem()).contains("has not responded yet");
     assertThat(decoder.read(List.of(2)).toCompletableFuture()).isCompleted();

@@ -10,11 +10,13 @@ import dev.ritsem.insight.FoundRecord;
 import dev.ritsem.insight.RecordFilter;
 import dev.ritsem.insight.schema.SchemaDecoder;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.record.LogRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicFollower {
   private static final int STEP_BYTES = 128 * 1024;
+
+  /** A step ends with the record that brings its decoded keys and values to this length. */
+  private static final int STEP_CHARACTERS = 1_000_000;
 
   /** While a partition has no leader. */
   private static final Duration PAUSE = Duration.ofMillis(300);
@@ -186,9 +191,15 @@ final class TopicFollower {
 
   private List<FoundRecord> decode(
       TopicPartition partition, ReadRecords read, Set<Integer> missing) {
-    return read.records().stream()
-        .map(one -> FoundRecord.of(partition, one.record(), topic.schemas(), missing))
-        .toList();
+    List<FoundRecord> found = new ArrayList<>();
+    long characters = 0;
+    while (found.size() < read.records().size() && characters < STEP_CHARACTERS) {
+      LogRecord record = read.records().get(found.size()).record();
+      FoundRecord one = FoundRecord.of(partition, record, topic.schemas(), missing);
+      found.add(one);
+      characters += one.key().text().length() + one.value().text().length();
+    }
+    return found;
   }
 
   private boolean send(
@@ -207,7 +218,9 @@ final class TopicFollower {
       client.stream().send(events.toByteArray(), client.stream()::end);
       return true;
     }
-    position.advance(partition.partition(), read.next());
+    if (found.size() == read.records().size()) {
+      position.advance(partition.partition(), read.next());
+    }
     if (read.next() == offset) {
       open.remove(partition);
     }

@@ -9,7 +9,6 @@ import dev.ritsem.model.IdleThreads;
 import dev.ritsem.registry.RemoteRegistry;
 import dev.ritsem.schema.ParsedSchema;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -31,6 +30,15 @@ public final class SchemaDecoder {
   private static final int PART_OF_HEAP = 16;
 
   private static final Duration WAIT = Duration.ofSeconds(3);
+
+  /**
+   * Names come from the schema, so a few bytes can stand for gigabytes of JSON. A value may have so
+   * many characters, and some for each of its bytes, up to a limit.
+   */
+  private static final int JSON_LENGTH_BASE = 64_000;
+
+  private static final int JSON_LENGTH_PER_BYTE = 100;
+  private static final int JSON_LENGTH_MAX = 8_000_000;
 
   /** Each level takes some of the thread's stack. */
   private static final int NESTED_MAX = 200;
@@ -151,12 +159,18 @@ public final class SchemaDecoder {
   @SuppressWarnings("IllegalCatch")
   private static Decoded decode(int id, ParsedSchema schema, ByteBuffer value) {
     String format = schema.type().name().toLowerCase(Locale.ROOT);
-    StringWriter text = new StringWriter();
+    LimitedText text =
+        new LimitedText(
+            Math.min(
+                JSON_LENGTH_MAX,
+                JSON_LENGTH_BASE + (long) JSON_LENGTH_PER_BYTE * value.remaining()));
     try (JsonGenerator json = JSON.createGenerator(text)) {
       schema.writeJson(value, json);
       if (value.hasRemaining()) {
         throw new IOException("%d more bytes follow".formatted(value.remaining()));
       }
+    } catch (LimitedText.TooLongException e) {
+      return new Decoded(id, format, null, "it is too large: " + e.getMessage());
     } catch (IOException | RuntimeException e) {
       return new Decoded(id, format, null, "it does not fit its schema: " + KnownSchemas.reason(e));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -121,6 +122,32 @@ class RestConsumersTest {
         .isEqualTo(400);
     assertThat(get(consumer + "/subscription").body()).isEqualTo("{\"topics\":[]}");
     rest.delete(next(), consumer);
+  }
+
+  @Test
+  void shortRecordsThatAreLongAsJsonAreFollowedInSeveralSteps() throws Exception {
+    rest.cluster().createTopic("names", 1, 3, Map.of());
+    String name = "a".repeat(40_000);
+    ObjectNode body =
+        JSON.createObjectNode()
+            .put(
+                "value_schema",
+                "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"%s\",\"type\":\"int\"}]}"
+                    .formatted(name));
+    int count = 60;
+    for (int i = 0; i < count; i++) {
+      body.withArray("records").addObject().putObject("value").put(name, i);
+    }
+    HttpResponse<String> written =
+        rest.post(next(), "/topics/names", "application/vnd.kafka.avro.v2+json", body.toString());
+    assertThat(written.statusCode()).as(written.body()).isEqualTo(200);
+
+    try (RestCluster.Events events =
+        RestCluster.events(rest.request(next(), "/topics/names/records?from=start"))) {
+      for (int i = 0; i < count; i++) {
+        assertThat(events.next().path("value").path(name).asInt(-1)).isEqualTo(i);
+      }
+    }
   }
 
   @Test

@@ -315,7 +315,7 @@ class SchemaDecoderTest {
     SchemaDecoder decoder = decoder();
 
     assertThat(decode(decoder, value(1, 0xfe, 0xff, 0xff, 0xff, 0x0f)).problem())
-        .contains("more than 1,000,000 parts");
+        .isEqualTo("it is too large: as JSON it has more than 64,500 characters");
     assertThat(decode(decoder, value(2, deep)).problem()).contains("does not fit its schema");
     assertThat(decode(decoder, value(3, 0xfe, 0xff, 0xff, 0xff, 0x0f)).problem())
         .contains("the value ends too early");

@@ -78,7 +78,7 @@ class ConsoleRightsTest {
                   () -> "c",
                   reader,
                   ConsoleRightsTest::changes,
-                  null,
+                  user -> null,
                   new ManualClock(0),
                   Runnable::run)
                   .stream(),

@@ -42,7 +42,7 @@ class ManyTopicsInConsoleTest {
           new ClusterReader(
               (broker, api, request, version) -> respond(api), new BrokerId(1), Runnable::run),
           List::of,
-          null,
+          user -> null,
           new ManualClock(0),
           Runnable::run);
 

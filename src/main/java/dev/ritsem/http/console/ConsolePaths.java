@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -40,7 +41,7 @@ public final class ConsolePaths {
    *
    * @param clusterId empty until the cluster has one
    * @param changes the recorded changes, the oldest first
-   * @param schemas decodes keys and values; null without a schema registry
+   * @param schemas decode keys and values, for each user; null if nothing does
    * @param background begins readings for which no response waits
    */
   public static List<HttpPath> of(
@@ -48,7 +49,7 @@ public final class ConsolePaths {
       Supplier<String> clusterId,
       ClusterReader reader,
       Supplier<List<RecordedChange>> changes,
-      @Nullable SchemaDecoder schemas,
+      Function<RequestAccess, @Nullable SchemaDecoder> schemas,
       Clock clock,
       Executor background) {
     ClusterReadings readings = new ClusterReadings(self, reader, clock, background);

@@ -17,6 +17,7 @@ import dev.ritsem.security.access.RequestAccess;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,7 @@ final class RecordStream {
   static HttpReply open(
       HttpCall call,
       ClusterReader reader,
-      @Nullable SchemaDecoder schemas,
+      Function<RequestAccess, @Nullable SchemaDecoder> schemas,
       Clock clock,
       FairLimit<RecordStream> running) {
     String topic = call.part("topic");
@@ -100,7 +101,7 @@ final class RecordStream {
         stream ->
             new RecordStream(
                     () -> call.access().allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic),
-                    new RecordSearch(reader, query, schemas, clock),
+                    new RecordSearch(reader, query, schemas.apply(call.access()), clock),
                     stream,
                     clock,
                     running)

@@ -10,6 +10,7 @@ import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.insight.RecordFilter;
 import dev.ritsem.insight.schema.SchemaDecoder;
 import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.security.access.RequestAccess;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -37,7 +39,7 @@ final class FollowPaths {
   private final UserTopics topics;
   private final TopicReader reader;
   private final NewRecords newRecords;
-  private final SchemaDecoder schemas;
+  private final Function<RequestAccess, SchemaDecoder> schemas;
   private final UserQuotas quotas;
   private final UserLimit streams =
       new UserLimit("event streams", STREAMS_MAX, STREAMS_OF_USER_MAX);
@@ -46,7 +48,7 @@ final class FollowPaths {
       UserTopics topics,
       TopicReader reader,
       NewRecords newRecords,
-      SchemaDecoder schemas,
+      Function<RequestAccess, SchemaDecoder> schemas,
       UserQuotas quotas) {
     this.topics = topics;
     this.reader = reader;
@@ -85,7 +87,7 @@ final class FollowPaths {
                             new TopicFollower.Topic(
                                 topic.name(),
                                 filter,
-                                schemas,
+                                schemas.apply(call.access()),
                                 call.parameter("cloudevents").isPresent(),
                                 max),
                             position)));

@@ -9,6 +9,7 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.handler.PartitionLookup;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -55,11 +57,17 @@ final class HttpConsumer {
 
   /** What consumers use. */
   record Parts(
-      ImagePublisher images, TopicReader reader, GroupRequests groups, SchemaDecoder schemas) {}
+      ImagePublisher images,
+      TopicReader reader,
+      GroupRequests groups,
+      Function<RequestAccess, SchemaDecoder> schemas) {}
 
   private final String group;
   private final Options options;
   private final Parts parts;
+
+  /** Null if keys and values are not decoded. */
+  private final @Nullable SchemaDecoder schemas;
 
   /** Null for a consumer that chooses its partitions itself. */
   private @Nullable HttpGroupMember member;
@@ -83,7 +91,8 @@ final class HttpConsumer {
 
   private int tasks;
 
-  HttpConsumer(String group, Options options, Parts parts) {
+  HttpConsumer(String group, Options options, Parts parts, RequestAccess user) {
+    this.schemas = options.withSchemas() ? parts.schemas().apply(user) : null;
     this.group = group;
     this.options = options;
     this.parts = parts;
@@ -226,12 +235,7 @@ final class HttpConsumer {
                                   entry -> ends.getOrDefault(entry.getKey(), 0L) > entry.getValue())
                               .map(Map.Entry::getKey)
                               .toList();
-                      return read(
-                          longer,
-                          new ConsumedRecords(
-                              options.format(),
-                              options.withSchemas() ? parts.schemas() : null,
-                              bytesMax));
+                      return read(longer, new ConsumedRecords(options.format(), schemas, bytesMax));
                     }));
   }
 

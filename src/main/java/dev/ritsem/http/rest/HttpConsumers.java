@@ -164,7 +164,8 @@ final class HttpConsumers implements ForwardedCalls {
     KafkaPrincipal owner = user.request().principal();
     limit.checkRoom(owner.toString());
     Entry entry =
-        new Entry(owner, new HttpConsumer(key.group(), body.options(), parts), clock.nanoTime());
+        new Entry(
+            owner, new HttpConsumer(key.group(), body.options(), parts, user), clock.nanoTime());
     if (consumers.putIfAbsent(key, entry) != null) {
       throw new HttpFault(
           CONFLICT,

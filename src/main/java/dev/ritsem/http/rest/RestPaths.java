@@ -11,10 +11,12 @@ import dev.ritsem.model.Clock;
 import dev.ritsem.model.PatternThread;
 import dev.ritsem.registry.ForwardedCalls;
 import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.quota.ClientQuotas;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,7 @@ public final class RestPaths {
    *
    * @param brokers send requests with the rights of this node
    * @param quotas of the users, or null if there are none; known when clients are served
-   * @param schemas decode keys and values for followers
+   * @param schemas decode keys and values, for each user
    * @param ids makes names of consumers
    * @param patterns matches those of subscriptions
    * @param threads make batches and responses
@@ -49,7 +51,7 @@ public final class RestPaths {
       ImagePublisher images,
       BrokerClient brokers,
       Supplier<@Nullable ClientQuotas> quotas,
-      SchemaDecoder schemas,
+      Function<RequestAccess, SchemaDecoder> schemas,
       Clock clock,
       Supplier<String> ids,
       PatternThread patterns,

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,9 @@ public final class SchemaDecoder {
    */
   private final boolean certain;
 
+  /** Null if the reader may see all schemas. */
+  private final @Nullable ReaderRights rights;
+
   /**
    * A value.
    *
@@ -67,6 +71,11 @@ public final class SchemaDecoder {
   public record Decoded(int schema, String format, @Nullable String json, String problem) {}
 
   SchemaDecoder(KnownSchemas schemas, boolean certain) {
+    this(schemas, certain, null);
+  }
+
+  private SchemaDecoder(KnownSchemas schemas, boolean certain, @Nullable ReaderRights rights) {
+    this.rights = rights;
     this.schemas = schemas;
     this.certain = certain;
   }
@@ -120,6 +129,16 @@ public final class SchemaDecoder {
     return of(new ClusterLookup(registry), false, wait, clock);
   }
 
+  /**
+   * A decoder with the same cache, for one reader. Values whose schemas it may not read stay as
+   * they are.
+   *
+   * @param registry checks the rights of that reader
+   */
+  public SchemaDecoder forReader(RemoteRegistry registry, Clock clock) {
+    return new SchemaDecoder(schemas, certain, new ReaderRights(registry, clock));
+  }
+
   /** The id of the schema of a key or value; 0 if it has none. */
   private static int schemaOf(@Nullable ByteBuffer bytes) {
     return bytes == null || bytes.remaining() < PREFIX_BYTES || bytes.get(bytes.position()) != 0
@@ -145,14 +164,25 @@ public final class SchemaDecoder {
   private Decoded decode(int id, ByteBuffer bytes, Collection<Integer> missing) {
     KnownSchemas.Schema schema = schemas.find(id);
     if (schema == null) {
-      missing.add(id);
-      return new Decoded(id, "", null, "the schema registry has not responded yet");
+      return notKnown(id, missing);
     }
     ParsedSchema parsed = schema.parsed();
     if (parsed == null) {
       return new Decoded(id, "", null, schema.problem());
     }
+    Boolean mayRead = rights == null ? Boolean.TRUE : rights.mayRead(id);
+    if (mayRead == null) {
+      return notKnown(id, missing);
+    }
+    if (!mayRead) {
+      return new Decoded(id, "", null, "the user may not read its schema");
+    }
     return decode(id, parsed, bytes.slice().position(PREFIX_BYTES));
+  }
+
+  private static Decoded notKnown(int id, Collection<Integer> missing) {
+    missing.add(id);
+    return new Decoded(id, "", null, "the schema registry has not responded yet");
   }
 
   // Bytes that do not fit the schema make the libraries throw many kinds of exceptions.
@@ -179,6 +209,17 @@ public final class SchemaDecoder {
 
   /** Requests schemas. The stage completes, without failure, when it is worth to decode again. */
   public CompletionStage<Void> read(Collection<Integer> ids) {
-    return schemas.read(ids);
+    List<Integer> wanted = List.copyOf(ids);
+    CompletionStage<Void> read =
+        schemas.read(wanted.stream().filter(id -> schemas.find(id) == null).toList());
+    ReaderRights reader = rights;
+    return reader == null
+        ? read
+        : read.thenCompose(done -> reader.request(wanted.stream().filter(this::exists).toList()));
+  }
+
+  private boolean exists(int id) {
+    KnownSchemas.Schema schema = schemas.find(id);
+    return schema != null && schema.parsed() != null;
   }
 }

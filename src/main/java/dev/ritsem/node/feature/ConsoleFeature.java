@@ -65,7 +65,7 @@ public final class ConsoleFeature implements Feature {
             () -> node.images().current().clusterId(),
             reader,
             () -> HistoryImage.of(node.images().current()).changes(),
-            NodeSchemas.decoder(node),
+            NodeSchemas.decoders(node),
             node.clock(),
             threads)
         .forEach(http::add);

@@ -2,8 +2,14 @@ package dev.ritsem.node.feature;
 
 import dev.ritsem.insight.schema.SchemaDecoder;
 import dev.ritsem.insight.schema.SchemaSettings;
+import dev.ritsem.model.BrokerId;
 import dev.ritsem.registry.RemoteRegistry;
+import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.server.forwarding.UserBrokers;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** The schemas of the records that a node shows. */
 final class NodeSchemas {
@@ -12,14 +18,24 @@ final class NodeSchemas {
 
   private NodeSchemas() {}
 
-  /** A decoder with the registry of the settings, else with that of the cluster. */
-  static SchemaDecoder decoder(NodeContext node) {
-    return SchemaDecoder.of(SchemaSettings.given(node.settings()), node.clock())
-        .orElseGet(
-            () ->
-                SchemaDecoder.of(
-                    new RemoteRegistry(node.cluster().brokers(), node.nodeId()),
-                    WAIT,
-                    node.clock()));
+  /**
+   * The decoder of each reader: with the registry of the settings, else with that of the cluster,
+   * which checks the reader's rights.
+   */
+  static Function<RequestAccess, SchemaDecoder> decoders(NodeContext node) {
+    Optional<SchemaDecoder> other =
+        SchemaDecoder.of(SchemaSettings.given(node.settings()), node.clock());
+    if (other.isPresent()) {
+      return user -> other.get();
+    }
+    BrokerClient brokers = node.cluster().brokers();
+    BrokerId self = node.nodeId();
+    SchemaDecoder all = SchemaDecoder.of(new RemoteRegistry(brokers, self), WAIT, node.clock());
+    return user ->
+        user.isControlled()
+            ? all.forReader(
+                new RemoteRegistry(new UserBrokers(brokers, self, user, "http"), self),
+                node.clock())
+            : all;
   }
 }

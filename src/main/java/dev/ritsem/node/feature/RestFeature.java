@@ -52,7 +52,7 @@ public final class RestFeature implements Feature {
                   node.images(),
                   node.cluster().brokers(),
                   () -> node.handlers().services().quotas(),
-                  NodeSchemas.decoder(node),
+                  NodeSchemas.decoders(node),
                   node.clock(),
                   () -> node.machine().sources().ids().nextUuid().toString(),
                   PatternThread.start(),

@@ -168,7 +168,7 @@ class ConsoleInTroubleTest {
                 () -> "shop",
                 new ClusterReader(cluster, new BrokerId(node), threads),
                 List::of,
-                null,
+                user -> null,
                 SystemClock.INSTANCE,
                 threads));
     paths.add(

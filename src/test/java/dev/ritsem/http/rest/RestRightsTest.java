@@ -119,6 +119,36 @@ class RestRightsTest {
   }
 
   @Test
+  void aRecordDoesNotShowTheSchemaOfAnotherTopic() throws Exception {
+    allow(AclOperation.WRITE, "salaries");
+    allow(AclOperation.ALL, "orders");
+    String symbols =
+        "{\\\"type\\\":\\\"enum\\\",\\\"name\\\":\\\"E\\\",\\\"symbols\\\":[\\\"SECRET\\\"]}";
+    awaitAsserted(
+        () -> {
+          HttpResponse<String> written =
+              send(
+                  asAda("/topics/salaries")
+                      .header("Content-Type", "application/vnd.kafka.avro.v2+json")
+                      .POST(
+                          BodyPublishers.ofString(
+                              "{\"value_schema\":\"%s\",\"records\":[{\"value\":\"SECRET\"}]}"
+                                  .formatted(symbols))));
+          assertThat(written.body()).contains("\"value_schema_id\":1");
+        });
+    awaitAsserted(() -> assertThat(write("orders", "\0\0\0\0\1\0").statusCode()).isEqualTo(200));
+    String first = "/topics/orders/records?from=start&max=1";
+    awaitAsserted(() -> assertThat(get(first).body()).contains("SECRET"));
+
+    admin
+        .deleteAcls(List.of(right(AclOperation.WRITE, "salaries").toFilter()))
+        .all()
+        .get(LIMIT_S, TimeUnit.SECONDS);
+
+    awaitAsserted(() -> assertThat(get(first).body()).contains("\"valueBase64\":\"AAAAAAEA\""));
+  }
+
+  @Test
   void aUserAboveTheQuotaHasToWait() throws Exception {
     allow(AclOperation.WRITE, "orders");
     awaitAsserted(() -> assertThat(write("orders", "a").statusCode()).isEqualTo(200));
@@ -141,14 +171,13 @@ class RestRightsTest {
   }
 
   private void allow(AclOperation operation, String topic) throws Exception {
-    admin
-        .createAcls(
-            List.of(
-                new AclBinding(
-                    new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
-                    new AccessControlEntry("User:ada", "*", operation, AclPermissionType.ALLOW))))
-        .all()
-        .get(LIMIT_S, TimeUnit.SECONDS);
+    admin.createAcls(List.of(right(operation, topic))).all().get(LIMIT_S, TimeUnit.SECONDS);
+  }
+
+  private static AclBinding right(AclOperation operation, String topic) {
+    return new AclBinding(
+        new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+        new AccessControlEntry("User:ada", "*", operation, AclPermissionType.ALLOW));
   }
 
   private HttpResponse<String> write(String topic, String value)

@@ -89,6 +89,7 @@ record ProducePaths(
     return encoder
         .encode(
             call.access(),
+            call.owner(),
             call.part("topic"),
             type,
             SchemaFields.of(call.body()),

@@ -95,7 +95,7 @@ public final class RestPaths {
             topics,
             new TopicWriter(
                 parts.self(), parts.images(), parts.brokers(), parts.clock(), parts.threads()),
-            new SchemaEncoder(parts.brokers(), parts.self(), parts.threads()),
+            new SchemaEncoder(parts.brokers(), parts.self(), parts.clock()),
             quotas,
             new UserLimit(
                 "bytes that wait to be written",

@@ -7,6 +7,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.http.HttpFault;
 import dev.ritsem.http.rest.SchemaFields.Field;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.Clock;
+import dev.ritsem.model.FairExecutor;
+import dev.ritsem.model.IdleThreads;
 import dev.ritsem.registry.RemoteRegistry;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.schema.InvalidSchemaException;
@@ -17,6 +20,8 @@ import dev.ritsem.server.forwarding.UserBrokers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,10 +31,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes keys and values that come as JSON, with schemas of the cluster's registry, which the user
- * may use. The bytes are those of Confluent's serialisers: a zero, the id, and the value.
+ * may use. The bytes are those of Confluent's serialisers: a zero, the id, and the value. A schema
+ * can make this slow, so it has threads of its own, on which users take turns.
  */
-record SchemaEncoder(BrokerClient brokers, BrokerId self, Executor threads) {
+final class SchemaEncoder {
   private static final int PREFIX_BYTES = 5;
+  private static final int THREADS = 2;
+
+  /** A request that takes longer is refused. */
+  private static final long WORK_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** After this time it is the turn of another user. */
+  private static final long TURN_NANOS = Duration.ofMillis(20).toNanos();
 
   /** Of a key or value as JSON. It is compared with its schema as a tree, many times as large. */
   private static final int JSON_BYTES_MAX = 4_000_000;
@@ -41,6 +54,18 @@ record SchemaEncoder(BrokerClient brokers, BrokerId self, Executor threads) {
   private static final int MISSING_SCHEMA = 42_201;
 
   private static final int BAD_VALUE = 42_203;
+
+  private final BrokerClient brokers;
+  private final BrokerId self;
+  private final Clock clock;
+  private final FairExecutor turns =
+      FairExecutor.inOrder(IdleThreads.of("ritsem-rest-schemas", THREADS), THREADS);
+
+  SchemaEncoder(BrokerClient brokers, BrokerId self, Clock clock) {
+    this.brokers = brokers;
+    this.self = self;
+    this.clock = clock;
+  }
 
   /** A schema with its id. */
   private record Known(int id, ParsedSchema schema) {}
@@ -56,40 +81,86 @@ record SchemaEncoder(BrokerClient brokers, BrokerId self, Executor threads) {
   /**
    * Encodes records whose keys and values are JSON.
    *
+   * @param owner whose turns it takes
    * @return fails with an {@link HttpFault} if a schema is missing, or something does not fit it
    */
   CompletionStage<Encoded> encode(
       RequestAccess user,
+      Object owner,
       String topic,
       SchemaType type,
       SchemaFields fields,
       List<RecordToWrite> records) {
     RemoteRegistry registry =
         new RemoteRegistry(new UserBrokers(brokers, self, user, "http"), self);
+    Executor threads = task -> turns.place(owner).execute(task);
     boolean hasKeys = records.stream().anyMatch(record -> record.key() != null);
     boolean hasValues = records.stream().anyMatch(record -> record.value() != null);
-    return find(registry, topic + "-key", type, fields.key(), hasKeys)
-        .thenCombineAsync(
-            find(registry, topic + "-value", type, fields.value(), hasValues),
-            (key, value) ->
-                new Encoded(
-                    records.stream()
-                        .map(
-                            record ->
-                                new RecordToWrite(
-                                    record.partition(),
-                                    encoded(key, record.key()),
-                                    encoded(value, record.value()),
-                                    record.headers(),
-                                    record.timestampMs()))
-                        .toList(),
-                    key == null ? null : Integer.valueOf(key.id()),
-                    value == null ? null : Integer.valueOf(value.id())),
-            threads);
+    return find(registry, topic + "-key", type, fields.key(), hasKeys, threads)
+        .thenCombine(
+            find(registry, topic + "-value", type, fields.value(), hasValues, threads),
+            (key, value) -> new Encoding(records, key, value, threads))
+        .thenCompose(Encoding::next);
   }
 
-  private CompletionStage<@Nullable Known> find(
-      RemoteRegistry registry, String subject, SchemaType type, Field field, boolean isNeeded) {
+  /** The records of one request, in several turns if they take long. */
+  private final class Encoding {
+    private final List<RecordToWrite> given;
+    private final @Nullable Known key;
+    private final @Nullable Known value;
+    private final Executor threads;
+    private final List<RecordToWrite> done = new ArrayList<>();
+    private long workedNanos;
+
+    Encoding(
+        List<RecordToWrite> given, @Nullable Known key, @Nullable Known value, Executor threads) {
+      this.given = given;
+      this.key = key;
+      this.value = value;
+      this.threads = threads;
+    }
+
+    CompletionStage<Encoded> next() {
+      if (done.size() == given.size()) {
+        return CompletableFuture.completedFuture(new Encoded(done, idOf(key), idOf(value)));
+      }
+      if (workedNanos > WORK_NANOS) {
+        throw new HttpFault(
+            TOO_LONG,
+            "encoding these records with their schema takes too long: send fewer at once");
+      }
+      return CompletableFuture.runAsync(this::turn, threads).thenCompose(ended -> next());
+    }
+
+    private void turn() {
+      long begun = clock.nanoTime();
+      long nanos = 0;
+      while (done.size() < given.size() && nanos <= TURN_NANOS) {
+        RecordToWrite record = given.get(done.size());
+        done.add(
+            new RecordToWrite(
+                record.partition(),
+                encoded(key, record.key()),
+                encoded(value, record.value()),
+                record.headers(),
+                record.timestampMs()));
+        nanos = clock.nanoTime() - begun;
+      }
+      workedNanos += nanos;
+    }
+  }
+
+  private static @Nullable Integer idOf(@Nullable Known known) {
+    return known == null ? null : known.id();
+  }
+
+  private static CompletionStage<@Nullable Known> find(
+      RemoteRegistry registry,
+      String subject,
+      SchemaType type,
+      Field field,
+      boolean isNeeded,
+      Executor threads) {
     if (field.isMissing()) {
       if (isNeeded) {
         throw new HttpFault(
@@ -101,15 +172,17 @@ record SchemaEncoder(BrokerClient brokers, BrokerId self, Executor threads) {
       return CompletableFuture.completedFuture(null);
     }
     Integer id = field.id();
-    return id == null ? register(registry, subject, type, field) : get(registry, id);
+    return id == null
+        ? register(registry, subject, type, field, threads)
+        : get(registry, id, threads);
   }
 
   private static String partOf(String subject) {
     return subject.substring(subject.lastIndexOf('-') + 1);
   }
 
-  private CompletionStage<@Nullable Known> register(
-      RemoteRegistry registry, String subject, SchemaType type, Field field) {
+  private static CompletionStage<@Nullable Known> register(
+      RemoteRegistry registry, String subject, SchemaType type, Field field, Executor threads) {
     String text = String.valueOf(field.text());
     ObjectNode body =
         JsonNodeFactory.instance.objectNode().put("schema", text).put("schemaType", type.name());
@@ -119,7 +192,8 @@ record SchemaEncoder(BrokerClient brokers, BrokerId self, Executor threads) {
             response -> new Known(response.path("id").asInt(), parsed(type, text)), threads);
   }
 
-  private CompletionStage<@Nullable Known> get(RemoteRegistry registry, int id) {
+  private static CompletionStage<@Nullable Known> get(
+      RemoteRegistry registry, int id, Executor threads) {
     return registry
         .call(
             "GET /schemas/ids/{id}",

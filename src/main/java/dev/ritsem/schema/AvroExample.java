@@ -14,6 +14,8 @@ final class AvroExample {
   /** A few types that use each other twice make very many parts. */
   private static final int PARTS_MAX = 1_000;
 
+  private static final int FIXED_BYTES_MAX = 1_000;
+
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   /** The records around the present place; a type can contain itself. */
@@ -33,7 +35,7 @@ final class AvroExample {
           schema.getLogicalType() instanceof LogicalTypes.Decimal
               ? JSON.numberNode(0)
               : JSON.textNode("");
-      case FIXED -> JSON.binaryNode(new byte[schema.getFixedSize()]);
+      case FIXED -> JSON.binaryNode(new byte[Math.min(schema.getFixedSize(), FIXED_BYTES_MAX)]);
       case ENUM -> JSON.textNode(schema.getEnumSymbols().get(0));
       case UNION -> value(schema.getTypes().get(0));
       case ARRAY ->

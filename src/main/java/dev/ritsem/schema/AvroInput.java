@@ -31,7 +31,16 @@ final class AvroInput {
   /** Characters of a value in a message. */
   private static final int SHOWN_MAX = 100;
 
+  /** Defaults and sizes come from the schema, so a short text can stand for a large value. */
+  static final int BYTES_MAX = 8_000_000;
+
+  private static final int PARTS_MAX = 1_000_000;
+
+  /** More digits take too long to compute. */
+  private static final int SCALE_MAX = 1_000;
+
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private int parts;
 
   /** The bytes of a value. */
   static ByteBuffer bytesOf(Schema schema, JsonNode value) throws IOException {
@@ -46,6 +55,11 @@ final class AvroInput {
    * @param place names it in messages
    */
   private void write(Schema schema, JsonNode value, String place) throws IOException {
+    long fixedBytes = schema.getType() == Schema.Type.FIXED ? schema.getFixedSize() : 0;
+    if (++parts > PARTS_MAX || out.size() + fixedBytes > BYTES_MAX) {
+      throw new IOException(
+          "the value has more than %,d parts or %,d bytes".formatted(PARTS_MAX, BYTES_MAX));
+    }
     boolean isExplainedLater =
         schema.getType() == Schema.Type.UNION
             || (schema.getType() == Schema.Type.RECORD && value.isObject());
@@ -144,12 +158,16 @@ final class AvroInput {
   }
 
   private static byte[] bytes(Schema schema, JsonNode value) throws IOException {
-    return schema.getLogicalType() instanceof LogicalTypes.Decimal decimal && value.isNumber()
-        ? new BigDecimal(value.asText())
-            .setScale(decimal.getScale(), RoundingMode.HALF_EVEN)
-            .unscaledValue()
-            .toByteArray()
-        : value.binaryValue();
+    if (!(schema.getLogicalType() instanceof LogicalTypes.Decimal decimal) || !value.isNumber()) {
+      return value.binaryValue();
+    }
+    if (decimal.getScale() > SCALE_MAX || !Double.isFinite(value.doubleValue())) {
+      throw new IOException("a decimal has too many digits for a number: give its bytes in base64");
+    }
+    return new BigDecimal(value.asText())
+        .setScale(decimal.getScale(), RoundingMode.HALF_EVEN)
+        .unscaledValue()
+        .toByteArray();
   }
 
   private void fixed(Schema schema, JsonNode value, String place) throws IOException {

@@ -24,6 +24,7 @@ final class AvroOutline {
   private final Map<String, Integer> heights = new HashMap<>();
 
   private long types;
+  private long fixedBytesMax;
 
   /**
    * Reads a schema that may use those that were read before.
@@ -38,6 +39,11 @@ final class AvroOutline {
       throw new InvalidSchemaException(e.getOriginalMessage(), e);
     }
     var unused = height(schema, "");
+  }
+
+  /** The size of the largest type {@code fixed} that was read. */
+  long fixedBytesMax() {
+    return fixedBytesMax;
   }
 
   private int height(JsonNode schema, String namespace) throws InvalidSchemaException {
@@ -72,6 +78,9 @@ final class AvroOutline {
             : schema.path("namespace").asText(outer);
     String fullName = name.contains(".") ? name : fullName(name, namespace);
     heights.put(fullName, 0);
+    if (schema.path("type").asText().equals("fixed")) {
+      fixedBytesMax = Math.max(fixedBytesMax, schema.path("size").asLong());
+    }
     int height = 0;
     for (JsonNode field : schema.path("fields")) {
       height = Math.max(height, height(field.path("type"), namespace));

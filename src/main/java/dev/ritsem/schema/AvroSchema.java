@@ -17,13 +17,15 @@ import org.apache.avro.io.EncoderFactory;
 final class AvroSchema implements ParsedSchema {
   private final Schema schema;
   private final String canonicalText;
+  private final long fixedBytesMax;
 
   /**
    * @param referenced all named types of the references
    */
   // Avro's newer formatters write all types out, also referenced ones.
   @SuppressWarnings("deprecation")
-  private AvroSchema(Schema schema, List<Schema> referenced) {
+  private AvroSchema(Schema schema, List<Schema> referenced, long fixedBytesMax) {
+    this.fixedBytesMax = fixedBytesMax;
     this.schema = schema;
     this.canonicalText = schema.toString(referenced, false);
   }
@@ -41,7 +43,8 @@ final class AvroSchema implements ParsedSchema {
       var unused = parse(outline, parser, reference.text(), what);
     }
     List<Schema> referenced = List.copyOf(parser.getTypes().values());
-    return new AvroSchema(parse(outline, parser, text, "The schema"), referenced);
+    Schema schema = parse(outline, parser, text, "The schema");
+    return new AvroSchema(schema, referenced, outline.fixedBytesMax());
   }
 
   // Avro's parser throws many kinds of exceptions.
@@ -91,6 +94,12 @@ final class AvroSchema implements ParsedSchema {
 
   @Override
   public byte[] bytesOf(String json) throws IOException {
+    // Avro's reader allocates this size before it looks at the value.
+    if (fixedBytesMax > AvroInput.BYTES_MAX) {
+      throw new IOException(
+          "its type fixed has %,d bytes; the limit is %,d"
+              .formatted(fixedBytesMax, AvroInput.BYTES_MAX));
+    }
     Object value =
         new GenericDatumReader<>(schema).read(null, DecoderFactory.get().jsonDecoder(schema, json));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -115,6 +115,31 @@ class ValuesFromJsonTest {
         .hasMessageContaining(reason);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{\"type\":\"bytes\",\"logicalType\":\"decimal\",\"precision\":200000000,\"scale\":200000000}|1|too many digits",
+        "{\"type\":\"bytes\",\"logicalType\":\"decimal\",\"precision\":9}|1e999|too many digits",
+        "{\"type\":\"fixed\",\"name\":\"F\",\"size\":2000000000}|1|8,000,000 bytes",
+        "{\"type\":\"array\",\"items\":{\"type\":\"fixed\",\"name\":\"F\",\"size\":3000000,"
+            + "\"logicalType\":\"decimal\",\"precision\":9}}|[1,2,3]|8,000,000 bytes"
+      })
+  void sizesInAnAvroSchemaAreNotTrusted(String text, String json, String reason) throws Exception {
+    ParsedSchema schema = SchemaType.AVRO.parse(text, List.of());
+
+    assertThatThrownBy(() -> schema.readJson(JSON.readTree(json))).hasMessageContaining(reason);
+    assertThat(schema.example().toString()).hasSizeLessThan(2_000);
+  }
+
+  @Test
+  void avrosOwnReaderGetsNoHugeFixed() throws Exception {
+    ParsedSchema schema =
+        SchemaType.AVRO.parse("{\"type\":\"fixed\",\"name\":\"F\",\"size\":2000000000}", List.of());
+
+    assertThatThrownBy(() -> schema.bytesOf("\"a\"")).hasMessageContaining("2,000,000,000 bytes");
+  }
+
   /** Each record has the next one twice, so the example would have 2^40 parts. */
   @Test
   void anExampleHasALimit() throws Exception {

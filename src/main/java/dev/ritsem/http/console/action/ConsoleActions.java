@@ -47,7 +47,7 @@ public final class ConsoleActions {
           .toList();
 
   private final Parts parts;
-  private final ListedWrites writes = new ListedWrites();
+  private final ListedActions listed = new ListedActions();
 
   /**
    * What the actions need of their node.
@@ -185,13 +185,14 @@ public final class ConsoleActions {
     long nowMs = parts.clock().nowMs();
     String client = RequestAccess.nameOf(user.request(), UserCluster.CLIENT_ID);
     String text = change.text();
-    if (change.kind().equals(RecordActions.KIND)) {
-      int entry = writes.next(user.request().principal().getName(), nowMs);
-      if (entry > ListedWrites.PER_HOUR_MAX) {
+    if (change.kind().equals(RecordActions.KIND)
+        || !user.allowsQuietlyOnCluster(AclOperation.ALTER)) {
+      int entry = listed.next(user.request().principal().getName(), change.kind(), nowMs);
+      if (entry > ListedActions.PER_HOUR_MAX) {
         return CompletableFuture.completedFuture(null);
       }
       text =
-          entry == ListedWrites.PER_HOUR_MAX
+          entry == ListedActions.PER_HOUR_MAX
               ? text + "; later ones of this hour are left out"
               : text;
     }

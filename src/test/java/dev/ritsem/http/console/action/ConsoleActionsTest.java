@@ -312,6 +312,20 @@ class ConsoleActionsTest {
   }
 
   @Test
+  void aUserCannotReplaceTheHistoryByRepeatingAnAction() throws Exception {
+    call("root", "POST", "/api/users", "{\"name\":\"eve\",\"password\":\"secret\"}", 200);
+    call("root", "POST", "/api/users/eve/rights", "{\"right\":\"write\",\"name\":\"eve\"}", 200);
+    for (int i = 0; i < 3 * ListedActions.PER_HOUR_MAX; i++) {
+      call("eve", "POST", "/api/schemas/eve-value", "{\"schema\":\"\\\"int\\\"\"}", 200);
+    }
+
+    // An hour may end meanwhile.
+    assertThat(changes("eve-value"))
+        .hasSizeBetween(ListedActions.PER_HOUR_MAX, 2 * ListedActions.PER_HOUR_MAX)
+        .contains("version 1 registered; later ones of this hour are left out");
+  }
+
+  @Test
   void aConnectorIsStartedAgainByItsWorkerForAdministratorsOnly() throws Exception {
     List<String> received = new CopyOnWriteArrayList<>();
     HttpServer worker =

@@ -1,6 +1,7 @@
 package dev.ritsem.protocol;
 
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -19,7 +20,9 @@ public final class RequestEncoder {
    * @param body the request; records that it carries are copied into the frame
    * @throws org.apache.kafka.common.errors.UnsupportedVersionException if the version does not
    *     support a field of the body
+   * @throws InvalidRequestException if a text has more than 32,767 bytes
    */
+  @SuppressWarnings("IllegalCatch")
   public static ByteBuffer encode(
       ApiKeys api, short version, int correlationId, @Nullable String clientId, ApiMessage body) {
     short headerVersion = api.requestHeaderVersion(version);
@@ -32,7 +35,14 @@ public final class RequestEncoder {
     ObjectSerializationCache cache = new ObjectSerializationCache();
     MessageSizeAccumulator size = new MessageSizeAccumulator();
     header.addSize(size, cache, headerVersion);
-    body.addSize(size, cache, version);
+    try {
+      body.addSize(size, cache, version);
+    } catch (RuntimeException e) {
+      // Kafka's messages throw this very class for a text that is too long, and for nothing else.
+      throw e.getClass() == RuntimeException.class
+          ? new InvalidRequestException("The " + e.getMessage(), e)
+          : e;
+    }
     ByteBuffer frame = ByteBuffer.allocate(Math.addExact(Integer.BYTES, size.totalSize()));
     frame.putInt(size.totalSize());
     FrameWriter writer = FrameWriter.copyingRecords(frame);

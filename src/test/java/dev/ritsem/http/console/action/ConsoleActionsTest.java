@@ -437,6 +437,16 @@ class ConsoleActionsTest {
                 .path("error")
                 .asText())
         .isEqualTo("partitions must be a whole number, and not 'two'.");
+    assertThat(
+            call(
+                    "ada",
+                    "POST",
+                    "/api/topics",
+                    "{\"name\":\"%s\"}".formatted("a".repeat(40_000)),
+                    400)
+                .path("error")
+                .asText())
+        .contains("'name' field is too long");
   }
 
   @Test

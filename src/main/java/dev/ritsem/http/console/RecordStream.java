@@ -68,7 +68,7 @@ final class RecordStream {
         .option("latest", "Begins so many records before the end of each partition.")
         .option("since", "Only records from this time on, in ms since 1970.")
         .option("until", "Only records before this time.")
-        .option("where", "A condition, as for: ritsem search.")
+        .option("where", "A condition, as for: ritsem tail --where.")
         .option("max", "Ends after so many records.")
         .option("follow", "Set: goes on with new records.");
   }

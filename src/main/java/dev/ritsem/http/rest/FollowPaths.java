@@ -67,7 +67,7 @@ final class FollowPaths {
             .option("max", "Ends the stream after so many records.")
             .option("partition", "Only these partitions, for example 0,2.")
             .option("cloudevents", "Set: only CloudEvents, in structured mode.")
-            .option("where", "A condition, as for: ritsem search.")
+            .option("where", "A condition, as for: ritsem tail --where.")
             .answerLater(this::follow));
   }
 

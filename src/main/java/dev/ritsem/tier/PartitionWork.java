@@ -11,10 +11,10 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,12 +45,14 @@ final class PartitionWork {
   private volatile boolean deleted;
   private volatile long nextNanos;
   private volatile long nextExpirationNanos;
-  private @Nullable String lastFailure;
 
   private final CopyDelay delay;
 
   /** Failures in a row; only the running task counts them. */
   private int failures;
+
+  /** The same for expirations, which have pauses of their own: copies go on meanwhile. */
+  private int expirationFailures;
 
   /** The leader epoch in which nothing is copied any more. */
   private volatile int stoppedEpoch = -1;
@@ -130,11 +132,14 @@ final class PartitionWork {
     if (role == Role.LEADER) {
       // In turn, so that none of the two keeps the other from its work.
       expires = !expires && nextExpirationNanos - now <= 0;
-      boolean expiresNow = expires;
       int epoch = leaderEpoch;
-      start(expiresNow ? threads.expirations() : threads.copiers(), () -> lead(expiresNow, epoch));
+      if (expires) {
+        start(threads.expirations(), this::expireNow);
+      } else {
+        start(threads.copiers(), () -> attempt(() -> copy(epoch)));
+      }
     } else {
-      start(threads.followers(), this::refresh);
+      start(threads.followers(), () -> attempt(this::refresh));
     }
   }
 
@@ -142,33 +147,44 @@ final class PartitionWork {
   void deleteAll() {
     deletes = true;
     if (!busy && nextNanos - sources.clock().nanoTime() <= 0) {
-      start(
-          threads.expirations(),
-          () -> {
-            tiered.deleteAll();
-            deleted = true;
-            return intervalMs();
-          });
+      start(threads.expirations(), () -> attempt(this::deleteNow));
     }
+  }
+
+  private long deleteNow() throws RemoteStorageException, IOException, InterruptedException {
+    tiered.deleteAll();
+    deleted = true;
+    return intervalMs();
   }
 
   private long refresh() throws RemoteStorageException {
     return tiered.refresh() ? intervalMs() : NOT_LOADED_MS;
   }
 
-  private long lead(boolean expires, int epoch)
-      throws RemoteStorageException, IOException, InterruptedException {
+  /** Deletes what has expired, and sets the time for that again. Copies follow without a pause. */
+  // A plug-in may throw anything; the next attempt follows.
+  @SuppressWarnings("IllegalCatch")
+  private long expireNow() {
+    long pauseMs = NOT_LOADED_MS;
+    try {
+      if (tiered.refresh()) {
+        tiered.expire(sources.clock().nowMs());
+        pauseMs = intervalMs();
+      }
+      expirationFailures = 0;
+    } catch (Exception | LinkageError e) {
+      pauseMs = pauseAfter(e, expirationFailures++, "expired remote segments cannot be deleted");
+    }
+    nextExpirationNanos = sources.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
+    return 0;
+  }
+
+  private long copy(int epoch) throws RemoteStorageException, IOException, InterruptedException {
     if (!tiered.refresh()) {
       delay.because(
           tiered.metadataProblem(),
           "Copies go on when the metadata is there. If its topic lacks a leader, start its nodes");
       return NOT_LOADED_MS;
-    }
-    if (expires) {
-      tiered.expire(sources.clock().nowMs());
-      nextExpirationNanos =
-          sources.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(intervalMs());
-      return 0;
     }
     if (stoppedEpoch == epoch) {
       return intervalMs();
@@ -182,7 +198,7 @@ final class PartitionWork {
   }
 
   private long copyAll() throws RemoteStorageException, IOException, InterruptedException {
-    while (nextExpirationNanos - sources.clock().nanoTime() > 0) {
+    do {
       Optional<ClosedSegment> next = tiered.nextToCopy(sources.clock().nowMs());
       if (next.isEmpty()) {
         noneIsDue();
@@ -199,7 +215,7 @@ final class PartitionWork {
         return intervalMs();
       }
       delay.end();
-    }
+    } while (nextExpirationNanos - sources.clock().nanoTime() > 0);
     return 0;
   }
 
@@ -214,23 +230,18 @@ final class PartitionWork {
     }
   }
 
-  private void start(TierThreads.Pool pool, Task task) {
+  /**
+   * @param task returns the pause before the next one, as a {@link Task}
+   */
+  private void start(TierThreads.Pool pool, LongSupplier task) {
     busy = true;
     pool.execute(() -> run(task));
   }
 
-  // A plug-in may throw anything; the next attempt follows.
-  @SuppressWarnings("IllegalCatch")
-  private void run(Task task) {
+  private void run(LongSupplier task) {
     long pauseMs = 0;
     try {
-      pauseMs = task.run();
-      failures = 0;
-      lastFailure = null;
-    } catch (InterruptedException e) {
-      pauseMs = failed(e);
-    } catch (Exception | LinkageError e) {
-      pauseMs = failed(e);
+      pauseMs = task.getAsLong();
     } finally {
       nextNanos = sources.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
       busy = false;
@@ -240,30 +251,46 @@ final class PartitionWork {
     }
   }
 
-  private long failed(Throwable failure) {
+  // A plug-in may throw anything; the next attempt follows.
+  @SuppressWarnings("IllegalCatch")
+  private long attempt(Task task) {
+    try {
+      long pauseMs = task.run();
+      failures = 0;
+      return pauseMs;
+    } catch (Exception | LinkageError e) {
+      if (role == Role.LEADER && !deletes) {
+        delay.because(
+            "the remote storage failed: " + e.getMessage(),
+            e instanceof SegmentTransfer.CustomMetadataException
+                ? "Raise the limit and restart the nodes: copies go on with the next leader"
+                : "Repair the storage, its keys or its settings: copies are repeated by themselves");
+      }
+      return pauseAfter(e, failures++, "the remote storage failed");
+    }
+  }
+
+  /**
+   * The pause after a failure, in ms. The first one in a row is logged.
+   *
+   * @param before the failures in a row before this one
+   */
+  private long pauseAfter(Throwable failure, int before, String what) {
     Settings now = settings.get();
     long pauseMs =
         Math.min(
             now.get(TierSettings.TASK_RETRY_BACKOFF_MAX_MS),
-            now.get(TierSettings.TASK_RETRY_BACKOFF_MS) << Math.min(failures, 16));
+            now.get(TierSettings.TASK_RETRY_BACKOFF_MS) << Math.min(before, 16));
     double jitter = now.get(TierSettings.TASK_RETRY_JITTER);
     long nextMs = (long) (pauseMs * (1 + jitter * (2 * sources.random().nextDouble() - 1)));
-    if (lastFailure == null) {
+    if (before == 0) {
       logger.warn(
-          "{}-{}: the remote storage failed; trying again in {} ms",
+          "{}-{}: {}; trying again in {} ms",
           name().topic(),
           name().partition(),
+          what,
           nextMs,
           failure);
-    }
-    failures++;
-    lastFailure = failure.toString();
-    if (role == Role.LEADER && !expires) {
-      delay.because(
-          "the remote storage failed: " + failure.getMessage(),
-          failure instanceof SegmentTransfer.CustomMetadataException
-              ? "Raise the limit and restart the nodes: copies go on with the next leader"
-              : "Repair the storage, its keys or its settings: copies are repeated by themselves");
     }
     return nextMs;
   }

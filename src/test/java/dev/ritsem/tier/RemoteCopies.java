@@ -56,6 +56,7 @@ final class RemoteCopies {
   private final AtomicInteger mostAtOnce = new AtomicInteger();
   private Damage damage = content -> content;
   private int failuresLeft;
+  private boolean refusesDeletions;
   final Storage storage = new Storage();
   final Metadata metadata = new Metadata();
 
@@ -75,6 +76,10 @@ final class RemoteCopies {
   /** The storage refuses the next operations. */
   void fail(int operations) {
     failuresLeft = operations;
+  }
+
+  void refuseDeletions() {
+    refusesDeletions = true;
   }
 
   /** A leader is cut off during its next copy, which ends when {@link #endLateCopies} is called. */
@@ -245,6 +250,9 @@ final class RemoteCopies {
     @Override
     public void deleteLogSegmentData(RemoteLogSegmentMetadata segment)
         throws RemoteStorageException {
+      if (refusesDeletions) {
+        throw new RemoteStorageException("as tested");
+      }
       storageStep(() -> objects.remove(segment.remoteLogSegmentId()));
     }
 

@@ -35,7 +35,9 @@ public final class ClusterChecks {
           "log.retention.ms",
           "message.max.bytes",
           "offsets.topic.replication.factor",
-          "transaction.state.log.replication.factor");
+          "transaction.state.log.replication.factor",
+          "transaction.state.log.min.isr",
+          "ritsem.tier");
 
   private final List<Finding> findings = new ArrayList<>();
 

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
-/** Tiered topics of which nothing was copied to the remote storage for minutes. */
+/**
+ * Tiered topics of which nothing was copied to the remote storage for minutes, or whose nodes have
+ * none.
+ */
 final class LateCopies {
   static final String KIND = "late-copies";
 
@@ -27,8 +30,30 @@ final class LateCopies {
           }
         });
     List<Problem> problems = new ArrayList<>();
+    copies.values().stream()
+        .filter(RemoteCopy::lacksStorage)
+        .distinct()
+        .sorted(Comparator.comparing(RemoteCopy::reason))
+        .forEach(ofNode -> problems.add(withoutStorage(ofNode, copies)));
     byRemedy.forEach((next, late) -> problems.add(problem(next, late)));
     return problems;
+  }
+
+  private static Problem withoutStorage(RemoteCopy ofNode, Map<TopicPartition, RemoteCopy> copies) {
+    List<String> topics =
+        copies.keySet().stream()
+            .filter(partition -> ofNode.equals(copies.get(partition)))
+            .map(TopicPartition::topic)
+            .distinct()
+            .sorted()
+            .toList();
+    return Health.problem(
+        Status.DEGRADED,
+        "no-remote-storage",
+        "%s tiered, but %s: where it leads, old records can be neither read nor copied"
+            .formatted(Health.count(topics.size(), "topic is", "topics are"), ofNode.reason()),
+        topics,
+        ofNode.next());
   }
 
   private static Problem problem(String next, Map<TopicPartition, RemoteCopy> late) {
@@ -50,6 +75,9 @@ final class LateCopies {
 
   /** A sentence about the copy of a partition. */
   static String describe(RemoteCopy copy) {
+    if (copy.lacksStorage()) {
+      return "The topic is tiered, but %s. %s".formatted(copy.reason(), copy.next());
+    }
     String sizes =
         "The remote storage has %s, and %s wait"
             .formatted(Quantities.bytes(copy.copiedBytes()), Quantities.bytes(copy.waitingBytes()));

@@ -91,22 +91,24 @@ public final class LogDirectoryReader {
           .orElse(0);
     }
 
-    /** The copies of tiered partitions in the remote storage. */
+    /** The copies of tiered partitions in the remote storage; a node without one comes first. */
     Map<TopicPartition, RemoteCopy> copies() {
       Map<TopicPartition, RemoteCopy> copies = new HashMap<>();
-      known.forEach(directory -> copies.putAll(directory.details().copies()));
+      for (LogDirectory directory : known) {
+        directory
+            .details()
+            .copies()
+            .forEach(
+                (partition, copy) ->
+                    copies.merge(
+                        partition, copy, (one, other) -> one.lacksStorage() ? one : other));
+      }
       return copies;
     }
 
     /** The copy of one partition; null if it is not tiered, or not known. */
     @Nullable RemoteCopy copyOf(TopicPartition partition) {
-      for (LogDirectory directory : known) {
-        RemoteCopy copy = directory.details().copies().get(partition);
-        if (copy != null) {
-          return copy;
-        }
-      }
-      return null;
+      return copies().get(partition);
     }
   }
 

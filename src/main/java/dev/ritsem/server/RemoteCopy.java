@@ -1,6 +1,7 @@
 package dev.ritsem.server;
 
 import dev.ritsem.log.RemoteLogState;
+import dev.ritsem.model.BrokerId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param copiedBytes size of the segments that are there
  * @param waitingBytes size of the closed segments that are not
- * @param delayS for how many seconds nothing was copied although it is due
+ * @param delayS for how many seconds nothing was copied although it is due; -1 if the node has no
+ *     remote storage
  * @param reason of the delay; empty if there is none
  * @param next what to do about it
  */
@@ -25,6 +27,18 @@ public record RemoteCopy(
 
   /** Shorter delays are usual: of a busy storage, or after a start. */
   private static final long LATE_S = 180;
+
+  private static final long WITHOUT_STORAGE = -1;
+
+  /** Of each replica of a tiered topic at a node that has no remote storage. */
+  public static RemoteCopy withoutStorage(BrokerId node) {
+    return new RemoteCopy(
+        0,
+        0,
+        WITHOUT_STORAGE,
+        "node %d has no remote storage".formatted(node.value()),
+        "Restart it with the settings of the other nodes for tiered storage, such as ritsem.tier");
+  }
 
   static RemoteCopy of(RemoteLogState state) {
     RemoteLogState.Delay delay = state.delay();
@@ -43,14 +57,16 @@ public record RemoteCopy(
   /** Adds the state to a response of at least version 2, if there is one. */
   public static void add(RemoteLogState state, DescribeLogDirsPartition partition) {
     if (!state.equals(RemoteLogState.NONE)) {
-      RemoteCopy copy = of(state);
-      String text =
-          "%d %d %d\n%s\n%s"
-              .formatted(copy.copiedBytes, copy.waitingBytes, copy.delayS, copy.reason, copy.next);
-      partition
-          .unknownTaggedFields()
-          .add(new RawTaggedField(TAG, text.getBytes(StandardCharsets.UTF_8)));
+      of(state).addTo(partition);
     }
+  }
+
+  /** Adds this to a response of at least version 2. */
+  public void addTo(DescribeLogDirsPartition partition) {
+    String text = "%d %d %d\n%s\n%s".formatted(copiedBytes, waitingBytes, delayS, reason, next);
+    partition
+        .unknownTaggedFields()
+        .add(new RawTaggedField(TAG, text.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** The state in a response; null if there is none. */
@@ -63,6 +79,11 @@ public record RemoteCopy(
       }
     }
     return null;
+  }
+
+  /** Whether a replica can neither copy nor read old records. */
+  public boolean lacksStorage() {
+    return delayS == WITHOUT_STORAGE;
   }
 
   /** Whether nothing was copied for minutes. */

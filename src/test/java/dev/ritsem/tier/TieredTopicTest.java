@@ -3,6 +3,8 @@ package dev.ritsem.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.ritsem.cli.ToolRun;
+import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -176,6 +178,20 @@ class TieredTopicTest {
     startNode();
     assertThat(offset(OffsetSpec.earliest())).isZero();
     assertThat(keysFrom(0, RECORDS, "read_uncommitted")).isEqualTo(keys(0, RECORDS));
+  }
+
+  @Test
+  void aNodeWithoutTheStorageIsNotHealthy() {
+    stop();
+    node = StartedNode.with("log.dirs=" + directory.resolve("data"));
+    admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()));
+
+    Patience.awaitAsserted(
+        () ->
+            assertThat(ToolRun.of("health", "--bootstrap-server", node.bootstrapServers()).out())
+                .contains("DEGRADED", "1 topic is tiered, but node 1 has no remote storage"));
+    assertThat(ToolRun.of("why", "orders-0", "--bootstrap-server", node.bootstrapServers()).out())
+        .contains("such as ritsem.tier");
   }
 
   @Test

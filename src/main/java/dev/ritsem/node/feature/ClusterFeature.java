@@ -7,6 +7,7 @@ import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.Replicas;
+import dev.ritsem.server.RemoteCopy;
 import dev.ritsem.server.handler.cluster.ChangeVotersHandler;
 import dev.ritsem.server.handler.cluster.DescribeClusterHandler;
 import dev.ritsem.server.handler.cluster.DescribeQuorumHandler;
@@ -17,6 +18,7 @@ import dev.ritsem.server.handler.topic.AlterReplicaLogDirsHandler;
 import dev.ritsem.server.handler.topic.DescribeLogDirsHandler;
 import dev.ritsem.server.handler.topic.ElectLeadersHandler;
 import dev.ritsem.server.handler.topic.ListPartitionReassignmentsHandler;
+import dev.ritsem.tier.TierSettings;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,9 @@ public final class ClusterFeature implements Feature {
                 path -> LogSettings.isCordoned(node.configuration().effective().get(), path),
                 partition -> openLog(node.replicas(), partition),
                 node.replicas()::withoutFiles,
+                TierSettings.isEnabled(node.settings())
+                    ? null
+                    : RemoteCopy.withoutStorage(node.nodeId()),
                 node.images(),
                 node.blockingIo()));
   }

@@ -5,6 +5,7 @@ import dev.ritsem.log.directory.LogDirectoryUsage;
 import dev.ritsem.log.directory.LogDirectoryUsage.OfPartition;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.image.ImagePublisher;
+import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
@@ -56,6 +57,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
   private final Predicate<Path> isCordoned;
   private final Function<TopicPartition, @Nullable LogView> openLog;
   private final Function<Path, Collection<TopicPartition>> withoutFiles;
+  private final @Nullable RemoteCopy withoutStorage;
   private final ImagePublisher images;
   private final Executor blockingIo;
 
@@ -64,6 +66,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
    * @param isCordoned whether a directory gets no new replicas (KIP-1066)
    * @param openLog of a replica of this broker; null if there is none
    * @param withoutFiles the replicas of a directory that have no files there yet
+   * @param withoutStorage for tiered partitions; null if this node has a remote storage
    */
   public DescribeLogDirsHandler(
       Disk disk,
@@ -72,6 +75,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
       Predicate<Path> isCordoned,
       Function<TopicPartition, @Nullable LogView> openLog,
       Function<Path, Collection<TopicPartition>> withoutFiles,
+      @Nullable RemoteCopy withoutStorage,
       ImagePublisher images,
       Executor blockingIo) {
     this.disk = disk;
@@ -80,6 +84,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
     this.isCordoned = isCordoned;
     this.openLog = openLog;
     this.withoutFiles = withoutFiles;
+    this.withoutStorage = withoutStorage;
     this.images = images;
     this.blockingIo = blockingIo;
   }
@@ -187,7 +192,13 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
             .setIsFutureKey(partition.isFuture());
     LogView log = openLog.apply(partition.partition());
     if (withDetails && log != null && !partition.isFuture()) {
-      RemoteCopy.add(log.remote().state(), entry);
+      if (withoutStorage != null
+          && TopicImage.isTiered(
+              TopicsImage.of(images.current()).find(partition.partition().topic()))) {
+        withoutStorage.addTo(entry);
+      } else {
+        RemoteCopy.add(log.remote().state(), entry);
+      }
     }
     return entry;
   }

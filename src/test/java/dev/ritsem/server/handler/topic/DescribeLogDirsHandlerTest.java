@@ -168,6 +168,7 @@ class DescribeLogDirsHandlerTest {
             path -> path.endsWith("cordoned"),
             open::get,
             path -> unused,
+            null,
             controller.publisher(),
             Runnable::run);
     return HandlerCalls.call(

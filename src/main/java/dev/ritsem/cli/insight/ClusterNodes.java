@@ -5,6 +5,7 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.ClusterState.Broker;
+import dev.ritsem.insight.CommonSettings;
 import dev.ritsem.insight.Quorum;
 import java.util.Collection;
 import java.util.HashSet;
@@ -17,9 +18,14 @@ import java.util.Set;
  * @param brokers all that are registered
  * @param ids of all nodes, also of those that are down or only controllers
  * @param voters where those that keep the metadata listen for other nodes
+ * @param settings of the first node that runs
  */
 public record ClusterNodes(
-    String clusterId, Collection<Broker> brokers, Set<Integer> ids, List<String> voters) {
+    String clusterId,
+    Collection<Broker> brokers,
+    Set<Integer> ids,
+    List<String> voters,
+    CommonSettings settings) {
   public ClusterNodes {
     brokers = List.copyOf(brokers);
     ids = Set.copyOf(ids);
@@ -46,7 +52,15 @@ public record ClusterNodes(
       }
       Set<Integer> ids = new HashSet<>(state.brokers().keySet());
       cluster.await(quorum.members()).forEach(member -> ids.add(member.id()));
-      return new ClusterNodes(state.clusterId(), state.brokers().values(), ids, voters);
+      int first =
+          state.brokers().values().stream()
+              .filter(Broker::up)
+              .mapToInt(Broker::id)
+              .min()
+              .orElseThrow(
+                  () -> new ToolException(ExitCode.UNREACHABLE, "no node of the cluster serves"));
+      CommonSettings settings = cluster.await(CommonSettings.read(cluster.reader(), first));
+      return new ClusterNodes(state.clusterId(), state.brokers().values(), ids, voters, settings);
     }
   }
 }

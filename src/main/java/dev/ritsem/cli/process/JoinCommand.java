@@ -7,6 +7,7 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.SettingsException;
+import dev.ritsem.insight.CommonSettings;
 import dev.ritsem.node.cluster.NodeAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,7 +34,8 @@ import picocli.CommandLine.Spec;
     name = "join",
     description = {
       "Start a further node of a cluster, in the background. It finds its number, its port and the",
-      "other nodes by itself, and keeps these settings in a file for its next starts."
+      "other nodes by itself, takes their settings for replication and tiered storage, and keeps",
+      "all these in a file for its next starts."
     },
     footer = {
       "",
@@ -101,6 +103,7 @@ public final class JoinCommand extends RitsemCommand {
         "listeners=PLAINTEXT://%s:%d"
             .formatted(host, freePort(host, FIRST_PORT, portsOn(host, cluster))));
     settings.add("log.dirs=" + directory.toAbsolutePath());
+    settings.addAll(common(cluster.settings()));
     settings.addAll(assignments);
     file.create(settings);
     try {
@@ -109,6 +112,30 @@ public final class JoinCommand extends RitsemCommand {
       file.deleteUnlessJoined();
       throw e;
     }
+  }
+
+  /** The settings of the other nodes that the command line does not have; says which they are. */
+  private List<String> common(CommonSettings others) {
+    Set<String> given =
+        assignments.stream().map(one -> one.split("=", 2)[0].strip()).collect(Collectors.toSet());
+    List<String> taken =
+        others.values().entrySet().stream()
+            .filter(one -> !given.contains(one.getKey()))
+            .map(one -> one.getKey() + "=" + one.getValue())
+            .toList();
+    if (!taken.isEmpty()) {
+      err().printf("As the other nodes: %s%n", String.join(" ", taken));
+    }
+    others.secrets().stream()
+        .filter(name -> !given.contains(name))
+        .forEach(
+            name ->
+                err()
+                    .printf(
+                        "The other nodes do not show their %s. If this one needs it: --set %1$s=…%n",
+                        name));
+    err().flush();
+    return taken;
   }
 
   /** Where the other nodes reach this machine: the address with which it reaches them. */

@@ -26,6 +26,7 @@ import dev.ritsem.cli.plan.ExportCommand;
 import dev.ritsem.cli.plan.PlanCommand;
 import dev.ritsem.cli.process.ClusterCommand;
 import dev.ritsem.cli.process.JoinCommand;
+import dev.ritsem.cli.process.LeavingNodes;
 import dev.ritsem.cli.process.ReleaseCommand;
 import dev.ritsem.cli.process.StartCommand;
 import dev.ritsem.cli.process.StatusCommand;
@@ -91,7 +92,7 @@ final class Ritsem extends RitsemCommand {
     COMMANDS.put("takeover", console -> new TakeoverCommand());
     COMMANDS.put("release-to-kafka", console -> new ReleaseCommand());
     COMMANDS.put("join", console -> new JoinCommand());
-    COMMANDS.put("leave", console -> new LeaveCommand(StopCommand::retire));
+    COMMANDS.put("leave", console -> new LeaveCommand(new LeavingNodes()));
     COMMANDS.put("cluster", console -> new ClusterCommand());
     COMMANDS.put("secure", console -> new SecureCommand());
     COMMANDS.put("health", console -> new HealthCommand());

@@ -69,12 +69,16 @@ public final class LeaveCommand extends InsightCommand {
   /** The nodes of this machine. */
   public interface LocalNodes {
     /** Stops a node and waits for its end; returns false if it does not run here. */
-    boolean stop(String clusterId, int node, PrintWriter out, PrintWriter err);
+    boolean stop(String clusterId, int node, PrintWriter err);
+
+    /** Notes that a node has left, if its data are here. */
+    void forget(String clusterId, int node, PrintWriter err);
   }
 
   @Override
   int run(ToolCluster cluster) {
-    if (!cluster.state().brokers().containsKey(node)) {
+    ClusterState before = cluster.state();
+    if (!before.brokers().containsKey(node)) {
       throw new ToolException(
           ExitCode.FAILED, "the cluster has no node %d; it may have left already".formatted(node));
     }
@@ -86,6 +90,7 @@ public final class LeaveCommand extends InsightCommand {
     while (true) {
       DepartureStep step = carryOut(cluster, departure);
       if (step instanceof Gone) {
+        local.forget(before.clusterId(), node, connection().err());
         return end("Node %d has left the cluster.".formatted(node), false);
       }
       AnnouncedWait.pause(INTERVAL);
@@ -115,7 +120,7 @@ public final class LeaveCommand extends InsightCommand {
   }
 
   private void stop(String clusterId) {
-    if (!local.stop(clusterId, node, connection().err(), connection().err())) {
+    if (!local.stop(clusterId, node, connection().err())) {
       report(
           "Node %d has nothing left. Stop it on its machine, and this command goes on: %s"
               .formatted(node, Launcher.commandLine("stop", "--node-id", Integer.toString(node))));

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -84,8 +83,9 @@ final class ClusterStatusCommand extends RitsemCommand {
 
   private static List<Integer> stopped(Path data, Set<PidFile.Entry> nodes) {
     Set<Integer> found = nodes.stream().map(PidFile.Entry::nodeId).collect(Collectors.toSet());
-    int size = LocalClusterFile.read(data).map(LocalCluster::nodes).orElse(0);
-    return IntStream.rangeClosed(1, size).boxed().filter(id -> !found.contains(id)).toList();
+    return LocalClusterFile.read(data).map(LocalCluster::members).orElse(List.of()).stream()
+        .filter(id -> !found.contains(id))
+        .toList();
   }
 
   private static void print(PrintWriter out, Report report) {

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -127,16 +126,16 @@ final class ClusterUpCommand extends RitsemCommand {
       throws InterruptedException {
     BooleanSupplier complete =
         () ->
-            IntStream.rangeClosed(1, cluster.nodes())
-                .mapToObj(node -> PidFile.read(cluster.directory(node)))
+            cluster.members().stream()
+                .map(node -> PidFile.read(cluster.directory(node)))
                 .allMatch(entry -> entry.filter(PidFile.Entry::runs).isPresent());
     try (ClusterProbe probe =
         ClusterProbe.open(cluster.bootstrapServers(), clientSettings(cluster))) {
       err().printf("waiting until all nodes are in the cluster%n");
-      if (!probe.awaitBrokers(cluster.nodes(), deadline, complete)) {
+      if (!probe.awaitBrokers(cluster.members().size(), deadline, complete)) {
         return false;
       }
-      int factor = cluster.replicationFactor();
+      int factor = Math.min(cluster.replicationFactor(), probe.description().brokers().size());
       err().printf("waiting until a topic with %d replicas is in sync%n", factor);
       if (!probe.awaitReplication(factor, deadline, complete)) {
         return false;
@@ -147,7 +146,7 @@ final class ClusterUpCommand extends RitsemCommand {
                   + "Clients:  bootstrap.servers=%s%nConsole:  %s%n"
                   + "Data:     %s (logs: node-N/ritsem.log)%n",
               seconds(startedAt),
-              cluster.nodes(),
+              probe.description().brokers().size(),
               probe.description().controllerId(),
               cluster.bootstrapServers(),
               PidFile.findCluster(data).stream()
@@ -193,6 +192,15 @@ final class ClusterUpCommand extends RitsemCommand {
           "the cluster under %s has %d nodes; a smaller one needs another directory (--data)"
               .formatted(data, known.nodes()));
     }
+    if (wanted.members().isEmpty()) {
+      throw new ToolException(
+          ExitCode.USAGE,
+          "the nodes that this command has made under %s have left. Start one that has joined with: %s"
+              .formatted(
+                  data,
+                  Launcher.commandLine(
+                      "start", "--daemon", "--config", data + "/node-N/node.properties")));
+    }
     boolean moves = wanted.port() != known.port() || wanted.clusterPort() != known.clusterPort();
     if (moves && before.isPresent() && PidFile.find(data).stream().anyMatch(PidFile.Entry::runs)) {
       throw new ToolException(
@@ -213,7 +221,7 @@ final class ClusterUpCommand extends RitsemCommand {
 
   private Map<Integer, BackgroundStart.Begun> begin(LocalCluster cluster) throws IOException {
     Map<Integer, BackgroundStart> starts = new LinkedHashMap<>();
-    for (int node = 1; node <= cluster.nodes(); node++) {
+    for (int node : cluster.members()) {
       StartRequest request =
           new StartRequest(
               cluster.given().config(),

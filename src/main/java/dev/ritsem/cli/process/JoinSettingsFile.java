@@ -66,6 +66,7 @@ record JoinSettingsFile(Path directory) {
               .formatted(node, Launcher.commandLine("stop", "--data", directory.toString())));
     }
     delete();
+    LeavingNodes.rejoin(directory);
     return Optional.of(node);
   }
 

@@ -56,10 +56,16 @@ record LocalCluster(
         && directory.getFileName().toString().startsWith(DIRECTORY_PREFIX);
   }
 
-  String bootstrapServers() {
+  /** The numbers of its nodes, without those that have left. */
+  List<Integer> members() {
     return IntStream.rangeClosed(1, nodes)
-        .mapToObj(node -> HOST + ":" + port(node))
-        .collect(Collectors.joining(","));
+        .filter(node -> !LeavingNodes.hasLeft(directory(node)))
+        .boxed()
+        .toList();
+  }
+
+  String bootstrapServers() {
+    return members().stream().map(node -> HOST + ":" + port(node)).collect(Collectors.joining(","));
   }
 
   /** Copies of each partition that a cluster of this size should have. */

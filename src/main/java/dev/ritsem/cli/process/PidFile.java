@@ -169,6 +169,11 @@ final class PidFile {
    * and so on), by number.
    */
   static List<Entry> find(Path data) {
+    return directories(data).stream().map(PidFile::read).flatMap(Optional::stream).toList();
+  }
+
+  /** Where nodes may have their data: this directory, and those in it. */
+  static List<Path> directories(Path data) {
     List<Path> directories = new ArrayList<>(List.of(data));
     if (Files.isDirectory(data)) {
       try (Stream<Path> children = Files.list(data)) {
@@ -177,7 +182,7 @@ final class PidFile {
         throw new UncheckedIOException("Cannot list " + data, e);
       }
     }
-    return directories.stream().map(PidFile::read).flatMap(Optional::stream).toList();
+    return directories;
   }
 
   /** The nodes of the local cluster with this data directory, by number. */

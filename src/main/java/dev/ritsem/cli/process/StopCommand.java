@@ -3,9 +3,6 @@ package dev.ritsem.cli.process;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,32 +33,6 @@ public final class StopCommand extends RitsemCommand {
       paramLabel = "SECONDS",
       description = "How long to wait for each node (default: 60).")
   private int timeoutSeconds = TIMEOUT_SECONDS;
-
-  /**
-   * Stops a node for good, if it was started from here; returns false if there is none. A later
-   * 'join' can use its directory.
-   */
-  public static boolean retire(String clusterId, int node, PrintWriter out, PrintWriter err) {
-    List<PidFile.Entry> found =
-        new RunningNodesOption()
-            .find().stream()
-                .filter(PidFile.Entry::runs)
-                .filter(entry -> entry.nodeId() == node && entry.clusterId().equals(clusterId))
-                .toList();
-    try {
-      NodeStop.all(found, TIMEOUT_SECONDS, out, err);
-      for (PidFile.Entry entry : found) {
-        new JoinSettingsFile(entry.directory()).delete();
-        out.printf("Its directory %s is no longer needed.%n", entry.directory());
-      }
-      out.flush();
-    } catch (InterruptedException e) {
-      throw ToolException.interrupted(e);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return !found.isEmpty();
-  }
 
   @Override
   public Integer call() throws InterruptedException {

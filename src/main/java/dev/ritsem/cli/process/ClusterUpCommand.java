@@ -84,6 +84,12 @@ final class ClusterUpCommand extends RitsemCommand {
   private @Nullable Path secure;
 
   @Option(
+      names = "--tier",
+      paramLabel = "STORAGE",
+      description = "A directory, or s3://BUCKET/PREFIX, for old segments: as for 'start'.")
+  private @Nullable String tier;
+
+  @Option(
       names = {"-s", "--set"},
       paramLabel = "KEY=VALUE",
       description = "One setting of all nodes, beside those given before. May be repeated.")
@@ -100,6 +106,9 @@ final class ClusterUpCommand extends RitsemCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (tier != null) {
+      assignments.add(StartRequest.tierIn(tier));
+    }
     isNew = LocalClusterFile.read(data).isEmpty();
     LocalCluster cluster = cluster();
     long startedAt = System.nanoTime();

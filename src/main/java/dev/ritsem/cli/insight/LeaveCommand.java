@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
       "  ritsem leave 3",
       "  ritsem leave 3 --cancel    lets the node stay, as long as it has not stopped",
       "",
-      "Exit codes: 0 the node is gone; 1 it cannot leave, with the reason."
+      "Exit codes: 0 the node is gone; 1 it cannot leave, with the reason; 5 the cluster did not answer."
     })
 public final class LeaveCommand extends InsightCommand {
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -102,9 +102,9 @@ public final class LeaveCommand extends InsightCommand {
     for (int failures = 1; ; failures++) {
       try {
         ClusterState state = cluster.state();
-        DepartureStep step = cluster.await(departure.next(state));
+        DepartureStep step = cluster.awaitAttempt(departure.next(state));
         report(step);
-        cluster.await(departure.begin(step));
+        cluster.awaitAttempt(departure.begin(step));
         if (step instanceof Stop) {
           stop(state.clusterId());
         }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.NetworkException;
 
@@ -92,6 +93,20 @@ final class ToolCluster implements AutoCloseable {
    * @throws RuntimeException what the stage failed with
    */
   <T> T await(CompletionStage<T> response) {
+    return await(response, this::notResponded);
+  }
+
+  /**
+   * The same for a request that the command can repeat. One that a controller took with it when it
+   * ended is never answered, although the cluster works.
+   *
+   * @throws org.apache.kafka.common.errors.TimeoutException if there is no response in time
+   */
+  <T> T awaitAttempt(CompletionStage<T> response) {
+    return await(response, cause -> retriable("the request has no response", cause));
+  }
+
+  private <T> T await(CompletionStage<T> response, Function<Exception, RuntimeException> late) {
     try {
       return wait.get(response.toCompletableFuture().copy());
     } catch (ExecutionException e) {
@@ -99,12 +114,19 @@ final class ToolCluster implements AutoCloseable {
       if (cause instanceof RuntimeException failure) {
         throw failure;
       }
-      throw notResponded(e);
+      // The limit of a single node is shorter than that of the command.
+      throw cause instanceof TimeoutException
+          ? retriable("a node does not respond", e)
+          : late.apply(e);
     } catch (TimeoutException e) {
-      throw notResponded(e);
+      throw late.apply(e);
     } catch (InterruptedException e) {
       throw ToolException.interrupted(e);
     }
+  }
+
+  private static RuntimeException retriable(String reason, Exception cause) {
+    return new org.apache.kafka.common.errors.TimeoutException(reason, cause);
   }
 
   private ToolException notResponded(Exception cause) {

@@ -78,7 +78,17 @@ public final class ClusterChecks {
       LogDirectories directories,
       @Nullable Long clockMs) {
     ClusterChecks checks = new ClusterChecks();
-    state.brokers().values().forEach(broker -> checks.port(broker, nodes.get(broker.id())));
+    boolean hasController = state.controller() != ClusterState.NONE;
+    if (!hasController) {
+      checks.add(
+          Level.ERROR,
+          "ports",
+          "no controller responds: a majority of the voters must run and reach each other");
+    }
+    state
+        .brokers()
+        .values()
+        .forEach(broker -> checks.port(broker, nodes.get(broker.id()), hasController));
     directories.known().forEach(checks::disk);
     directories
         .missing()
@@ -102,7 +112,10 @@ public final class ClusterChecks {
     findings.add(new Finding(level, area, text));
   }
 
-  private void port(Broker broker, @Nullable NodeFacts facts) {
+  /**
+   * @param hasController without one, a node that was up last is not known to be so now
+   */
+  private void port(Broker broker, @Nullable NodeFacts facts, boolean hasController) {
     String address = broker.host() + ":" + broker.port();
     if (facts != null && facts.answerMs() != null) {
       add(
@@ -117,7 +130,7 @@ public final class ClusterChecks {
               .formatted(
                   broker.id(),
                   address,
-                  broker.up()
+                  broker.up() && hasController
                       ? ", though the cluster has its heartbeats: check advertised.listeners"
                       : ""));
     }

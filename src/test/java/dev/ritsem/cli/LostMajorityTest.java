@@ -23,21 +23,30 @@ class LostMajorityTest {
   void everyCommandSaysWhyNobodyAnswers(RitsemCluster cluster) {
     String servers = cluster.bootstrapServers();
     List.of(1, 2).forEach(cluster::killNode);
-    // A command that begins while the node still serves may wait for its whole time.
-    Patience.awaitAsserted(
-        () -> {
-          ToolRun run = ToolRun.at(servers, "", "health", "--timeout", "5");
-          assertThat(run.exitCode()).as(run.toString()).isEqualTo(ExitCode.UNREACHABLE);
-          assertThat(run.err()).contains("majority of the voters");
-        });
+    Patience.awaitAsserted(() -> assertSaysWhy(servers, "health"));
 
     for (String command : List.of("health", "can-restart 3", "doctor", "top --count 1")) {
-      ToolRun run = run(servers, command);
-      assertThat(run.exitCode()).as(command).isEqualTo(ExitCode.UNREACHABLE);
-      assertThat(run.out()).as(command).isEmpty();
-      assertThat(run.err()).as(command).contains("majority of the voters");
+      assertSaysWhy(servers, command);
     }
     assertStatus(cluster);
+  }
+
+  /**
+   * Mostly the last node restarts and serves no client. But if the first one was removed from the
+   * cluster before the second ended, the last one may win the tie, and responds without a
+   * controller.
+   */
+  private static void assertSaysWhy(String servers, String command) {
+    ToolRun run = run(servers, command);
+    if (run.exitCode() == ExitCode.UNREACHABLE) {
+      assertThat(run.out()).as(command).isEmpty();
+      assertThat(run.err()).as(command).contains("majority of the voters");
+    } else {
+      assertThat(run.out())
+          .as(command)
+          .containsPattern("[Nn]o controller responds|no: not known: the voters")
+          .doesNotContain("HEALTHY", "has its heartbeats");
+    }
   }
 
   /** These name the processes first. */

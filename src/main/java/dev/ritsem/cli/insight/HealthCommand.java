@@ -3,6 +3,7 @@ package dev.ritsem.cli.insight;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.TextTable;
+import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.GroupReader;
 import dev.ritsem.insight.Health;
 import dev.ritsem.insight.Health.Node;
@@ -66,12 +67,14 @@ public final class HealthCommand extends InsightCommand {
     HealthReport.print(health, out());
     TextTable nodes =
         new TextTable(List.of("NODE", "ADDRESS", "STATE", "LEADS", "REPLICAS", "RESTART"));
+    // Only a controller notices that a node has gone.
+    String up = health.controller() == ClusterState.NONE ? "unknown" : "up";
     for (Node node : health.nodes()) {
       nodes.add(
           List.of(
               node.controller() ? node.id() + " (controller)" : node.id(),
               node.address(),
-              node.up() ? "up" : "down",
+              node.up() ? up : "down",
               node.leads(),
               node.replicas(),
               (node.restart().allowed() ? "yes: " : "no: ") + node.restart().reason()));

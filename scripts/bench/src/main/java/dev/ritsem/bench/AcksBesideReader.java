@@ -21,6 +21,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class AcksBesideReader {
   private static final int RATE = 1000;
   private static final int SIZE = 1024;
+  private static final int READER_START_S = 2;
 
   private final Map<TopicPartition, Long> ends;
   private final int readMbPerS;
@@ -42,12 +43,10 @@ final class AcksBesideReader {
     Topics.create(topic, 6, replicas);
     try (KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-      LatencyHistogram unused = produce(producer, topic);
-      LatencyHistogram quiet = produce(producer, topic);
-      CompletableFuture<Void> reader = CompletableFuture.runAsync(this::read);
-      LatencyHistogram beside = produce(producer, topic);
-      isStopping.set(true);
-      reader.get(); // a reader that failed leaves nothing to compare
+      // The first reader loads and compiles its code, here and in the broker.
+      LatencyHistogram unused = produceBesideReader(producer, topic);
+      LatencyHistogram quiet = produce(producer, topic, seconds);
+      LatencyHistogram beside = produceBesideReader(producer, topic);
       quiet.into(measurement, "quiet_ack_");
       beside.into(measurement, "ack_");
       measurement.put("ack_p99_growth", beside.quantileMs(0.99) / quiet.quantileMs(0.99));
@@ -56,7 +55,19 @@ final class AcksBesideReader {
     }
   }
 
-  private LatencyHistogram produce(KafkaProducer<byte[], byte[]> producer, String topic) {
+  private LatencyHistogram produceBesideReader(KafkaProducer<byte[], byte[]> producer, String topic)
+      throws Exception {
+    isStopping.set(false);
+    CompletableFuture<Void> reader = CompletableFuture.runAsync(this::read);
+    LatencyHistogram unused = produce(producer, topic, READER_START_S);
+    LatencyHistogram beside = produce(producer, topic, seconds);
+    isStopping.set(true);
+    reader.get(); // a reader that failed leaves nothing to compare
+    return beside;
+  }
+
+  private static LatencyHistogram produce(
+      KafkaProducer<byte[], byte[]> producer, String topic, int seconds) {
     LatencyHistogram acks = new LatencyHistogram();
     byte[] value = Topics.payloads(SIZE, 1)[0];
     OpenLoop loop = new OpenLoop(RATE);

@@ -30,7 +30,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * One full consumer reads records from the local disk, and the same ones again when they are only
  * in the remote storage. Both are read once before anything is measured. With {@code replica=1},
  * and more than one node, the partition gets a second replica instead of a consumer. With {@code
- * beside_mb_s}, a producer is measured beside a consumer of that rate.
+ * beside_mb_s}, a producer is measured beside a consumer of that rate; with {@code beside_local=1}
+ * that one reads from the local disk.
  */
 final class TiersScenario {
   private static final int TIERED_LIMIT_S = 120;
@@ -50,6 +51,7 @@ final class TiersScenario {
     int laps = parameters.number("laps", 2);
     boolean isForReplica = parameters.number("replica", 0) == 1;
     int besideMbPerS = parameters.number("beside_mb_s", 0);
+    boolean besideLocal = parameters.number("beside_local", 0) == 1;
     int duration = parameters.number("duration", 10);
     short replicas = (short) (isForReplica ? 1 : parameters.replicationFactor());
     Properties producer = parameters.producer();
@@ -71,9 +73,11 @@ final class TiersScenario {
         return;
       }
       if (besideMbPerS > 0) {
-        new AcksBesideReader(
-                scenario.leaveLocalDisk(admin, topic, segmentBytes / size), besideMbPerS, duration)
-            .run(producer, replicas, measurement);
+        Map<TopicPartition, Long> old =
+            besideLocal
+                ? scenario.offsets(admin, OffsetSpec.latest())
+                : scenario.leaveLocalDisk(admin, topic, segmentBytes / size);
+        new AcksBesideReader(old, besideMbPerS, duration).run(producer, replicas, measurement);
         return;
       }
       Map<TopicPartition, Long> ends = scenario.offsets(admin, OffsetSpec.latest());

@@ -42,6 +42,9 @@ final class RemoteCopies {
     private static final long serialVersionUID = 1L;
   }
 
+  private static final int SEVERAL = 3;
+  private static final int TURNS_MAX = 5;
+
   private final Map<RemoteLogSegmentId, Map<String, byte[]>> objects = new HashMap<>();
   private final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> known = new HashMap<>();
   private final List<RemoteLogMetadata> records = new ArrayList<>();
@@ -103,13 +106,19 @@ final class RemoteCopies {
     byte @Nullable [] apply(byte[] content);
   }
 
-  /** Each read of records takes so long. Real time passes, too, so that other reads can begin. */
+  /**
+   * Each read of records takes so long. Real time passes, too, so that other reads can begin: on a
+   * busy machine they need more, so it is up to five times as much until several have met.
+   */
   void delayReads(ManualClock clock, int ms) {
     mostAtOnce.set(0);
     delay =
         () -> {
           mostAtOnce.accumulateAndGet(reads.incrementAndGet(), Math::max);
-          LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms));
+          int turns = 0;
+          do {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms));
+          } while (mostAtOnce.get() < SEVERAL && ++turns < TURNS_MAX);
           clock.advanceMs(ms);
           reads.decrementAndGet();
         };

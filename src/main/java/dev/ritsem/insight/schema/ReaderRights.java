@@ -2,6 +2,8 @@ package dev.ritsem.insight.schema;
 
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.CompletionCause;
+import dev.ritsem.registry.RegistryFault;
 import dev.ritsem.registry.RemoteRegistry;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReaderRights {
   private static final int IDS_MAX = 1_000;
+  private static final int NOT_FOUND = 404;
 
   /** How long a reader waits for the registry's responses. */
   private static final Duration WAIT = Duration.ofSeconds(3);
@@ -72,8 +75,20 @@ final class ReaderRights {
             Map.of("id", Integer.toString(id)),
             Map.of("deleted", "true", "limit", "1"),
             NullNode.instance)
-        .handle((subjects, failure) -> failure == null && !subjects.isEmpty())
-        .thenAccept(isAllowed -> keep(id, isAllowed));
+        .handle(
+            (subjects, failure) -> {
+              // Other failures say nothing about the right, so it is requested again.
+              if (failure == null || isRefusal(failure)) {
+                keep(id, failure == null && !subjects.isEmpty());
+              }
+              return null;
+            });
+  }
+
+  /** The registry responds to a missing right as if it did not have the schema. */
+  private static boolean isRefusal(Throwable failure) {
+    return CompletionCause.of(failure) instanceof RegistryFault fault
+        && fault.status() == NOT_FOUND;
   }
 
   private synchronized void keep(int id, boolean isAllowed) {

@@ -17,15 +17,13 @@ final class BoundedBody implements BodySubscriber<byte[]> {
   private final AtomicLong progress;
   private final CompletableFuture<byte[]> body = new CompletableFuture<>();
   private @Nullable Subscription subscription;
-  private byte[] bytes;
+  private byte[] bytes = {};
   private int count;
 
   /**
-   * @param expected the usual length: a body of that length is not copied
    * @param progress counts the bytes that have arrived
    */
-  BoundedBody(int expected, int bytesMax, AtomicLong progress) {
-    this.bytes = new byte[expected];
+  BoundedBody(int bytesMax, AtomicLong progress) {
     this.bytesMax = bytesMax;
     this.progress = progress;
   }
@@ -69,6 +67,6 @@ final class BoundedBody implements BodySubscriber<byte[]> {
 
   @Override
   public void onComplete() {
-    body.complete(count == bytes.length ? bytes : Arrays.copyOf(bytes, count));
+    body.complete(Arrays.copyOf(bytes, count));
   }
 }

@@ -8,6 +8,8 @@ import dev.ritsem.routing.Backoff;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
@@ -33,6 +35,10 @@ import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageExceptio
  * Sends signed requests to a bucket, and waits for the responses. Overload, errors of the server
  * and broken connections lead to repetitions. A request that makes no progress fails at once after
  * its limit: the server may be gone.
+ *
+ * <p>Records are downloaded with {@link HttpURLConnection}, which reads a socket on the caller's
+ * thread: that takes a third of the processor time of {@link HttpClient}. But it has no time limit
+ * for writing, so all other requests use the latter.
  */
 final class S3Client implements AutoCloseable {
   private static final int ATTEMPTS = 4;
@@ -44,6 +50,7 @@ final class S3Client implements AutoCloseable {
 
   private static final int REDIRECT = 300;
   private static final int BUFFER_BYTES = 1 << 16;
+  private static final String NO_BODY_SHA256 = S3Signature.hex(S3Signature.sha256().digest());
 
   private final S3Bucket bucket;
   private final S3Credentials credentials;
@@ -87,18 +94,38 @@ final class S3Client implements AutoCloseable {
    */
   HttpResponse<byte[]> send(S3Request request, long deadlineNanos) throws RemoteStorageException {
     String bodySha256 = sha256(request.body());
+    return repeat(request, deadlineNanos, () -> attempt(request, bodySha256, deadlineNanos));
+  }
+
+  /**
+   * Requests a range, repeatedly if needed.
+   *
+   * @param deadlineNanos after which no attempt begins
+   * @return the body, which may end early; a read fails after the limit without progress
+   */
+  InputStream open(S3Request range, long deadlineNanos) throws RemoteStorageException {
+    return repeat(range, deadlineNanos, () -> connect(range));
+  }
+
+  private interface Attempt<T> {
+    T run() throws RemoteStorageException, IOException, InterruptedException;
+  }
+
+  private <T> T repeat(S3Request request, long deadlineNanos, Attempt<T> attempt)
+      throws RemoteStorageException {
     for (int failures = 1; ; failures++) {
       if (closed.getCount() == 0) {
         throw new RetriableRemoteStorageException("the node stops: no " + request);
       }
       RemoteStorageException fault;
       try {
-        return attempt(request, bodySha256, deadlineNanos);
+        return once(request, attempt);
       } catch (RetriableRemoteStorageException e) {
         fault = e;
       }
       if (failures == ATTEMPTS
           || fault.getCause() instanceof HttpTimeoutException
+          || fault.getCause() instanceof SocketTimeoutException
           || clock.nanoTime() - deadlineNanos >= 0) {
         throw fault;
       }
@@ -114,20 +141,12 @@ final class S3Client implements AutoCloseable {
   /** Sends a request once, also while the storage closes. */
   HttpResponse<byte[]> sendOnce(S3Request request, long deadlineNanos)
       throws RemoteStorageException {
-    return attempt(request, sha256(request.body()), deadlineNanos);
+    return once(request, () -> attempt(request, sha256(request.body()), deadlineNanos));
   }
 
-  private HttpResponse<byte[]> attempt(S3Request request, String bodySha256, long deadlineNanos)
-      throws RemoteStorageException {
-    AtomicLong progress = new AtomicLong();
-    CompletableFuture<HttpResponse<byte[]>> response = null;
+  private static <T> T once(S3Request request, Attempt<T> attempt) throws RemoteStorageException {
     try {
-      HttpRequest signed = sign(request, bodySha256, progress);
-      int expected = Math.max(0, request.responseBytes());
-      int bytesMax = Math.max(expected, MESSAGE_BYTES_MAX);
-      response = http.sendAsync(signed, info -> new BoundedBody(expected, bytesMax, progress));
-      running.put(progress, response);
-      return check(request, await(response, progress, deadlineNanos));
+      return attempt.run();
     } catch (IOException e) {
       throw new RetriableRemoteStorageException(
           "no response from S3 to %s: %s".formatted(request, e), e);
@@ -138,29 +157,68 @@ final class S3Client implements AutoCloseable {
       throw new RetriableRemoteStorageException("interrupted: " + request, e);
     } catch (SettingsException e) {
       throw new RemoteStorageException(e.getMessage(), e);
-    } finally {
-      if (response != null) {
-        running.remove(progress);
-        response.cancel(true);
-      }
     }
   }
 
-  private HttpRequest sign(S3Request request, String bodySha256, AtomicLong progress)
-      throws IOException, InterruptedException {
-    HttpRequest.Builder builder =
+  private HttpResponse<byte[]> attempt(S3Request request, String bodySha256, long deadlineNanos)
+      throws RemoteStorageException, IOException, InterruptedException {
+    AtomicLong progress = new AtomicLong();
+    HttpRequest.Builder signed =
         HttpRequest.newBuilder(request.uri())
             .method(request.method(), publisher(request.body(), progress));
-    signature
-        .sign(
-            credentials.keys(),
-            request.method(),
-            request.uri(),
-            request.headers(),
-            bodySha256,
-            Instant.ofEpochMilli(clock.nowMs()))
-        .forEach(builder::header);
-    return builder.build();
+    sign(request, bodySha256).forEach(signed::header);
+    CompletableFuture<HttpResponse<byte[]>> response =
+        http.sendAsync(signed.build(), info -> new BoundedBody(MESSAGE_BYTES_MAX, progress));
+    running.put(progress, response);
+    try {
+      return check(request, await(response, progress, deadlineNanos));
+    } finally {
+      running.remove(progress);
+      response.cancel(true);
+    }
+  }
+
+  private InputStream connect(S3Request range)
+      throws RemoteStorageException, IOException, InterruptedException {
+    HttpURLConnection connection = (HttpURLConnection) range.uri().toURL().openConnection();
+    connection.setInstanceFollowRedirects(false);
+    connection.setUseCaches(false);
+    connection.setConnectTimeout(Math.toIntExact(CONNECT_LIMIT.toMillis()));
+    connection.setReadTimeout(Math.toIntExact(idleLimit.toMillis()));
+    sign(range, NO_BODY_SHA256).forEach(connection::setRequestProperty);
+    int status = connection.getResponseCode();
+    if (status >= REDIRECT) {
+      throw S3Fault.of(status, errorOf(connection)).toException(range, bucket);
+    }
+    // A server that ignores the range sends the object from its beginning.
+    long length = connection.getContentLengthLong();
+    if (length < 0 ? status != HttpURLConnection.HTTP_PARTIAL : length != range.responseBytes()) {
+      connection.disconnect();
+      throw new IOException(
+          "status %d with %,d bytes instead of %,d"
+              .formatted(status, length, range.responseBytes()));
+    }
+    return connection.getInputStream();
+  }
+
+  private static byte[] errorOf(HttpURLConnection connection) throws IOException {
+    try (InputStream error =
+        connection.getResponseCode() < HttpURLConnection.HTTP_BAD_REQUEST
+            ? connection.getInputStream()
+            : connection.getErrorStream()) {
+      return error == null ? new byte[0] : error.readNBytes(MESSAGE_BYTES_MAX);
+    }
+  }
+
+  private Map<String, String> sign(S3Request request, String bodySha256)
+      throws IOException, InterruptedException {
+    return signature.sign(
+        credentials.keys(),
+        request.method(),
+        request.uri(),
+        request.headers(),
+        bodySha256,
+        Instant.ofEpochMilli(clock.nowMs()));
   }
 
   private static String sha256(ByteSource body) throws RemoteStorageException {
@@ -237,7 +295,7 @@ final class S3Client implements AutoCloseable {
     return response;
   }
 
-  /** Cancels all requests. */
+  /** Cancels all requests; a download that waits for its server ends at its limit. */
   @Override
   public void close() {
     closed.countDown();

@@ -1,12 +1,10 @@
 package dev.ritsem.tier.storage;
 
 import dev.ritsem.model.Clock;
-import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Objects;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageException;
@@ -22,9 +20,6 @@ final class S3Store implements ObjectStore {
 
   /** S3 allows 5 MiB to 5 GiB, and 10,000 parts. */
   static final int PART_BYTES = 64 << 20;
-
-  private static final int FIRST_READ_BYTES = 1 << 20;
-  private static final int READ_BYTES_MAX = 4 << 20;
 
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration ABORT_LIMIT = Duration.ofSeconds(10);
@@ -131,20 +126,12 @@ final class S3Store implements ObjectStore {
 
   @Override
   public InputStream read(String name, long position, long length) throws RemoteStorageException {
-    Reading reading = new Reading(name, position, position + length);
-    try {
-      reading.fetch();
-    } catch (IOException e) {
-      throw e.getCause() instanceof RemoteStorageException fault
-          ? fault
-          : new RemoteStorageException(e);
-    }
-    return reading;
+    return S3Download.begin((from, bytes) -> open(name, from, bytes), position, length);
   }
 
-  private byte[] fetch(String name, long position, int length) throws RemoteStorageException {
+  private InputStream open(String name, long position, int length) throws RemoteStorageException {
     String range = position + "-" + (position + length - 1);
-    return client.send(S3Request.range(bucket.object(name), range, length), deadline(LIMIT)).body();
+    return client.open(S3Request.range(bucket.object(name), range, length), deadline(LIMIT));
   }
 
   @Override
@@ -189,70 +176,5 @@ final class S3Store implements ObjectStore {
   @Override
   public void close() {
     client.close();
-  }
-
-  /**
-   * A range that is fetched in pieces. A reader often needs only the first records, and then closes
-   * the stream: a connection with the rest of a long response could not be used again.
-   */
-  private final class Reading extends InputStream {
-    private final String name;
-    private final long end;
-    private long next;
-    private int pieceBytes;
-    private byte[] piece = {};
-    private int at;
-
-    Reading(String name, long start, long end) {
-      this.name = name;
-      this.next = start;
-      this.end = end;
-      this.pieceBytes = end - start <= READ_BYTES_MAX ? READ_BYTES_MAX : FIRST_READ_BYTES;
-    }
-
-    /** Fetches the next piece; at the end there is none. */
-    void fetch() throws IOException {
-      int length = (int) Math.min(pieceBytes, end - next);
-      if (length == 0) {
-        return;
-      }
-      try {
-        piece = S3Store.this.fetch(name, next, length);
-      } catch (RemoteStorageException e) {
-        throw new IOException(e.getMessage(), e);
-      }
-      at = 0;
-      next += length;
-      pieceBytes = Math.min(READ_BYTES_MAX, 2 * pieceBytes);
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int count) throws IOException {
-      Objects.checkFromIndexSize(offset, count, target.length);
-      if (count == 0) {
-        return 0;
-      }
-      if (at == piece.length) {
-        fetch();
-      }
-      int read = Math.min(count, piece.length - at);
-      if (read == 0) {
-        return -1;
-      }
-      System.arraycopy(piece, at, target, offset, read);
-      at += read;
-      return read;
-    }
-
-    @Override
-    public int available() {
-      return piece.length - at;
-    }
   }
 }

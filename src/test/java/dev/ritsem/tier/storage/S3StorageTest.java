@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -108,12 +109,67 @@ class S3StorageTest extends StorageContract {
         exchange -> exchange.sendResponseHeaders(206, 10_000),
         exchange -> {
           exchange.sendResponseHeaders(206, 10_000);
-          exchange.getResponseBody().write(new byte[5_000]);
+          exchange.getResponseBody().write(segment.log(), 0, 5_000);
         },
-        exchange -> S3InMemory.respond(exchange, 206, new byte[9_999]));
+        exchange -> S3InMemory.respond(exchange, 206, new byte[4_999]));
 
     assertThat(readAll(storage, segment)).isEqualTo(segment.log());
     assertThat(s3.requests()).hasSize(7);
+  }
+
+  @Test
+  void aDownloadThatBreaksAgainAndAgainFails() throws Exception {
+    RemoteStorageManager storage = open();
+    CopiedSegment segment = segment(10_000);
+    segment.copyTo(storage);
+    for (int i = 0; i < 4; i++) {
+      s3.fail(exchange -> exchange.sendResponseHeaders(206, 10_000));
+    }
+
+    assertThatThrownBy(() -> readAll(storage, segment)).isInstanceOf(IOException.class);
+    assertThat(s3.requests()).hasSize(5);
+  }
+
+  @Test
+  void aDownloadWithoutProgressFailsOnce() throws Exception {
+    CopiedSegment segment = segment(10_000);
+    segment.copyTo(open());
+    s3.fail(
+        exchange -> {
+          exchange.sendResponseHeaders(206, 10_000);
+          exchange.getResponseBody().flush();
+          hang(exchange);
+        });
+
+    assertThatThrownBy(() -> readAll(open(Duration.ofMillis(300)), segment))
+        .hasMessageContaining("timed out");
+    assertThat(s3.requests()).hasSize(2);
+  }
+
+  @Test
+  void anObjectFromItsBeginningIsNotTakenForARange() throws Exception {
+    RemoteStorageManager storage = open();
+    CopiedSegment segment = segment(10_000);
+    segment.copyTo(storage);
+    s3.fail(
+        exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          exchange.getResponseBody().write(segment.log());
+        });
+
+    try (InputStream in = storage.fetchLogSegment(segment.metadata(), 9_000)) {
+      assertThat(in.readAllBytes()).isEqualTo(Arrays.copyOfRange(segment.log(), 9_000, 10_000));
+    }
+  }
+
+  @Test
+  void aLongDownloadNeedsFewRequests() throws Exception {
+    RemoteStorageManager storage = open();
+    CopiedSegment segment = segment(12_000_000);
+    segment.copyTo(storage);
+
+    assertThat(readAll(storage, segment)).isEqualTo(segment.log());
+    assertThat(s3.requests()).filteredOn("GET"::equals).hasSize(3);
   }
 
   @Test

@@ -5,7 +5,11 @@ heap=${BENCH_HEAP:-1g}
 nodes() { seq 1 "$count"; }
 pidfile() { echo "$state/node-$1.pid"; }
 data_of() { echo "$state/data/$1"; }
-alive() { [ -f "$(pidfile "$1")" ] && kill -0 "$(cat "$(pidfile "$1")")" 2> /dev/null; }
+# A process that has ended stays in the table until its parent asks, which takes some systems a second.
+alive() {
+  local pid stat
+  read -r pid 2> /dev/null < "$(pidfile "$1")" && read -r stat 2> /dev/null < "/proc/$pid/stat" && [[ ${stat##*) } != Z* ]]
+}
 
 wipe() {
   rm -rf "$state/data"

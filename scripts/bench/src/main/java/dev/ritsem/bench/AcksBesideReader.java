@@ -21,7 +21,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class AcksBesideReader {
   private static final int RATE = 1000;
   private static final int SIZE = 1024;
-  private static final int READER_START_S = 2;
+  private static final int READER_START_S = 1;
+  private static final int TURN_S = 3;
 
   private final Map<TopicPartition, Long> ends;
   private final int readMbPerS;
@@ -44,9 +45,14 @@ final class AcksBesideReader {
     try (KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
       // The first reader loads and compiles its code, here and in the broker.
-      LatencyHistogram unused = produceBesideReader(producer, topic);
-      LatencyHistogram quiet = produce(producer, topic, seconds);
-      LatencyHistogram beside = produceBesideReader(producer, topic);
+      produceBesideReader(producer, topic, seconds, new LatencyHistogram());
+      LatencyHistogram quiet = new LatencyHistogram();
+      LatencyHistogram beside = new LatencyHistogram();
+      // In turns, so that both get the same share of what else happens on the machine.
+      for (int turn = 0; turn < seconds; turn += TURN_S) {
+        produce(producer, topic, TURN_S, quiet);
+        produceBesideReader(producer, topic, TURN_S, beside);
+      }
       quiet.into(measurement, "quiet_ack_");
       beside.into(measurement, "ack_");
       measurement.put("ack_p99_growth", beside.quantileMs(0.99) / quiet.quantileMs(0.99));
@@ -55,20 +61,19 @@ final class AcksBesideReader {
     }
   }
 
-  private LatencyHistogram produceBesideReader(KafkaProducer<byte[], byte[]> producer, String topic)
+  private void produceBesideReader(
+      KafkaProducer<byte[], byte[]> producer, String topic, int forSeconds, LatencyHistogram acks)
       throws Exception {
     isStopping.set(false);
     CompletableFuture<Void> reader = CompletableFuture.runAsync(this::read);
-    LatencyHistogram unused = produce(producer, topic, READER_START_S);
-    LatencyHistogram beside = produce(producer, topic, seconds);
+    produce(producer, topic, READER_START_S, new LatencyHistogram());
+    produce(producer, topic, forSeconds, acks);
     isStopping.set(true);
     reader.get(); // a reader that failed leaves nothing to compare
-    return beside;
   }
 
-  private static LatencyHistogram produce(
-      KafkaProducer<byte[], byte[]> producer, String topic, int seconds) {
-    LatencyHistogram acks = new LatencyHistogram();
+  private static void produce(
+      KafkaProducer<byte[], byte[]> producer, String topic, int seconds, LatencyHistogram acks) {
     byte[] value = Topics.payloads(SIZE, 1)[0];
     OpenLoop loop = new OpenLoop(RATE);
     for (int i = 0; i < seconds * RATE; i++) {
@@ -82,7 +87,6 @@ final class AcksBesideReader {
           });
     }
     producer.flush();
-    return acks;
   }
 
   private void read() {

@@ -28,10 +28,10 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * One full consumer reads records from the local disk, and the same ones again when they are only
- * in the remote storage. Both are read once before anything is measured. With {@code replica=1},
- * and more than one node, the partition gets a second replica instead of a consumer. With {@code
- * beside_mb_s}, a producer is measured beside a consumer of that rate; with {@code beside_local=1}
- * that one reads from the local disk.
+ * in the remote storage. Both are read a few times before anything is measured. With {@code
+ * replica=1}, and more than one node, the partition gets a second replica instead of a consumer.
+ * With {@code beside_mb_s}, a producer is measured beside a consumer of that rate; with {@code
+ * beside_local=1} that one reads from the local disk.
  */
 final class TiersScenario {
   private static final int TIERED_LIMIT_S = 120;
@@ -48,11 +48,11 @@ final class TiersScenario {
     int size = parameters.number("size", 1024);
     int megabytes = parameters.number("fill_mb", 1000);
     int segmentBytes = parameters.number("segment_mb", 50) * 1_000_000;
-    int laps = parameters.number("laps", 2);
+    int laps = parameters.number("laps", 3);
     boolean isForReplica = parameters.number("replica", 0) == 1;
     int besideMbPerS = parameters.number("beside_mb_s", 0);
     boolean besideLocal = parameters.number("beside_local", 0) == 1;
-    int duration = parameters.number("duration", 10);
+    int duration = parameters.number("duration", 12);
     short replicas = (short) (isForReplica ? 1 : parameters.replicationFactor());
     Properties producer = parameters.producer();
     parameters.refuseUnused();
@@ -72,16 +72,14 @@ final class TiersScenario {
         scenario.addReplica(admin, measurement);
         return;
       }
+      Map<TopicPartition, Long> copied = scenario.awaitCopies(admin, segmentBytes / size);
       if (besideMbPerS > 0) {
         Map<TopicPartition, Long> old =
-            besideLocal
-                ? scenario.offsets(admin, OffsetSpec.latest())
-                : scenario.leaveLocalDisk(admin, topic, segmentBytes / size);
+            besideLocal ? copied : scenario.leaveLocalDisk(admin, topic, segmentBytes / size);
         new AcksBesideReader(old, besideMbPerS, duration).run(producer, replicas, measurement);
         return;
       }
-      Map<TopicPartition, Long> ends = scenario.offsets(admin, OffsetSpec.latest());
-      double local = scenario.read(ends, laps, "local_", measurement);
+      double local = scenario.read(copied, laps, "local_", measurement);
       Map<TopicPartition, Long> tiered = scenario.leaveLocalDisk(admin, topic, segmentBytes / size);
       double remote = scenario.read(tiered, laps, "", measurement);
       measurement.put("share_of_local", remote / local);
@@ -100,12 +98,29 @@ final class TiersScenario {
             Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(soon)))
         .all()
         .get(30, TimeUnit.SECONDS);
+    return awaitLastSegments(admin, OffsetSpec.earliestLocal(), segmentRecords);
+  }
+
+  /**
+   * Waits for the copies, and until the system has written all files, because both take processor
+   * time. Returns where the copies end.
+   */
+  private Map<TopicPartition, Long> awaitCopies(Admin admin, int segmentRecords) throws Exception {
+    Map<TopicPartition, Long> copied =
+        awaitLastSegments(admin, OffsetSpec.latestTiered(), segmentRecords);
+    new ProcessBuilder("sync").inheritIO().start().waitFor();
+    return copied;
+  }
+
+  /** Waits until an offset of each partition has reached its last segment; returns them. */
+  private Map<TopicPartition, Long> awaitLastSegments(
+      Admin admin, OffsetSpec wanted, int segmentRecords) throws Exception {
     Map<TopicPartition, Long> ends = offsets(admin, OffsetSpec.latest());
     long start = System.nanoTime();
     while ((System.nanoTime() - start) / 1e9 < TIERED_LIMIT_S) {
-      Map<TopicPartition, Long> local = offsets(admin, OffsetSpec.earliestLocal());
-      if (partitions.stream().allMatch(one -> ends.get(one) - local.get(one) <= segmentRecords)) {
-        return local;
+      Map<TopicPartition, Long> now = offsets(admin, wanted);
+      if (partitions.stream().allMatch(one -> ends.get(one) - now.get(one) <= segmentRecords)) {
+        return now;
       }
       Thread.sleep(200);
     }
@@ -172,7 +187,7 @@ final class TiersScenario {
         .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().offset()));
   }
 
-  /** Reads up to these offsets, once more than so many times; returns MB/s without the first. */
+  /** Reads up to these offsets, twice so many times; returns the MB/s of the second half. */
   private double read(
       Map<TopicPartition, Long> ends, int laps, String prefix, Measurement measurement)
       throws Exception {
@@ -181,7 +196,9 @@ final class TiersScenario {
         new KafkaConsumer<>(
             Parameters.consumer(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       consumer.assign(partitions);
-      long unused = lap(consumer, ends);
+      for (int i = 0; i < laps; i++) {
+        long unused = lap(consumer, ends);
+      }
       BrokerProcess.Window window = new BrokerProcess.Window();
       long bytes = 0;
       for (int i = 0; i < laps; i++) {
@@ -196,11 +213,14 @@ final class TiersScenario {
   private static long lap(KafkaConsumer<byte[], byte[]> consumer, Map<TopicPartition, Long> ends) {
     Collection<TopicPartition> all = consumer.assignment();
     consumer.seekToBeginning(all);
+    consumer.resume(all);
     long bytes = 0;
-    while (all.stream().anyMatch(one -> consumer.position(one) < ends.get(one))) {
+    while (consumer.paused().size() < all.size()) {
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
         bytes += record.value().length;
       }
+      // A request at the end of a log would wait there.
+      consumer.pause(all.stream().filter(one -> consumer.position(one) >= ends.get(one)).toList());
     }
     return bytes;
   }

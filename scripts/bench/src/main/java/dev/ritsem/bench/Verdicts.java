@@ -21,7 +21,8 @@ final class Verdicts {
     RATIO_AT_MOST("<="),
     RATIO_AT_LEAST(">="),
     /** Our figure itself, whatever the other broker's is. */
-    FIGURE_AT_MOST("max");
+    FIGURE_AT_MOST("max"),
+    FIGURE_AT_LEAST("min");
 
     private final String sign;
 
@@ -33,7 +34,8 @@ final class Verdicts {
       return Arrays.stream(values())
           .filter(limit -> limit.sign.equals(sign))
           .findFirst()
-          .orElseThrow(() -> new IllegalArgumentException("a target is <=, >= or max: " + sign));
+          .orElseThrow(
+              () -> new IllegalArgumentException("a target is <=, >=, max or min: " + sign));
     }
   }
 
@@ -74,11 +76,15 @@ final class Verdicts {
         case RATIO_AT_MOST -> ours / theirs <= bound;
         case RATIO_AT_LEAST -> ours / theirs >= bound;
         case FIGURE_AT_MOST -> ours <= bound;
+        case FIGURE_AT_LEAST -> ours >= bound;
       };
     }
 
     boolean isMeasured(double theirs, double ours) {
-      return !Double.isNaN(ours) && (limit == Limit.FIGURE_AT_MOST || !Double.isNaN(theirs));
+      return !Double.isNaN(ours)
+          && (limit == Limit.FIGURE_AT_MOST
+              || limit == Limit.FIGURE_AT_LEAST
+              || !Double.isNaN(theirs));
     }
   }
 

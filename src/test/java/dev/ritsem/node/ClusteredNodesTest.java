@@ -2,8 +2,10 @@ package dev.ritsem.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsLoader;
+import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
@@ -114,6 +116,11 @@ class ClusteredNodesTest {
     assertThat(read(1_000))
         .containsExactlyInAnyOrderElementsOf(
             IntStream.range(0, 1_000).mapToObj(Integer::toString).toList());
+
+    try (CapturedLog phases = new CapturedLog("akka.actor.CoordinatedShutdown", Level.WARN)) {
+      stopAll();
+      assertThat(phases.lines()).as("nodes that stop together wait for nobody").isEmpty();
+    }
   }
 
   @Test

@@ -28,6 +28,9 @@ import scala.concurrent.duration.FiniteDuration;
  * second, because a new controller cannot start before the members agree that the old one is gone.
  */
 final class MembershipTickScheduler extends AbstractActorWithTimers {
+  /** The path of the actor that keeps the membership. */
+  static final String MEMBERSHIP = "/system/cluster/core/daemon";
+
   private static final Duration STABLE_INTERVAL = Duration.ofMillis(250);
   private static final Duration CHANGING_INTERVAL = Duration.ofMillis(100);
   private static final Object CHECK = "check";
@@ -42,10 +45,9 @@ final class MembershipTickScheduler extends AbstractActorWithTimers {
 
   private final Cluster cluster = Cluster.get(getContext().getSystem());
   private final WatchedMembers watched = WatchedMembers.of(cluster);
-  private final ActorSelection membership =
-      getContext().actorSelection("/system/cluster/core/daemon");
+  private final ActorSelection membership = getContext().actorSelection(MEMBERSHIP);
   private final ActorSelection heartbeats =
-      getContext().actorSelection("/system/cluster/core/daemon/heartbeatSender");
+      getContext().actorSelection(MEMBERSHIP + "/heartbeatSender");
   private final ActorRef resolver;
   private boolean changing;
   private int checksSinceEvent;

@@ -41,7 +41,8 @@ public final class ClusterAkkaConfig {
             outbound-restart-timeout = 5 s
             handshake-retry-interval = 300 ms
             inject-handshake-interval = 60 s
-            shutdown-flush-timeout = 500 ms
+            # Each stop waits so long for nodes that have stopped before.
+            shutdown-flush-timeout = 200 ms
             death-watch-notification-flush-timeout = 500 ms
             tcp.connection-timeout = 1 s
           }

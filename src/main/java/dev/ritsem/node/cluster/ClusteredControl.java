@@ -12,11 +12,13 @@ import dev.ritsem.liveness.BrokerSession;
 import dev.ritsem.liveness.ClusterTimings;
 import dev.ritsem.liveness.ControllerSingleton;
 import dev.ritsem.liveness.VoterCandidates;
+import dev.ritsem.liveness.membership.LastToLeave;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.ConfigRules;
 import dev.ritsem.metadata.MetadataSubjects;
 import dev.ritsem.metadata.broker.BrokerRequest.RegisterBroker;
+import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.broker.Endpoint;
 import dev.ritsem.metadata.broker.RegisteredLogDir;
 import dev.ritsem.metadata.config.EffectiveSettings;
@@ -35,6 +37,7 @@ import dev.ritsem.metadata.quorum.QuorumNode;
 import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.metadata.quota.MutationQuotas;
 import dev.ritsem.metadata.topic.LogConfigRules;
+import dev.ritsem.metadata.voter.VotersImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.LeadershipLease;
@@ -89,11 +92,6 @@ public final class ClusteredControl implements NodeControl {
   /** The time limit for handing over leaderships before the node stops. */
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(20);
 
-  /** The time without a lease after which the node stops without handing over leaderships. */
-  private static final Duration NO_MAJORITY_LIMIT = Duration.ofSeconds(2);
-
-  private static final Duration NO_MAJORITY_CHECK_INTERVAL = Duration.ofMillis(100);
-
   /** Longer than an available broker takes to respond. */
   private static final int REQUEST_TIMEOUT_MS = 8_000;
 
@@ -106,6 +104,10 @@ public final class ClusteredControl implements NodeControl {
   private final ClusterSettings cluster;
   private final ActorSystem<?> system;
   private final UUID incarnation;
+
+  /** Those in the settings, which decide until the metadata names others. */
+  private final List<BrokerId> voters;
+
   private final Executor blockingIo;
 
   /** Creates all connections to other brokers. */
@@ -166,7 +168,7 @@ public final class ClusteredControl implements NodeControl {
             blockingIo,
             parts.loops().allocator());
     ClusterTimings timings = ClusterTimings.of(parts.settings());
-    List<BrokerId> voters = cluster.voters().stream().map(ClusterSettings.Voter::id).toList();
+    this.voters = cluster.voters().stream().map(ClusterSettings.Voter::id).toList();
     this.heartbeats =
         new HeartbeatConnections(
             system,
@@ -327,8 +329,7 @@ public final class ClusteredControl implements NodeControl {
   }
 
   private List<BrokerId> missingVoters() {
-    return cluster.voters().stream()
-        .map(ClusterSettings.Voter::id)
+    return voters.stream()
         .filter(voter -> !voter.equals(parts.nodeId()) && !heartbeats.isMember(voter))
         .toList();
   }
@@ -430,28 +431,32 @@ public final class ClusteredControl implements NodeControl {
   @Override
   public CompletionStage<Done> leave() {
     CompletableFuture<Done> left = session.leave(LEAVE_LIMIT).toCompletableFuture();
-    stopWaitingWithoutMajority(left, 0);
+    stopWaitingWithoutMajority(left, new HandOverWait());
     return left;
   }
 
-  // Without a majority of voters no other broker can take over the leaderships.
-  private void stopWaitingWithoutMajority(CompletableFuture<Done> left, int checksWithoutLease) {
+  private void stopWaitingWithoutMajority(CompletableFuture<Done> left, HandOverWait wait) {
     if (left.isDone()) {
       return;
     }
-    if (NO_MAJORITY_CHECK_INTERVAL.multipliedBy(checksWithoutLease).compareTo(NO_MAJORITY_LIMIT)
-        > 0) {
-      logger.warn(
-          "Stopping without handing over leaderships: no majority of the voters is reachable");
-      left.complete(Done.getInstance());
-      return;
+    ClusterImage image = parts.images().current();
+    switch (wait.check(session.held(), VotersImage.idsIn(image, voters), BrokersImage.of(image))) {
+      case WAIT -> {
+        system
+            .scheduler()
+            .scheduleOnce(
+                HandOverWait.CHECK_INTERVAL,
+                () -> stopWaitingWithoutMajority(left, wait),
+                system.executionContext());
+        return;
+      }
+      case MAJORITY_HAS_STOPPED ->
+          logger.info("Stopping without handing over leaderships: the other voters have stopped");
+      case MAJORITY_IS_UNREACHABLE ->
+          logger.warn(
+              "Stopping without handing over leaderships: no majority of the voters is reachable");
     }
-    system
-        .scheduler()
-        .scheduleOnce(
-            NO_MAJORITY_CHECK_INTERVAL,
-            () -> stopWaitingWithoutMajority(left, session.held() ? 0 : checksWithoutLease + 1),
-            system.executionContext());
+    left.complete(Done.getInstance());
   }
 
   @Override

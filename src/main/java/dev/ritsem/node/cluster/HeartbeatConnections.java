@@ -8,6 +8,8 @@ import dev.ritsem.liveness.HeartbeatClients;
 import dev.ritsem.liveness.HeartbeatReceiver;
 import dev.ritsem.liveness.SuspectedBrokers;
 import dev.ritsem.liveness.membership.MemberDetectorUpdates;
+import dev.ritsem.metadata.broker.BrokerRegistration;
+import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.voter.VotersImage;
@@ -38,6 +40,7 @@ final class HeartbeatConnections implements BrokerLivenessListener, AutoCloseabl
   /** The voters in this node's settings. */
   private final List<BrokerId> configured;
 
+  private final ImagePublisher images;
   private final EventLoops loops;
   private final HeartbeatReceiver receiver;
   private final SuspectedBrokers suspectedBrokers;
@@ -59,6 +62,7 @@ final class HeartbeatConnections implements BrokerLivenessListener, AutoCloseabl
       Clock clock) {
     this.self = self;
     this.configured = voters;
+    this.images = images;
     this.loops = loops;
     this.receiver = new HeartbeatReceiver(self, images);
     this.suspectedBrokers = new SuspectedBrokers(timings, clock);
@@ -150,7 +154,11 @@ final class HeartbeatConnections implements BrokerLivenessListener, AutoCloseabl
 
   @Override
   public void crashed(BrokerId broker, long brokerEpoch) {
-    members.crashed(broker);
+    // A node that stops in order closes its port before it leaves the cluster.
+    BrokerRegistration registration = BrokersImage.of(images.current()).find(broker);
+    if (registration == null || !registration.inControlledShutdown()) {
+      members.crashed(broker);
+    }
     receiver.crashed(broker, brokerEpoch);
     BrokerSession own = session;
     if (own != null) {

@@ -22,13 +22,13 @@ public record NodeOptions(
   /**
    * A node in 256 MB of heap with default settings, except that the topics of groups and
    * transactions have fewer than 50 partitions, so that it starts and restarts with less work. Most
-   * nodes of the tests end before the optimising compiler pays.
+   * nodes of the tests end before the optimising compiler pays, and the quick one pays at once.
    */
   public static NodeOptions defaults() {
     return new NodeOptions(
         Map.of("offsets.topic.num.partitions", "6", "transaction.state.log.num.partitions", "6"),
         "256m",
-        "-XX:TieredStopAtLevel=1",
+        "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1",
         "");
   }
 

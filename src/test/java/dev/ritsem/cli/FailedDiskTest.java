@@ -19,12 +19,11 @@ class FailedDiskTest {
   private static final String TOPIC = "rides";
 
   @Test
-  @RitsemTest(settings = "log.dirs=a,b")
+  @RitsemTest(settings = {"log.dirs=a,b", "log.flush.offset.checkpoint.interval.ms=200"})
   void streamsSayWhatTheyWaitFor(RitsemCluster cluster, @BootstrapServers String servers) {
     cluster.createTopic(TOPIC, 4, 1, Map.of());
     cluster.disk(1).fail("b");
-    // The node notices it when it writes there.
-    cluster.createTopic("on-failed-disk", 4, 1, Map.of());
+    // The node notices it with its next checkpoint.
     Patience.await(() -> !leaderless(cluster).isEmpty());
     String lost = Integer.toString(leaderless(cluster).get(0));
     String cause =

@@ -89,11 +89,11 @@ class SegmentFilesIT {
     CleanerLimits limits = new CleanerLimits(1 << 20, 0.9, 10_000, 1 << 20);
     LogCompaction cleaning = log.cleaning().begin(log.cleaning().candidate(cleanedUpTo), limits);
     while (true) {
-      LogCompaction.Step step = cleaning.step();
-      if (step instanceof LogCompaction.Replace replace) {
-        assertThat(log.cleaning().replace(replace.cleaned())).isTrue();
-      } else if (step instanceof LogCompaction.Done done) {
-        return done.cleanedUpToOffset();
+      LogWork.Step step = cleaning.step();
+      if (step instanceof LogWork.Commit commit) {
+        assertThat(commit.change().test(log)).isTrue();
+      } else if (step == LogWork.End.DONE) {
+        return cleaning.result().cleanedUpToOffset();
       }
     }
   }

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * A compacted segment for the log's writer, which replaces the segments that it was made of ({@link
  * LogCleaning#replace}). Either the writer installs it or the cleaner deletes it, never both.
  */
-public final class CleanedSegment {
+final class CleanedSegment {
   private final int interruptions;
   private final List<Segment> sources;
   private final Segment segment;

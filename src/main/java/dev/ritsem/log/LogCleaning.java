@@ -42,7 +42,7 @@ public final class LogCleaning {
   /**
    * The part that can be compacted. Any thread; may read batch headers.
    *
-   * @param cleanedUpToOffset from the last {@link LogCompaction.Done}, or 0
+   * @param cleanedUpToOffset from the last {@link LogCompaction.Result}, or 0
    */
   public CleanableLog candidate(long cleanedUpToOffset) {
     PublishedView view = log.published();
@@ -81,7 +81,7 @@ public final class LogCleaning {
    * @return false if the compaction was interrupted: nothing was changed
    * @throws BrokenLogException if it stopped half-way
    */
-  public boolean replace(CleanedSegment cleaned) {
+  boolean replace(CleanedSegment cleaned) {
     log.checkUsable();
     List<Segment> sources = cleaned.sources();
     if (!isAt(cleaned.interruptions()) || !chain.holds(sources) || !cleaned.take()) {

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One compaction of one log, from the first byte read to the last segment put in place. Begun by
- * the log's writer ({@link LogCleaning#begin}); then a thread that may block calls {@link #step}
- * repeatedly, one call at a time, and acts upon the result. The work:
+ * the log's writer ({@link LogCleaning#begin}). The work:
  *
  * <ol>
  *   <li>record the newest offset of each key in the dirty part, as far as memory allows;
@@ -27,29 +26,15 @@ import org.jspecify.annotations.Nullable;
  * value that it deletes, even if the compaction ends early. A truncation or the end of the log
  * interrupts it.
  */
-public final class LogCompaction {
-  /** The next action for the caller. */
-  public sealed interface Step permits More, Replace, Done, Overtaken {}
-
-  /** Call again. */
-  public record More(long bytes) implements Step {}
-
-  /** Have the log's writer {@link LogCleaning#replace} it, then call again. */
-  public record Replace(CleanedSegment cleaned, long bytes) implements Step {}
-
+public final class LogCompaction implements LogWork {
   /**
-   * The log is compacted.
+   * What a compaction that is done has achieved.
    *
    * @param cleanedUpToOffset the new start of the dirty part
    * @param bytesBefore of the processed segments
    * @param bytesAfter of their replacements
    */
-  public record Done(long cleanedUpToOffset, long bytesBefore, long bytesAfter) implements Step {}
-
-  /** The log was truncated or closed: the compaction has ended. */
-  public record Overtaken() implements Step {}
-
-  private static final Overtaken OVERTAKEN = new Overtaken();
+  public record Result(long cleanedUpToOffset, long bytesBefore, long bytesAfter) {}
 
   private final Log log;
   private final int interruptions;
@@ -108,6 +93,7 @@ public final class LogCompaction {
    * @throws LogIoException if the disk fails: the compaction has ended, the log is unchanged
    * @throws dev.ritsem.model.WireException CORRUPT_MESSAGE if the log is damaged
    */
+  @Override
   public Step step() {
     try {
       return isCurrent() ? work() : overtaken();
@@ -124,6 +110,7 @@ public final class LogCompaction {
   }
 
   /** Ends the compaction; installed segments remain. Blocks. */
+  @Override
   public void abandon() {
     if (scan != null) {
       scan.close();
@@ -137,9 +124,9 @@ public final class LogCompaction {
     dropCopy();
   }
 
-  private Overtaken overtaken() {
+  private Step overtaken() {
     abandon();
-    return OVERTAKEN;
+    return End.OVERTAKEN;
   }
 
   private Step work() throws IOException {
@@ -156,7 +143,7 @@ public final class LogCompaction {
     }
     if (copy == null) {
       if (groups.isEmpty()) {
-        return done();
+        return End.DONE;
       }
       copy = beginCopy(groups.removeFirst());
     }
@@ -225,7 +212,7 @@ public final class LogCompaction {
     CleanedSegment cleaned = new CleanedSegment(interruptions, copying.sources(), copying.target());
     replacing = cleaned;
     copy = null;
-    return new Replace(cleaned, bytes);
+    return new Commit(current -> current.cleaning().replace(cleaned), bytes);
   }
 
   /** What has taken its place is to stay there before anything builds on it. */
@@ -238,9 +225,10 @@ public final class LogCompaction {
     return true;
   }
 
-  private Step done() {
+  /** For a compaction that is done. */
+  public Result result() {
     long upTo = Math.max(target.firstDirtyOffset(), offsets().latestOffset() + 1);
-    return new Done(upTo, bytesBefore, bytesAfter);
+    return new Result(upTo, bytesBefore, bytesAfter);
   }
 
   private void dropCopy() {

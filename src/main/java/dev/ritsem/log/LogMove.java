@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Moves a log to another log directory (KIP-113). {@link #copy} copies its records while it is in
+ * Moves a log to another log directory (KIP-113). Its steps copy the records while the log is in
  * use. The rest follows in {@link #complete}, once the log is closed.
  *
  * <p>A crash leaves one of these states, from which {@link #keepOne} continues:
@@ -32,11 +32,17 @@ import java.util.Set;
  *
  * <p>Not thread-safe. All methods may block.
  */
-public final class LogMove {
+public final class LogMove implements LogWork {
   /** The file that marks a partition's directory of which there may be another copy. */
   private static final String MARK = "ritsem-moving";
 
   private static final int BUFFER_BYTES = 1 << 20;
+
+  /** Small enough for a throttle to take effect soon. */
+  private static final long STEP_BYTES = 8 << 20;
+
+  /** What may be left when the log is closed: it takes some milliseconds to copy. */
+  private static final long REST_BYTES = 1 << 20;
 
   private static final List<String> INDEXES =
       List.of(LogFileNames.OFFSET_INDEX, LogFileNames.TIME_INDEX, LogFileNames.TRANSACTION_INDEX);
@@ -95,6 +101,13 @@ public final class LogMove {
     return log;
   }
 
+  /** Is done when the copy has almost everything. */
+  @Override
+  public Step step() {
+    long bytes = copy(STEP_BYTES);
+    return bytes > REST_BYTES ? new More(bytes) : End.DONE;
+  }
+
   /**
    * Copies about this many bytes.
    *
@@ -129,6 +142,7 @@ public final class LogMove {
   }
 
   /** Ends the move: the log stays where it is. */
+  @Override
   public void abandon() {
     to.removeLater(copy);
   }

@@ -19,7 +19,6 @@ import dev.ritsem.replication.dispatch.ErrorContainment;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.FollowerReplica;
 import dev.ritsem.replication.role.LeaderReplica;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -115,8 +114,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
         .onMessage(PartitionCommand.TaskDone.class, this::onTaskDone)
         .onMessage(PartitionCommand.RoleTimeReached.class, message -> onRoleTimeReached())
         .onMessage(PartitionCommand.Maintain.class, message -> maintain(message.task()))
-        .onMessage(PartitionCommand.BeginCleaning.class, this::onBeginCleaning)
-        .onMessage(PartitionCommand.ReplaceSegments.class, this::onReplaceSegments)
+        .onMessage(PartitionCommand.InTurn.class, this::onInTurn)
         .onMessage(PartitionCommand.DeleteRecords.class, this::onDeleteRecords)
         .onMessage(PartitionCommand.ListProducers.class, this::onListProducers)
         .onMessage(
@@ -325,29 +323,15 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     return this;
   }
 
-  private Behavior<PartitionCommand> onBeginCleaning(PartitionCommand.BeginCleaning begin) {
+  private Behavior<PartitionCommand> onInTurn(PartitionCommand.InTurn<?> request) {
     try {
       if (log != null) {
-        begin.reply().complete(Optional.of(log.cleaning().begin(begin.target(), begin.limits())));
+        request.applyTo(log);
       }
     } catch (RuntimeException | Error fault) {
-      fail("a compaction cannot begin", fault);
+      fail(request.what() + " failed", fault);
     }
-    begin.reply().complete(Optional.empty()); // without effect if it has begun
-    return this;
-  }
-
-  /** Renames files, as retention does. */
-  private Behavior<PartitionCommand> onReplaceSegments(PartitionCommand.ReplaceSegments replace) {
-    boolean replaced = false;
-    if (log != null) {
-      try {
-        replaced = log.cleaning().replace(replace.cleaned());
-      } catch (RuntimeException | Error fault) {
-        fail("the compaction failed", fault);
-      }
-    }
-    replace.reply().complete(replaced);
+    request.refuse();
     return this;
   }
 

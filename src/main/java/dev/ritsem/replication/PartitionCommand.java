@@ -2,11 +2,7 @@ package dev.ritsem.replication;
 
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
-import dev.ritsem.log.CleanableLog;
-import dev.ritsem.log.CleanedSegment;
-import dev.ritsem.log.CleanerLimits;
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogCompaction;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
@@ -28,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The messages to a {@link PartitionActor}. */
@@ -100,14 +97,22 @@ public sealed interface PartitionCommand {
   record ListProducers(CompletableFuture<List<ProducerListing>> reply, PartitionHandle target)
       implements PartitionCommand, DeadLetterSuppression {}
 
-  /** From the cleaner: compact this log from now on. */
-  record BeginCleaning(
-      CleanableLog target, CleanerLimits limits, CompletableFuture<Optional<LogCompaction>> reply)
-      implements PartitionCommand, DeadLetterSuppression {}
+  /**
+   * From work beside the log: something that only its writer may do, and that does not block.
+   *
+   * @param what for the message if it fails
+   */
+  record InTurn<T>(String what, Function<Log, T> action, CompletableFuture<Optional<T>> reply)
+      implements PartitionCommand, DeadLetterSuppression {
+    void applyTo(Log log) {
+      reply.complete(Optional.of(action.apply(log)));
+    }
 
-  /** From the cleaner: put a compacted segment in place. */
-  record ReplaceSegments(CleanedSegment cleaned, CompletableFuture<Boolean> reply)
-      implements PartitionCommand, DeadLetterSuppression {}
+    /** Without effect if it was applied. */
+    void refuse() {
+      reply.complete(Optional.empty());
+    }
+  }
 
   // To the leader's role; without effect on a replica that does not lead.
 

@@ -2,12 +2,8 @@ package dev.ritsem.replication;
 
 import akka.actor.typed.ActorRef;
 import dev.ritsem.log.Checkpointed;
-import dev.ritsem.log.CleanableLog;
-import dev.ritsem.log.CleanedSegment;
-import dev.ritsem.log.CleanerLimits;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.Log;
-import dev.ritsem.log.LogCompaction;
 import dev.ritsem.log.LogTiering;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteLog;
@@ -35,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -298,18 +295,17 @@ public final class PartitionHandle implements Partition {
     tellOwner(new PartitionCommand.Maintain(task));
   }
 
-  /** Begins a compaction of the log; nothing is begun if there is no log to compact now. */
-  public CompletionStage<Optional<LogCompaction>> beginCleaning(
-      CleanableLog target, CleanerLimits limits) {
-    CompletableFuture<Optional<LogCompaction>> reply = new CompletableFuture<>();
-    askOwner(new PartitionCommand.BeginCleaning(target, limits, reply));
-    return reply;
-  }
-
-  /** Has a cleaned segment put in place; false if it comes too late. */
-  public CompletionStage<Boolean> replace(CleanedSegment cleaned) {
-    CompletableFuture<Boolean> reply = new CompletableFuture<>();
-    askOwner(new PartitionCommand.ReplaceSegments(cleaned, reply));
+  /**
+   * Has the log's owner do something between two of its other changes. If that fails, the replica
+   * goes offline.
+   *
+   * @param what for the message if it fails
+   * @param action must not block
+   * @return its result; empty if the log is closed, is being truncated, or has failed
+   */
+  public <T> CompletionStage<Optional<T>> inTurn(String what, Function<Log, T> action) {
+    CompletableFuture<Optional<T>> reply = new CompletableFuture<>();
+    askOwner(new PartitionCommand.InTurn<>(what, action, reply));
     return reply;
   }
 

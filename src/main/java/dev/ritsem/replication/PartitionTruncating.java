@@ -51,8 +51,7 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
         .onMessage(EndCommand.class, this::onEnd)
         .onMessage(
             PartitionCommand.Maintain.class, message -> this) // The next time is soon enough.
-        .onMessage(PartitionCommand.BeginCleaning.class, this::refuse)
-        .onMessage(PartitionCommand.ReplaceSegments.class, this::refuse)
+        .onMessage(PartitionCommand.InTurn.class, this::refuse)
         .onMessage(PartitionCommand.ListProducers.class, this::refuse)
         .onAnyMessage(this::onOther)
         .onSignal(PostStop.class, signal -> actor.stopped())

@@ -10,7 +10,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.role.AppendResult;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Answers requests that reached a partition's mailbox after its actor had stopped. Akka reports
@@ -54,10 +53,8 @@ public final class UndeliveredRequests {
               new WireException(refusal.error(), Objects.toString(refusal.message(), "")));
     } else if (message instanceof PartitionCommand.BecomeIdle request) {
       request.refuse();
-    } else if (message instanceof PartitionCommand.BeginCleaning begin) {
-      begin.reply().complete(Optional.empty());
-    } else if (message instanceof PartitionCommand.ReplaceSegments replace) {
-      replace.reply().complete(false);
+    } else if (message instanceof PartitionCommand.InTurn<?> request) {
+      request.refuse();
     }
   }
 }

@@ -259,16 +259,17 @@ class CompactionPropertyTest {
               (long) mapEntries * OffsetMap.ENTRY_BYTES, 0.9, 200, 1 + random.nextInt(3_000));
       LogCompaction cleaning = log.cleaning().begin(target, limits);
       for (int steps = 0; steps < stepsMax; steps++) {
-        LogCompaction.Step step = cleaning.step();
-        if (step instanceof LogCompaction.Replace replace) {
-          assertThat(log.cleaning().replace(replace.cleaned())).isTrue();
-        } else if (step instanceof LogCompaction.Done done) {
-          assertThat(done.cleanedUpToOffset()).isGreaterThan(target.firstDirtyOffset());
-          cleanedUpTo = done.cleanedUpToOffset();
+        LogWork.Step step = cleaning.step();
+        if (step instanceof LogWork.Commit commit) {
+          assertThat(commit.change().test(log)).isTrue();
+        } else if (step == LogWork.End.DONE) {
+          assertThat(cleaning.result().cleanedUpToOffset())
+              .isGreaterThan(target.firstDirtyOffset());
+          cleanedUpTo = cleaning.result().cleanedUpToOffset();
           note("cleaned up to " + cleanedUpTo);
           return;
         }
-        assertThat(step).isNotInstanceOf(LogCompaction.Overtaken.class);
+        assertThat(step).isNotEqualTo(LogWork.End.OVERTAKEN);
         if (random.nextInt(4) == 0 && power.isOn()) {
           append(-1);
         }

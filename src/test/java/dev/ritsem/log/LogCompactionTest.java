@@ -130,11 +130,11 @@ class LogCompactionTest {
     fill(40);
     log.flush();
     LogCompaction cleaning = begin(0);
-    CleanedSegment ready = firstReplacement(cleaning);
+    LogWork.Commit ready = firstReplacement(cleaning);
     log.truncateTo(log.view().logEndOffset() - 1);
 
-    assertThat(log.cleaning().replace(ready)).isFalse();
-    assertThat(cleaning.step()).isInstanceOf(LogCompaction.Overtaken.class);
+    assertThat(ready.change().test(log)).isFalse();
+    assertThat(cleaning.step()).isEqualTo(LogWork.End.OVERTAKEN);
     assertThat(disk.files()).noneMatch(file -> file.toString().endsWith(LogFileNames.CLEANED));
     assertThat(committed(log)).hasSize(39);
   }
@@ -144,12 +144,12 @@ class LogCompactionTest {
     fill(40);
     log.flush();
     LogCompaction cleaning = begin(0);
-    CleanedSegment ready = firstReplacement(cleaning);
+    LogWork.Commit ready = firstReplacement(cleaning);
     log.deleteRecordsBefore(activeBase());
     log.applyRetention();
 
-    assertThat(log.cleaning().replace(ready)).isFalse();
-    assertThat(cleaning.step()).isInstanceOf(LogCompaction.Overtaken.class);
+    assertThat(ready.change().test(log)).isFalse();
+    assertThat(cleaning.step()).isEqualTo(LogWork.End.OVERTAKEN);
   }
 
   @Test
@@ -157,10 +157,10 @@ class LogCompactionTest {
     fill(40);
     log.flush();
     LogCompaction cleaning = begin(0);
-    CleanedSegment ready = firstReplacement(cleaning);
+    LogWork.Commit ready = firstReplacement(cleaning);
     cleaning.abandon();
 
-    assertThat(log.cleaning().replace(ready)).isFalse();
+    assertThat(ready.change().test(log)).isFalse();
     assertThat(committed(log)).hasSize(40);
   }
 
@@ -244,19 +244,19 @@ class LogCompactionTest {
 
   private long run(LogCompaction cleaning) {
     while (true) {
-      LogCompaction.Step step = cleaning.step();
-      if (step instanceof LogCompaction.Replace replace) {
-        assertThat(log.cleaning().replace(replace.cleaned())).isTrue();
-      } else if (step instanceof LogCompaction.Done done) {
-        return done.cleanedUpToOffset();
+      LogWork.Step step = cleaning.step();
+      if (step instanceof LogWork.Commit commit) {
+        assertThat(commit.change().test(log)).isTrue();
+      } else if (step == LogWork.End.DONE) {
+        return cleaning.result().cleanedUpToOffset();
       }
     }
   }
 
-  private static CleanedSegment firstReplacement(LogCompaction cleaning) {
+  private static LogWork.Commit firstReplacement(LogCompaction cleaning) {
     while (true) {
-      if (cleaning.step() instanceof LogCompaction.Replace replace) {
-        return replace.cleaned();
+      if (cleaning.step() instanceof LogWork.Commit commit) {
+        return commit;
       }
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import dev.ritsem.config.Settings;
+import dev.ritsem.log.CleanableLog;
 import dev.ritsem.log.CleanerLimits;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogCompaction;
@@ -323,11 +324,7 @@ class PartitionActorTest extends PartitionActorFixture {
     Log log = Objects.requireNonNull(partition.log());
     truncateToNothing(partition, disk);
     partition.maintain(PartitionCommand.Maintenance.RETENTION);
-    assertThat(
-            partition
-                .beginCleaning(log.cleaning().candidate(0), CleanerLimits.of(Settings.defaults()))
-                .toCompletableFuture()
-                .get(60, TimeUnit.SECONDS))
+    assertThat(beginCleaning(partition, log).toCompletableFuture().get(60, TimeUnit.SECONDS))
         .isEmpty();
     assertThat(partition.producers().toCompletableFuture())
         .failsWithin(Duration.ofSeconds(60))
@@ -426,10 +423,16 @@ class PartitionActorTest extends PartitionActorFixture {
     faulty.refuse("force");
     assertThatThrownBy(log::flush).isInstanceOf(BrokenLogException.class);
 
-    CompletionStage<Optional<LogCompaction>> begun =
-        partition.beginCleaning(log.cleaning().candidate(0), CleanerLimits.of(Settings.defaults()));
+    CompletionStage<Optional<LogCompaction>> begun = beginCleaning(partition, log);
     assertThat(begun.toCompletableFuture().get(60, TimeUnit.SECONDS)).isEmpty();
     parent.expectMessageClass(PartitionReplica.LogFailed.class);
+  }
+
+  private static CompletionStage<Optional<LogCompaction>> beginCleaning(
+      PartitionHandle partition, Log log) {
+    CleanableLog target = log.cleaning().candidate(0);
+    CleanerLimits limits = CleanerLimits.of(Settings.defaults());
+    return partition.inTurn("a compaction", open -> open.cleaning().begin(target, limits));
   }
 
   @Test

@@ -13,11 +13,11 @@ import dev.ritsem.log.CleanerLimits;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogCompaction;
 import dev.ritsem.log.config.CleanerSettings;
-import dev.ritsem.log.disk.IoThrottle;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.LogHome;
 import dev.ritsem.replication.PartitionHandle;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,8 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compacts the logs of compacted topics, of leaders and followers: periodically selects the most
- * urgent ones, up to {@code log.cleaner.threads} at once. Each step runs on the blocking-I/O
- * dispatcher; the log's owner starts the compaction and installs the segments.
+ * urgent ones, up to {@code log.cleaner.threads} at once. A {@link LogWorker} runs each.
  *
  * <p>A damaged log is skipped until the node restarts. After a disk error the cleaner retries
  * later.
@@ -55,16 +54,10 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   private record Looked(List<Found> found, @Nullable Throwable fault) implements Command {}
 
-  private record Begun(Run run, Optional<LogCompaction> cleaning) implements Command {}
-
-  private record StepDone(Run run, LogCompaction.@Nullable Step step, @Nullable Throwable fault)
+  private record Ended(Run run, @Nullable LogCompaction done, @Nullable Throwable fault)
       implements Command {}
 
-  private record StepDue(Run run) implements Command {}
-
-  private record Replaced(Run run, long bytes) implements Command {}
-
-  private record Finished(Run run, @Nullable Throwable fault) implements Command {}
+  private record Checkpointed(Run run, @Nullable Throwable fault) implements Command {}
 
   /** What the cleaner is built with. */
   record Parts(
@@ -74,27 +67,15 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private record Found(PartitionHandle partition, CleanableLog target) {}
 
   /** One compaction. */
-  private static final class Run {
-    private final PartitionHandle partition;
-    private final CleanableLog target;
-    private final long sinceNanos;
-    private @Nullable LogCompaction cleaning;
-    private boolean resting;
-
-    Run(Found found, long sinceNanos) {
-      this.partition = found.partition();
-      this.target = found.target();
-      this.sinceNanos = sinceNanos;
-    }
-
+  private record Run(Found found, long sinceNanos, LogWorkers.Started<LogCompaction> work) {
     TopicPartition name() {
-      return partition.id().topicPartition();
+      return found.partition().id().topicPartition();
     }
   }
 
   private final Parts parts;
   private final TimerScheduler<Command> timers;
-  private final IoThrottle throttle;
+  private final LogWorkers workers;
 
   /** Dynamic, like all settings below {@link CleanerSettings#ENABLE}. */
   private Settings settings;
@@ -110,7 +91,12 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     this.timers = timers;
     this.parts = parts;
     this.settings = parts.settings().get();
-    this.throttle = new IoThrottle(parts.clock());
+    this.workers =
+        new LogWorkers(
+            context,
+            parts.blockingIo(),
+            parts.clock(),
+            () -> parts.settings().get().get(CleanerSettings.IO_MAX_BYTES_PER_SECOND));
     lookLater();
   }
 
@@ -125,11 +111,8 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     return newReceiveBuilder()
         .onMessage(LookDue.class, message -> onLookDue())
         .onMessage(Looked.class, this::onLooked)
-        .onMessage(Begun.class, this::onBegun)
-        .onMessage(StepDone.class, this::onStepDone)
-        .onMessage(StepDue.class, this::onStepDue)
-        .onMessage(Replaced.class, this::onReplaced)
-        .onMessage(Finished.class, this::onFinished)
+        .onMessage(Ended.class, this::onEnded)
+        .onMessage(Checkpointed.class, this::onCheckpointed)
         .onMessage(Stop.class, this::onStop)
         .build();
   }
@@ -149,7 +132,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
       Set<TopicPartition> underWay = Set.copyOf(runs.keySet());
       getContext()
           .pipeToSelf(
-              onBlockingIo(() -> look(underWay)),
+              CompletableFuture.supplyAsync(() -> look(underWay), parts.blockingIo()),
               (found, fault) -> new Looked(found == null ? List.of() : found, fault));
     }
     return this;
@@ -191,7 +174,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     }
     for (Found found : looked.found()) {
       if (runs.size() < runsMax() && stopped == null) {
-        begin(new Run(found, parts.clock().nanoTime()));
+        begin(found);
       }
     }
     lookLater();
@@ -211,115 +194,57 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   // One log.
 
-  private void begin(Run run) {
+  private void begin(Found found) {
+    PartitionHandle partition = found.partition();
+    CleanerLimits limits = CleanerLimits.of(settings);
+    CompletionStage<Optional<LogCompaction>> begun =
+        partition.inTurn("a compaction", log -> log.cleaning().begin(found.target(), limits));
+    Run run = new Run(found, parts.clock().nanoTime(), workers.start(partition, begun));
     runs.put(run.name(), run);
     getContext()
         .pipeToSelf(
-            run.partition.beginCleaning(run.target, CleanerLimits.of(settings)),
-            (cleaning, fault) -> new Begun(run, cleaning == null ? Optional.empty() : cleaning));
+            run.work().end(),
+            (done, fault) -> new Ended(run, done == null ? null : done.orElse(null), fault));
   }
 
-  private Behavior<Command> onBegun(Begun begun) {
-    Run run = begun.run();
-    run.cleaning = begun.cleaning().orElse(null);
-    return stepOrEnd(run);
-  }
-
-  private Behavior<Command> onStepDue(StepDue due) {
-    Run run = due.run();
-    if (!run.resting) {
-      return this;
+  private Behavior<Command> onEnded(Ended ended) {
+    Run run = ended.run();
+    LogCompaction done = ended.done();
+    if (done == null) {
+      return end(run, ended.fault());
     }
-    run.resting = false;
-    return stepOrEnd(run);
-  }
-
-  private Behavior<Command> stepOrEnd(Run run) {
-    LogCompaction cleaning = run.cleaning;
-    if (cleaning == null) {
-      return ended(run);
-    }
-    if (stopped != null) {
-      finish(run, cleaning::abandon);
-    } else {
-      getContext()
-          .pipeToSelf(
-              onBlockingIo(cleaning::step), (step, fault) -> new StepDone(run, step, fault));
-    }
-    return this;
-  }
-
-  private Behavior<Command> onStepDone(StepDone done) {
-    Run run = done.run();
-    LogCompaction cleaning = run.cleaning;
-    LogCompaction.Step step = done.step();
-    if (cleaning == null || done.fault() != null) {
-      failed(run, done.fault());
-      return ended(run);
-    }
-    if (step instanceof LogCompaction.More more) {
-      return rest(run, more.bytes());
-    }
-    if (step instanceof LogCompaction.Replace replace) {
-      getContext()
-          .pipeToSelf(
-              run.partition.replace(replace.cleaned()),
-              (replaced, fault) -> new Replaced(run, replace.bytes()));
-      return this;
-    }
-    if (step instanceof LogCompaction.Done finished) {
-      tell(run, finished);
-      long upTo = finished.cleanedUpToOffset();
-      finish(run, () -> run.partition.home().checkpointCleaned(cleaning, upTo));
-      return this;
-    }
-    logger.debug("{}: the log has changed while it was compacted", run.name());
-    return ended(run);
-  }
-
-  /** The compaction detects whether the segment was installed. */
-  private Behavior<Command> onReplaced(Replaced replaced) {
-    return rest(replaced.run(), replaced.bytes());
-  }
-
-  private Behavior<Command> rest(Run run, long bytes) {
-    long restMs = throttle.restMs(bytes, settings.get(CleanerSettings.IO_MAX_BYTES_PER_SECOND));
-    if (restMs <= 0 || stopped != null) {
-      return stepOrEnd(run);
-    }
-    run.resting = true;
-    timers.startSingleTimer(run, new StepDue(run), Duration.ofMillis(restMs));
-    return this;
-  }
-
-  private void finish(Run run, Runnable last) {
+    LogCompaction.Result result = done.result();
+    tell(run, result);
+    LogHome home = run.found().partition().home();
     getContext()
         .pipeToSelf(
-            CompletableFuture.runAsync(last, parts.blockingIo()),
-            (nothing, fault) -> new Finished(run, fault));
+            CompletableFuture.runAsync(
+                () -> home.checkpointCleaned(done, result.cleanedUpToOffset()), parts.blockingIo()),
+            (nothing, fault) -> new Checkpointed(run, fault));
+    return this;
   }
 
-  private Behavior<Command> onFinished(Finished finished) {
-    runs.remove(finished.run().name());
-    if (finished.fault() != null) {
-      failed(finished.run(), finished.fault());
-    } else if (stopped == null) {
+  private Behavior<Command> onCheckpointed(Checkpointed checkpointed) {
+    if (checkpointed.fault() == null) {
       getContext().getSelf().tell(new LookDue());
+    }
+    return end(checkpointed.run(), checkpointed.fault());
+  }
+
+  private Behavior<Command> end(Run run, @Nullable Throwable fault) {
+    runs.remove(run.name());
+    if (fault != null) {
+      failed(run, fault);
     }
     return stopIfDone();
   }
 
-  private Behavior<Command> ended(Run run) {
-    runs.remove(run.name());
-    return stopIfDone();
-  }
-
-  private void tell(Run run, LogCompaction.Done done) {
-    long tookMs = Duration.ofNanos(parts.clock().nanoTime() - run.sinceNanos).toMillis();
+  private void tell(Run run, LogCompaction.Result done) {
+    long tookMs = Duration.ofNanos(parts.clock().nanoTime() - run.sinceNanos()).toMillis();
     logger.debug(
         "{}: compacted offsets {} to {} in {} ms, from {} to {} bytes",
         run.name(),
-        run.target.firstDirtyOffset(),
+        run.found().target().firstDirtyOffset(),
         done.cleanedUpToOffset(),
         tookMs,
         done.bytesBefore(),
@@ -331,7 +256,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     if (cause instanceof LogIoException) {
       logger.warn("{}: compaction failed; trying again later", run.name(), cause);
     } else {
-      run.partition.markUncleanable();
+      run.found().partition().markUncleanable();
       logger.error(
           "{}: compaction failed; not compacted again before the node restarts", run.name(), cause);
     }
@@ -342,12 +267,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private Behavior<Command> onStop(Stop stop) {
     stopped = stop.done();
     timers.cancelAll();
-    for (Run run : List.copyOf(runs.values())) {
-      if (run.resting) {
-        run.resting = false;
-        stepOrEnd(run);
-      }
-    }
+    runs.values().forEach(run -> run.work().cancel());
     return stopIfDone();
   }
 
@@ -357,9 +277,5 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     }
     stopped.complete(Done.getInstance());
     return Behaviors.stopped();
-  }
-
-  private <T> CompletionStage<T> onBlockingIo(Supplier<T> work) {
-    return CompletableFuture.supplyAsync(work, parts.blockingIo());
   }
 }

@@ -6,19 +6,17 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
-import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogMove;
-import dev.ritsem.log.disk.IoThrottle;
 import dev.ritsem.metadata.config.DynamicBrokerSettings;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.PartitionHandle;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -34,12 +32,6 @@ import org.slf4j.LoggerFactory;
 final class ReplicaMoves extends AbstractBehavior<ReplicaMoves.Command> {
   private static final Logger logger = LoggerFactory.getLogger(ReplicaMoves.class);
 
-  /** Small enough for a throttle to take effect soon. */
-  private static final long STEP_BYTES = 8 << 20;
-
-  /** What may be left when the replica is closed: it takes some milliseconds to copy. */
-  private static final long REST_BYTES = 1 << 20;
-
   sealed interface Command {}
 
   /** Moves this replica to exactly this directory. */
@@ -48,21 +40,11 @@ final class ReplicaMoves extends AbstractBehavior<ReplicaMoves.Command> {
   /** Do not move this replica any more. */
   record Cancel(TopicPartition partition) implements Command {}
 
-  private record Copied(Running move, long bytes, @Nullable Throwable fault) implements Command {}
-
-  private record CopyDue(Running move) implements Command {}
+  private record Copied(Move move, @Nullable LogMove files, @Nullable Throwable fault)
+      implements Command {}
 
   /** The move whose records are being copied. */
-  private static final class Running {
-    private final Move move;
-
-    /** Set by the first step. */
-    private volatile @Nullable LogMove files;
-
-    Running(Move move) {
-      this.move = move;
-    }
-
+  private record Running(Move move, LogWorkers.Started<LogMove> work) {
     TopicPartition partition() {
       return move.partition().id().topicPartition();
     }
@@ -78,8 +60,7 @@ final class ReplicaMoves extends AbstractBehavior<ReplicaMoves.Command> {
       ActorRef<ReplicaSupervisor.Command> supervisor) {}
 
   private final Parts parts;
-  private final TimerScheduler<Command> timers;
-  private final IoThrottle throttle;
+  private final LogWorkers workers;
 
   /** The newest request for each partition, in their order; without the running one. */
   private final Map<TopicPartition, Move> waiting = new LinkedHashMap<>();
@@ -89,16 +70,24 @@ final class ReplicaMoves extends AbstractBehavior<ReplicaMoves.Command> {
   /** Whether the running move was cancelled or replaced by another one. */
   private boolean overtaken;
 
-  private ReplicaMoves(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
+  private ReplicaMoves(ActorContext<Command> context, Parts parts) {
     super(context);
-    this.timers = timers;
     this.parts = parts;
-    this.throttle = new IoThrottle(parts.clock());
+    this.workers =
+        new LogWorkers(
+            context,
+            parts.blockingIo(),
+            parts.clock(),
+            () ->
+                parts
+                    .settings()
+                    .get()
+                    .get(DynamicBrokerSettings.LOG_DIR_THROTTLED_RATE)
+                    .doubleValue());
   }
 
   static Behavior<Command> create(Parts parts) {
-    return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new ReplicaMoves(context, timers, parts)));
+    return Behaviors.setup(context -> new ReplicaMoves(context, parts));
   }
 
   @Override
@@ -106,14 +95,13 @@ final class ReplicaMoves extends AbstractBehavior<ReplicaMoves.Command> {
     return newReceiveBuilder()
         .onMessage(Move.class, this::onMove)
         .onMessage(Cancel.class, this::onCancel)
-        .onMessage(CopyDue.class, this::onCopyDue)
         .onMessage(Copied.class, this::onCopied)
         .build();
   }
 
   private Behavior<Command> onMove(Move move) {
     TopicPartition partition = move.partition().id().topicPartition();
-    if (running != null && !overtaken && running.move.equals(move)) {
+    if (running != null && !overtaken && running.move().equals(move)) {
       waiting.remove(partition);
       return this;
     }
@@ -129,11 +117,10 @@ final class ReplicaMoves extends AbstractBehavior<ReplicaMoves.Command> {
 
   private void cancel(TopicPartition partition) {
     waiting.remove(partition);
-    overtaken |= running != null && running.partition().equals(partition);
-  }
-
-  private Behavior<Command> onCopyDue(CopyDue due) {
-    return copy(due.move());
+    if (running != null && running.partition().equals(partition)) {
+      overtaken = true;
+      running.work().cancel();
+    }
   }
 
   private Behavior<Command> next() {
@@ -141,70 +128,49 @@ final class ReplicaMoves extends AbstractBehavior<ReplicaMoves.Command> {
     overtaken = false;
     Iterator<Move> moves = waiting.values().iterator();
     if (moves.hasNext()) {
-      Running begun = new Running(moves.next());
+      Move move = moves.next();
       moves.remove();
-      running = begun;
-      copy(begun);
+      running = start(move);
     }
     return this;
   }
 
-  private Behavior<Command> copy(Running move) {
+  private Running start(Move move) {
+    LogWorkers.Started<LogMove> work =
+        workers.start(
+            move.partition(),
+            CompletableFuture.supplyAsync(() -> Optional.of(begin(move)), parts.blockingIo()));
     getContext()
         .pipeToSelf(
-            CompletableFuture.supplyAsync(() -> copyNow(move), parts.blockingIo()),
-            (bytes, fault) -> new Copied(move, bytes == null ? 0 : bytes, fault));
-    return this;
+            work.end(),
+            (files, fault) -> new Copied(move, files == null ? null : files.orElse(null), fault));
+    return new Running(move, work);
   }
 
-  private static long copyNow(Running running) {
-    LogMove files = running.files;
-    if (files == null) {
-      PartitionHandle partition = running.move.partition();
-      Log log = partition.status().log();
-      if (log == null || !(partition.home() instanceof ReplicaDirectory from)) {
-        throw new IllegalStateException("the replica is offline");
-      }
-      files = from.beginMove(log, running.move.to());
-      running.files = files;
+  /** On the blocking-I/O dispatcher. */
+  private static LogMove begin(Move move) {
+    Log log = move.partition().status().log();
+    if (log == null || !(move.partition().home() instanceof ReplicaDirectory from)) {
+      throw new IllegalStateException("the replica is offline");
     }
-    return files.copy(STEP_BYTES);
+    return from.beginMove(log, move.to());
   }
 
   private Behavior<Command> onCopied(Copied copied) {
-    Running done = copied.move();
-    LogMove files = done.files;
-    if (overtaken || copied.fault() != null || files == null) {
-      abandon(done, copied.fault());
-      return next();
-    }
-    if (copied.bytes() > REST_BYTES) {
-      double rate =
-          parts.settings().get().get(DynamicBrokerSettings.LOG_DIR_THROTTLED_RATE).doubleValue();
-      long restMs = throttle.restMs(copied.bytes(), rate);
-      if (restMs <= 0) {
-        return copy(done);
-      }
-      timers.startSingleTimer(new CopyDue(done), Duration.ofMillis(restMs));
-      return this;
-    }
-    parts
-        .supervisor()
-        .tell(new ReplicaSupervisor.CopyReady(done.move.partition(), files, done.move.to()));
-    return next();
-  }
-
-  private void abandon(Running done, @Nullable Throwable fault) {
-    if (done.files != null) {
-      done.files.abandon();
-    }
-    if (fault != null) {
-      done.move.partition().moves(waiting.containsKey(done.partition()));
+    Move move = copied.move();
+    LogMove files = copied.files();
+    if (copied.fault() != null) {
+      move.partition().moves(waiting.containsKey(move.partition().id().topicPartition()));
       logger.warn(
           "{}: cannot copy the replica to {}; it stays where it is",
-          done.move.partition().id(),
-          done.move.to().path(),
-          fault);
+          move.partition().id(),
+          move.to().path(),
+          copied.fault());
+    } else if (files != null && overtaken) {
+      files.abandon();
+    } else if (files != null) {
+      parts.supervisor().tell(new ReplicaSupervisor.CopyReady(move.partition(), files, move.to()));
     }
+    return next();
   }
 }

@@ -1,0 +1,148 @@
+package dev.ritsem.replication.hosting;
+
+import akka.actor.DeadLetterSuppression;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.log.LogWork;
+import dev.ritsem.replication.PartitionHandle;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one {@link LogWork} to its end: each step on blocking I/O, each commit in the turn of the
+ * log's owner, and a rest after each if the throttle asks for one.
+ */
+final class LogWorker extends AbstractBehavior<LogWorker.Command> {
+  sealed interface Command {}
+
+  /** Abandon the work after its current step. */
+  enum Cancel implements Command, DeadLetterSuppression {
+    MESSAGE
+  }
+
+  private record Begun(@Nullable LogWork work, @Nullable Throwable fault) implements Command {}
+
+  private record StepDue(LogWork work) implements Command {}
+
+  private record Stepped(LogWork work, LogWork.@Nullable Step step, @Nullable Throwable fault)
+      implements Command {}
+
+  private record Ended(boolean done, @Nullable Throwable fault) implements Command {}
+
+  /**
+   * @param restMs the pause after so many bytes
+   * @param done gets whether the work is done, or its failure
+   */
+  record Parts(
+      PartitionHandle partition,
+      Executor blockingIo,
+      LongUnaryOperator restMs,
+      CompletableFuture<Boolean> done) {}
+
+  private final Parts parts;
+  private final TimerScheduler<Command> timers;
+  private @Nullable LogWork resting;
+  private boolean cancelled;
+
+  private LogWorker(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
+    super(context);
+    this.timers = timers;
+    this.parts = parts;
+  }
+
+  static <W extends LogWork> Behavior<Command> create(
+      Parts parts, CompletionStage<Optional<W>> begun) {
+    return Behaviors.setup(
+        context -> {
+          context.pipeToSelf(
+              begun, (work, fault) -> new Begun(work == null ? null : work.orElse(null), fault));
+          return Behaviors.withTimers(timers -> new LogWorker(context, timers, parts));
+        });
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Begun.class, this::onBegun)
+        .onMessage(StepDue.class, due -> step(due.work()))
+        .onMessage(Stepped.class, this::onStepped)
+        .onMessage(Cancel.class, cancel -> onCancel())
+        .onMessage(Ended.class, this::onEnded)
+        .build();
+  }
+
+  private Behavior<Command> onBegun(Begun begun) {
+    LogWork work = begun.work();
+    return work == null ? onEnded(new Ended(/* done= */ false, begun.fault())) : step(work);
+  }
+
+  private Behavior<Command> step(LogWork work) {
+    resting = null;
+    if (cancelled) {
+      return abandon(work, null);
+    }
+    getContext()
+        .pipeToSelf(
+            CompletableFuture.supplyAsync(work::step, parts.blockingIo()).thenCompose(this::commit),
+            (step, fault) -> new Stepped(work, step, fault));
+    return this;
+  }
+
+  /** On any thread. The work finds out by itself whether the change was made. */
+  private CompletionStage<LogWork.Step> commit(LogWork.Step step) {
+    return step instanceof LogWork.Commit commit
+        ? parts
+            .partition()
+            .inTurn("a change of its segments", commit.change()::test)
+            .thenApply(made -> new LogWork.More(commit.bytes()))
+        : CompletableFuture.completedStage(step);
+  }
+
+  private Behavior<Command> onStepped(Stepped stepped) {
+    if (stepped.fault() != null) {
+      return abandon(stepped.work(), stepped.fault());
+    }
+    if (!(stepped.step() instanceof LogWork.More more)) {
+      return onEnded(new Ended(stepped.step() == LogWork.End.DONE, null));
+    }
+    long restMs = parts.restMs().applyAsLong(more.bytes());
+    if (restMs <= 0 || cancelled) {
+      return step(stepped.work());
+    }
+    resting = stepped.work();
+    timers.startSingleTimer(StepDue.class, new StepDue(stepped.work()), Duration.ofMillis(restMs));
+    return this;
+  }
+
+  private Behavior<Command> onCancel() {
+    cancelled = true;
+    timers.cancelAll();
+    return resting == null ? this : step(resting);
+  }
+
+  private Behavior<Command> abandon(LogWork work, @Nullable Throwable cause) {
+    getContext()
+        .pipeToSelf(
+            CompletableFuture.runAsync(work::abandon, parts.blockingIo()),
+            (nothing, fault) -> new Ended(/* done= */ false, cause == null ? fault : cause));
+    return this;
+  }
+
+  private Behavior<Command> onEnded(Ended ended) {
+    if (ended.fault() == null) {
+      parts.done().complete(ended.done());
+    } else {
+      parts.done().completeExceptionally(ended.fault());
+    }
+    return Behaviors.stopped();
+  }
+}

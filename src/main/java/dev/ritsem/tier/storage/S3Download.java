@@ -16,7 +16,10 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  */
 final class S3Download extends InputStream {
   private static final int WHOLE_BYTES_MAX = 4 << 20;
-  private static final int FIRST_PIECE_BYTES = 1 << 20;
+
+  /** Enough for what a consumer fetches by default, from a position that an index has named. */
+  private static final int FIRST_PIECE_BYTES = (1 << 20) + (128 << 10);
+
   private static final int PIECE_BYTES_MAX = 1 << 30;
   private static final int GROWTH = 4;
   private static final int BREAKS_MAX = 3;

@@ -31,19 +31,29 @@ tls_settings() {
   printf '%s\n' ssl.keystore.type=PKCS12 "ssl.keystore.location=$BENCH_TLS" ssl.keystore.password=changeit
 }
 
-# Settings of tiered storage in a directory; none without BENCH_TIER, which is the class path of Aiven's plug-in, or "own" for Ritsem's own storage.
+# Settings of tiered storage; none without BENCH_TIER, which is the class path of the plug-in, or "own" for Ritsem's own storage.
 tier_settings() {
   [ -n "${BENCH_TIER:-}" ] || return 0
   mkdir -p "$state/data/tier"
   printf '%s\n' remote.log.storage.system.enable=true remote.log.manager.task.interval.ms=1000 log.retention.check.interval.ms=1000 \
     "rlmm.config.remote.log.metadata.topic.replication.factor=$((count < 3 ? count : 3))"
-  if [ "$BENCH_TIER" = own ]; then
+  if [ "$BENCH_TIER" = own ] && [ -n "${BENCH_S3:-}" ]; then
+    s3_settings ''
+  elif [ "$BENCH_TIER" = own ]; then
     echo "ritsem.tier=$state/data/tier"
+  elif [ -n "${BENCH_S3:-}" ]; then
+    printf '%s\n' remote.log.storage.manager.class.name=dev.ritsem.tier.storage.SegmentStorage remote.log.metadata.manager.listener.name=PLAINTEXT
+    s3_settings rsm.config.
   else
     printf '%s\n' remote.log.storage.manager.class.name=io.aiven.kafka.tieredstorage.RemoteStorageManager \
       remote.log.metadata.manager.listener.name=PLAINTEXT rsm.config.chunk.size=4194304 \
       rsm.config.storage.backend.class=io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage "rsm.config.storage.root=$state/data/tier"
   fi
+}
+
+# s3_settings PREFIX: for the bucket at BENCH_S3, which is http://HOST:PORT/BUCKET.
+s3_settings() {
+  printf "$1%s\n" "ritsem.tier=s3://${BENCH_S3##*/}/bench" "ritsem.tier.s3.endpoint=${BENCH_S3%/*}" ritsem.tier.s3.region=us-east-1
 }
 
 # start | stop | kill [N], pid, bootstrap, bootstrap-tls, http

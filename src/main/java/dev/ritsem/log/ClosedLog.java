@@ -121,4 +121,14 @@ public record ClosedLog(
   public LogView view(int leaderEpoch, Supplier<CompletableFuture<Void>> opening) {
     return new ClosedLogView(this, epochs.followedBy(leaderEpoch, logEndOffset), opening);
   }
+
+  /** The log as a follower shows it. */
+  public LogView view(Supplier<CompletableFuture<Void>> opening) {
+    return new ClosedLogView(this, epochs, opening);
+  }
+
+  /** The leader epoch of the last record; -1 if there is none. */
+  public int epochOfLastRecord() {
+    return logEndOffset > logStartOffset ? epochs.epochAt(logEndOffset - 1) : -1;
+  }
 }

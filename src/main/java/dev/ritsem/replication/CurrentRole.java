@@ -33,6 +33,15 @@ final class CurrentRole implements ReplicaRole.Owner {
   /** Null without a leader, and without a log. */
   private @Nullable ReplicaRole role;
 
+  /** The version of the registration that the metadata gave a leader last. */
+  private int assignedPartitionEpoch;
+
+  /**
+   * The idle follower that the role follows. It ends after the role's first fetch request: the
+   * leader would take a gap between the two for a lost connection, and shrink the ISR.
+   */
+  private @Nullable IdleDuty predecessor;
+
   private boolean wakePending;
 
   /** Begins when the role has processed its message. */
@@ -67,6 +76,7 @@ final class CurrentRole implements ReplicaRole.Owner {
   /** Begins to lead, or leads on in a newer epoch or with another ISR. */
   void lead(Log log, LeaderAndIsr committed) {
     ReplicaStatus before = partition.status();
+    assignedPartitionEpoch = committed.partitionEpoch();
     boolean sameEpoch = before.leaderEpoch().equals(committed.leaderEpoch());
     if (role instanceof LeaderReplica leader) {
       if (sameEpoch) {
@@ -91,9 +101,39 @@ final class CurrentRole implements ReplicaRole.Owner {
             parts.node(),
             this);
     role = leader;
-    partition.fetchTarget().leadershipBegins();
+    if (rested == null) {
+      partition.fetchTarget().leadershipBegins();
+    } else {
+      continueAfter(rested, leader);
+    }
     publish(log, leader, committed);
     leader.begin();
+  }
+
+  private void continueAfter(IdleReplica rested, LeaderReplica leader) {
+    IsrProposal open = rested.duty() instanceof IdleLeader before ? before.proposal() : null;
+    if (open != null) {
+      leader.takeOver(open);
+    }
+    partition.fetchTarget().leadershipContinues();
+  }
+
+  /**
+   * Whether the role needs no log now. A leader that knows of a newer ISR than the metadata would
+   * start again with the older one.
+   */
+  boolean canBeIdle() {
+    return role instanceof LeaderReplica leader
+        ? leader.isSettledAt(assignedPartitionEpoch) && leader.guards().isEmpty()
+        : role != null;
+  }
+
+  /** The role has used its link, or has ended. */
+  void endPredecessor() {
+    if (predecessor != null) {
+      predecessor.end();
+      predecessor = null;
+    }
   }
 
   private void publish(Log log, LeaderReplica leader, LeaderAndIsr committed) {
@@ -113,6 +153,8 @@ final class CurrentRole implements ReplicaRole.Owner {
       return;
     }
     leave();
+    IdleReplica rested = partition.idle();
+    predecessor = rested == null ? null : rested.handOver(leaderEpoch);
     LogConfig config = partition.status().config();
     partition.publish(ReplicaStatus.following(leaderEpoch, log, config));
     role =
@@ -173,6 +215,7 @@ final class CurrentRole implements ReplicaRole.Owner {
       role.end(reason, message);
       role = null;
     }
+    endPredecessor();
     timers.cancelAll();
   }
 
@@ -201,7 +244,7 @@ final class CurrentRole implements ReplicaRole.Owner {
 
   @Override
   public void propose(IsrProposal proposal) {
-    parts.isrWatch().propose(proposal, self);
+    parts.isrWatch().propose(proposal, self::tell);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.Waiter;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.BrokerTopicMetrics.Event;
@@ -13,7 +14,9 @@ import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
 import dev.ritsem.replication.peer.FollowerFetchTarget;
 import dev.ritsem.replication.peer.FollowerId;
+import dev.ritsem.replication.role.IsrCandidates;
 import dev.ritsem.replication.role.LeaderResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves the fetch requests of followers on other brokers: reads the published view on the caller's
- * thread, and sends the owner of the log one message for each new fetch offset.
+ * thread, and sends the owner of the log one message for each new fetch offset. An idle leader
+ * keeps the requests for the end of its log, and is started by all others.
  */
 public final class FollowerFetchReplica implements FollowerFetchTarget {
   private static final Logger logger = LoggerFactory.getLogger(FollowerFetchReplica.class);
@@ -58,13 +62,19 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
   public FollowerFetchResponse answer(
       FollowerId follower, FollowerFetchRequest request, int maxBytes) {
     ReplicaStatus status = partition.status();
+    IdleReplica idle = status.idle();
+    IdleReplica.View resting = idle == null ? null : idle.view();
+    if (idle != null && resting != null) {
+      return answerIdle(idle, resting, follower, request);
+    }
     Log log = status.log();
-    ErrorCode refusal = refusal(status, follower, request);
+    // A starting replica gets its role soon; the follower tries again.
+    ErrorCode refusal =
+        log == null
+            ? status.offlineReason()
+            : refusal(status.role(), status.leaderEpoch(), status.replicas(), follower, request);
     if (refusal != ErrorCode.NONE || log == null) {
-      // The owner may forget this follower, for example when it is reassigned, and then needs the
-      // next message even if the offset is the same.
-      reported.remove(follower.id());
-      return refused(request, status.leaderEpoch().value(), refusal);
+      return refuse(follower, request, status.leaderEpoch(), refusal);
     }
     LogView view = log.view();
     try {
@@ -86,36 +96,72 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
     }
   }
 
-  private ErrorCode refusal(
-      ReplicaStatus status, FollowerId follower, FollowerFetchRequest request) {
-    int leaderEpoch = status.leaderEpoch().value();
-    if (status.role() == Role.OFFLINE) {
-      // A starting replica gets its role soon; the follower tries again.
-      return status.offlineReason();
+  /** Only an open log tells a follower to truncate: opening checks that no files are missing. */
+  private FollowerFetchResponse answerIdle(
+      IdleReplica idle, IdleReplica.View view, FollowerId follower, FollowerFetchRequest request) {
+    ErrorCode refusal =
+        refusal(view.role(), view.leaderEpoch(), view.replicas(), follower, request);
+    if (refusal != ErrorCode.NONE) {
+      return refuse(follower, request, view.leaderEpoch(), refusal);
     }
+    if (!isAtEnd(view, request)) {
+      idle.need();
+      return refuse(follower, request, view.leaderEpoch(), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+    if (tellOwner(follower, request)) {
+      partition.checkFollowers();
+    }
+    return LeaderResponse.to(request, view.log(), 0);
+  }
+
+  private static boolean isAtEnd(IdleReplica.View view, FollowerFetchRequest request) {
+    return request.fetchOffset() == view.log().logEndOffset()
+        && !LeaderResponse.to(request, view.log(), 0).endsFetch();
+  }
+
+  private FollowerFetchResponse refuse(
+      FollowerId follower, FollowerFetchRequest request, LeaderEpoch known, ErrorCode error) {
+    // The owner may forget this follower, for example when it is reassigned, and then needs the
+    // next message even if the offset is the same.
+    reported.remove(follower.id());
+    return refused(request, known.value(), error);
+  }
+
+  private ErrorCode refusal(
+      Role role,
+      LeaderEpoch epoch,
+      List<BrokerId> replicas,
+      FollowerId follower,
+      FollowerFetchRequest request) {
+    int leaderEpoch = epoch.value();
     if (request.leaderEpoch() != leaderEpoch) {
       return request.leaderEpoch() < leaderEpoch
           ? ErrorCode.FENCED_LEADER_EPOCH
           : ErrorCode.UNKNOWN_LEADER_EPOCH;
     }
-    if (status.role() != Role.LEADER || !partition.holdsLease()) {
+    if (role != Role.LEADER || !partition.holdsLease()) {
       // A leader that has just started knows its role from metadata of before: its log may be short
       // or empty, and followers would cut theirs to it.
       return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
-    return status.replicas().contains(follower.id())
-        ? ErrorCode.NONE
-        : ErrorCode.INELIGIBLE_REPLICA;
+    return replicas.contains(follower.id()) ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA;
   }
 
-  private void tellOwner(FollowerId follower, FollowerFetchRequest request) {
+  /** Returns whether the request says something new. */
+  private boolean tellOwner(FollowerId follower, FollowerFetchRequest request) {
     Reported now =
         new Reported(follower.brokerEpoch(), request.leaderEpoch(), request.fetchOffset());
-    if (!now.equals(reported.put(follower.id(), now))) {
-      partition.tellOwner(
-          new PartitionCommand.FollowerFetched(
-              follower, request.leaderEpoch(), request.fetchOffset()));
+    boolean isNew = !now.equals(reported.put(follower.id(), now));
+    if (isNew) {
+      tellOwner(follower.id(), now);
     }
+    return isNew;
+  }
+
+  private void tellOwner(BrokerId follower, Reported fetched) {
+    partition.tellOwner(
+        new PartitionCommand.FollowerFetched(
+            new FollowerId(follower, fetched.brokerEpoch()), fetched.leaderEpoch(), fetched.end()));
   }
 
   /**
@@ -215,7 +261,12 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
   /** Followers send requests only to the leader of their epoch, so this replica is elected. */
   private boolean isAboutToLead(FollowerFetchRequest request) {
     ReplicaStatus status = partition.status();
-    return status.role() != Role.OFFLINE && status.leaderEpoch().value() < request.leaderEpoch();
+    IdleReplica idle = status.idle();
+    if (idle == null) {
+      return status.role() != Role.OFFLINE && status.leaderEpoch().value() < request.leaderEpoch();
+    }
+    IdleReplica.View view = idle.view();
+    return view != null && (idle.isNeeded() || view.leaderEpoch().value() < request.leaderEpoch());
   }
 
   @Override
@@ -225,6 +276,13 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
 
   private boolean hasMoreThan(FollowerFetchRequest request) {
     ReplicaStatus status = partition.status();
+    IdleReplica idle = status.idle();
+    if (idle != null) {
+      IdleReplica.View view = idle.view();
+      return view == null
+          || view.leaderEpoch().value() != request.leaderEpoch()
+          || view.log().logEndOffset() > request.fetchOffset();
+    }
     Log log = status.log();
     return log == null
         || status.role() != Role.LEADER
@@ -241,12 +299,17 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
   }
 
   private boolean differs(long seenHighWatermark, long seenLogStartOffset) {
-    Log log = partition.status().log();
-    if (log == null) {
-      return true;
-    }
-    LogView view = log.view();
-    return view.highWatermark() != seenHighWatermark || view.logStartOffset() != seenLogStartOffset;
+    LogView view = logView();
+    return view == null
+        || view.highWatermark() != seenHighWatermark
+        || view.logStartOffset() != seenLogStartOffset;
+  }
+
+  private @Nullable LogView logView() {
+    ReplicaStatus status = partition.status();
+    Log log = status.log();
+    IdleReplica.View resting = status.idle() == null ? null : status.idle().view();
+    return log != null ? log.view() : resting == null ? null : resting.log();
   }
 
   @Override
@@ -263,11 +326,28 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
     reported.clear();
   }
 
-  /** Where a follower's log ends, if it fetches in the present leader epoch. */
-  OptionalLong endOf(BrokerId follower) {
+  /**
+   * An idle leader has started. Requests that it has kept are not sent again, so the owner of the
+   * log is told of them.
+   */
+  void leadershipContinues() {
+    reported.forEach(this::tellOwner);
+    reported.clear();
+  }
+
+  /** Where a follower's log ends, if it fetches in this leader epoch. */
+  OptionalLong endOf(BrokerId follower, int leaderEpoch) {
     Reported last = reported.get(follower);
-    return last == null || last.leaderEpoch() != partition.status().leaderEpoch().value()
+    return last == null || last.leaderEpoch() != leaderEpoch
         ? OptionalLong.empty()
         : OptionalLong.of(last.end());
+  }
+
+  /** The broker epoch of a follower that fetches this offset in this leader epoch; else -1. */
+  long brokerEpochAt(BrokerId follower, LeaderEpoch epoch, long offset) {
+    Reported last = reported.get(follower);
+    return last == null || last.leaderEpoch() != epoch.value() || last.end() != offset
+        ? IsrCandidates.NO_EPOCH
+        : last.brokerEpoch();
   }
 }

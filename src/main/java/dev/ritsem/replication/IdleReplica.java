@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.replication.role.VerificationGuards;
@@ -15,13 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The idle state of a replica: it has no actors, and its log is not open. It answers what the last
  * state of the log can answer. The first request that needs more has the replica started, and waits
- * for the owner of the log. Thread-safe.
+ * for the owner of the log. Toward other replicas it has an {@link IdleDuty}. Thread-safe.
  */
 public final class IdleReplica {
   private final ClosedLog log;
   private final Runnable start;
 
   private volatile @Nullable View view;
+  private volatile @Nullable IdleDuty duty;
 
   // Guarded by this.
   private final List<PartitionCommand> waiting = new ArrayList<>(0);
@@ -35,7 +37,12 @@ public final class IdleReplica {
   private boolean needed;
   private boolean ended;
 
-  private record View(LeaderEpoch leaderEpoch, LogView log) {}
+  /**
+   * A role of the replica.
+   *
+   * @param replicas of a leader: all of the partition; else empty
+   */
+  record View(Role role, LeaderEpoch leaderEpoch, List<BrokerId> replicas, LogView log) {}
 
   /**
    * @param start requests the start of the replica
@@ -49,33 +56,86 @@ public final class IdleReplica {
     return log;
   }
 
-  /** This broker leads the partition in an epoch; null if it does not. */
-  public void lead(@Nullable LeaderEpoch epoch) {
+  /** From now on requests see this role. */
+  void show(Role role, LeaderEpoch epoch, List<BrokerId> replicas) {
     View before = view;
-    if (epoch == null) {
-      view = null;
-    } else if (before == null || !before.leaderEpoch().equals(epoch)) {
-      view = new View(epoch, log.view(epoch.value(), this::whenOpen));
+    if (before == null
+        || before.role() != role
+        || !before.leaderEpoch().equals(epoch)
+        || !before.replicas().equals(replicas)) {
+      LogView shown =
+          role == Role.LEADER ? log.view(epoch.value(), this::whenOpen) : log.view(this::whenOpen);
+      view = new View(role, epoch, replicas, shown);
     }
   }
 
-  /** The replica as clients see it; null if it does not lead. */
+  /** It neither leads nor follows. */
+  void standDown() {
+    view = null;
+    take(null);
+  }
+
+  /** Null without a role. */
+  @Nullable View view() {
+    return view;
+  }
+
+  /** The replica as clients see it; null without a role. */
   @Nullable PartitionView view(LogConfig config) {
     View now = view;
     return now == null
         ? null
         : new PartitionView(
-            Role.LEADER,
+            now.role(),
             now.leaderEpoch().value(),
             now.log(),
             config,
             ErrorCode.NONE,
-            log.logEndOffset());
+            now.role() == Role.LEADER ? log.logEndOffset() : 0);
+  }
+
+  boolean leads() {
+    View now = view;
+    return now != null && now.role() == Role.LEADER;
+  }
+
+  @Nullable IdleDuty duty() {
+    return duty;
+  }
+
+  /** The duty, if it is of this leader epoch. */
+  @Nullable IdleDuty dutyIn(LeaderEpoch epoch) {
+    IdleDuty now = duty;
+    return now != null && now.leaderEpoch().equals(epoch) ? now : null;
+  }
+
+  /** Ends the duty, and has another one or none. */
+  void take(@Nullable IdleDuty next) {
+    IdleDuty before = duty;
+    duty = next;
+    if (before != null) {
+      before.end();
+    }
+  }
+
+  /** The caller ends the duty of this leader epoch; null if there is none. */
+  @Nullable IdleDuty handOver(LeaderEpoch epoch) {
+    IdleDuty given = dutyIn(epoch);
+    if (given != null) {
+      duty = null;
+    }
+    return given;
   }
 
   /** The replica starts now, whatever the reason. */
-  public synchronized void begin() {
-    needed = true;
+  public void begin() {
+    synchronized (this) {
+      needed = true;
+    }
+    IdleDuty now = duty;
+    if (now != null) {
+      now.pause();
+    }
   }
 
   /** Whether something has requested the start. */
@@ -168,6 +228,7 @@ public final class IdleReplica {
    * @param taken the guards of the leader that it is now; null if it does not lead
    */
   void end(@Nullable VerificationGuards taken) {
+    take(null);
     VerificationGuards given = guards();
     if (given != taken) {
       given.forgetAll();

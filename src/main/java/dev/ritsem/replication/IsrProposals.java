@@ -1,6 +1,5 @@
 package dev.ritsem.replication;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -22,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,8 +55,9 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
 
   public sealed interface Command {}
 
-  /** From a leader; answered with {@link PartitionCommand.IsrAnswered}. */
-  record Propose(IsrProposal proposal, ActorRef<PartitionCommand> replyTo) implements Command {}
+  /** From a leader, whose listener must not block. */
+  record Propose(IsrProposal proposal, Consumer<PartitionCommand.IsrAnswered> replyTo)
+      implements Command {}
 
   /** The first leader is in {@link IsrWatch} since it was empty. */
   record WatchBegun(IsrWatch watch) implements Command {}
@@ -211,7 +212,7 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
     Propose known = open.get(key);
     if (known != null && known.proposal().equals(proposal)) {
       open.remove(key);
-      known.replyTo().tell(new PartitionCommand.IsrAnswered(proposal, result));
+      known.replyTo().accept(new PartitionCommand.IsrAnswered(proposal, result));
     }
   }
 

@@ -5,6 +5,7 @@ import dev.ritsem.metadata.topic.IsrProposal;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * The led partitions whose followers have to be checked: one lags, or may join the ISR. The others
@@ -34,14 +35,14 @@ public final class IsrWatch {
     unsettled.remove(partition);
   }
 
-  void propose(IsrProposal proposal, ActorRef<PartitionCommand> replyTo) {
+  void propose(IsrProposal proposal, Consumer<PartitionCommand.IsrAnswered> replyTo) {
     proposals.tell(new IsrProposals.Propose(proposal, replyTo));
   }
 
   /** Lets each leader check its followers and the lease. */
   public void checkNow() {
     for (PartitionHandle partition : unsettled) {
-      partition.tellOwner(PartitionCommand.CheckFollowers.INSTANCE);
+      partition.checkFollowers();
     }
   }
 

@@ -259,6 +259,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     try {
       if (command.role() == role.role()) {
         command.apply();
+        role.endPredecessor();
       }
     } finally {
       command.release();
@@ -354,10 +355,8 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
   // The end.
 
   private Behavior<PartitionCommand> onBecomeIdle(PartitionCommand.BecomeIdle request) {
-    LeaderReplica leader = role.leader();
     if (log == null
-        || leader == null
-        || !leader.guards().isEmpty()
+        || !role.canBeIdle()
         || tasks.isRunning()
         || partition.isMoving()
         || !log.isUnused()) {
@@ -369,12 +368,15 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
 
   /** The replica is idle: nothing answers for it but that state. */
   void becomeIdle(IdleReplica idle) {
-    idle.lead(partition.status().leaderEpoch());
+    ReplicaStatus last = partition.status();
+    idle.show(last.role(), last.leaderEpoch(), last.replicas());
     stash.forEach(idle::giveBack);
     stash.clear();
     partition.rest(idle);
     role.end(ErrorCode.NOT_LEADER_OR_FOLLOWER, "The replica is idle");
     log = null;
+    // A follower may wait for records that were being read.
+    partition.waiters().fireNews();
   }
 
   private Behavior<PartitionCommand> onGoOffline(PartitionCommand.GoOffline offline) {

@@ -240,7 +240,7 @@ public final class PartitionHandle implements Partition {
     IdleReplica resting = now.idle();
     Log led = now.log();
     VerificationGuards guards =
-        resting != null && resting.view(now.config()) != null ? resting.guards() : now.guards();
+        resting != null && resting.leads() ? resting.guards() : now.guards();
     if (resting != null) {
       resting.need();
     }
@@ -278,7 +278,7 @@ public final class PartitionHandle implements Partition {
 
   @Override
   public OptionalLong followerEnd(BrokerId follower) {
-    return fetchTarget.endOf(follower);
+    return fetchTarget.endOf(follower, view().leaderEpoch());
   }
 
   /** Where readers end now, or a negative number if there is nothing to read. */
@@ -288,6 +288,16 @@ public final class PartitionHandle implements Partition {
       return NOTHING_READABLE;
     }
     return readCommitted ? view.lastStableOffset() : view.highWatermark();
+  }
+
+  /** Lets a leader check its followers, without the start of an idle one. */
+  void checkFollowers() {
+    IdleReplica resting = idle();
+    if (resting == null) {
+      tellOwner(PartitionCommand.CheckFollowers.INSTANCE);
+    } else if (resting.duty() instanceof IdleLeader leader) {
+      leader.checkFollowers();
+    }
   }
 
   /** Has periodic work done, if the replica is there. */

@@ -97,7 +97,7 @@ final class PartitionIdling extends AbstractBehavior<PartitionCommand> {
     return idle == null ? actor.receive(getContext(), end) : this;
   }
 
-  /** Without effect on an unused leader. */
+  /** Followers fetch again, and a leader keeps what they have fetched. */
   private Behavior<PartitionCommand> onOther(PartitionCommand message) {
     UndeliveredRequests.answer(message);
     return this;

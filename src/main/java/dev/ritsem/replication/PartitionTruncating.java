@@ -53,6 +53,7 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
             PartitionCommand.Maintain.class, message -> this) // The next time is soon enough.
         .onMessage(PartitionCommand.InTurn.class, this::refuse)
         .onMessage(PartitionCommand.ListProducers.class, this::refuse)
+        .onMessage(PartitionCommand.BecomeIdle.class, this::refuse)
         .onAnyMessage(this::onOther)
         .onSignal(PostStop.class, signal -> actor.stopped())
         .build();

@@ -158,7 +158,7 @@ class IsrProposalsTest {
   }
 
   private void propose(IsrProposal proposal) {
-    proposals.tell(new IsrProposals.Propose(proposal, leader.ref()));
+    proposals.tell(new IsrProposals.Propose(proposal, leader.ref()::tell));
   }
 
   private Asked next() throws InterruptedException {

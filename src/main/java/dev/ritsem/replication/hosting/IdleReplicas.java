@@ -3,16 +3,15 @@ package dev.ritsem.replication.hosting;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.IdleReplica;
+import dev.ritsem.replication.IdleRoles;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionReplica;
+import dev.ritsem.replication.ReplicaState.Assignment;
 import dev.ritsem.replication.ReplicaStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,10 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replica begins idle if it has no files yet, or the last stop closed its log in order. It
  * becomes idle again when it was not used between two checks of the retention: {@link
- * PartitionIdling}. No other broker may have a replica, and neither compaction, tiered storage nor
- * delayed delivery work on it. It is started by the first request that needs its records, by a
- * change of these conditions, and when its oldest records expire. Used on the supervisor's thread
- * only.
+ * PartitionIdling}. Neither compaction, tiered storage nor delayed delivery may work on it. It is
+ * started by the first request that needs its records, by new records of its leader, by a change of
+ * these conditions, and when its oldest records expire. Used on the supervisor's thread only.
  */
 final class IdleReplicas {
   /** Prefix of the topics of the nodes, which read them without a fetch request. */
@@ -43,7 +41,7 @@ final class IdleReplicas {
   /** How many logs are closed at the same time. */
   private static final int CLOSING_MAX = 16;
 
-  private final BrokerId self;
+  private final IdleRoles roles;
   private final LogDirectoryPlacement placement;
   private final ReplicaRegistry registry;
   private final Clock clock;
@@ -63,12 +61,12 @@ final class IdleReplicas {
    * @param start requests the start of a replica; called on any thread
    */
   IdleReplicas(
-      BrokerId self,
+      IdleRoles roles,
       LogDirectoryPlacement placement,
       ReplicaRegistry registry,
       Clock clock,
       Consumer<PartitionHandle> start) {
-    this.self = self;
+    this.roles = roles;
     this.placement = placement;
     this.registry = registry;
     this.clock = clock;
@@ -76,9 +74,8 @@ final class IdleReplicas {
   }
 
   /** The log of a replica that can begin idle; null if it must be started. */
-  @Nullable ClosedLog logOf(
-      TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
-    if (!canBeIdle(id, registration.replicas(), config)) {
+  @Nullable ClosedLog logOf(TopicIdPartition id, LogConfig config) {
+    if (!canBeIdle(id, config)) {
       return null;
     }
     ClosedLog log = placement.place(id).takeClosed(id);
@@ -95,32 +92,26 @@ final class IdleReplicas {
   /**
    * Gives an idle replica its role.
    *
-   * @param leads whether this broker leads the partition, by its newest registration
+   * @param assignment null for no role
    * @return false if there is none, or it must be started
    */
-  boolean follow(
-      TopicIdPartition id, PartitionRegistration registration, LogConfig config, boolean leads) {
+  boolean follow(TopicIdPartition id, @Nullable Assignment assignment, LogConfig config) {
     PartitionHandle replica = idle.get(id);
     IdleReplica state = replica == null ? null : replica.idle();
     if (replica == null
         || state == null
         || state.isNeeded()
-        || !canBeIdle(id, registration.replicas(), config)
+        || !canBeIdle(id, config)
         || state.log().hasExpired(config, clock.nowMs())) {
       return false;
     }
-    LeaderEpoch epoch = new LeaderEpoch(registration.leaderEpoch());
-    if (leads) {
-      replica.assignedToLead(epoch);
-    }
-    state.lead(leads ? epoch : null);
+    roles.assign(replica, state, assignment);
     replica.reconfigure(config);
     return true;
   }
 
-  private boolean canBeIdle(TopicIdPartition id, List<BrokerId> replicas, LogConfig config) {
+  private boolean canBeIdle(TopicIdPartition id, LogConfig config) {
     return !id.topic().startsWith(OWN_TOPICS)
-        && replicas.equals(List.of(self))
         && config.deletes()
         && !config.compacts()
         && !config.isTiered()
@@ -158,7 +149,7 @@ final class IdleReplicas {
         && status.log().isUnused()
         && !partition.isMoving()
         && !isClosing(partition.id().topicPartition())
-        && canBeIdle(partition.id(), status.replicas(), status.config());
+        && canBeIdle(partition.id(), status.config());
   }
 
   private void closeNext() {
@@ -209,14 +200,17 @@ final class IdleReplicas {
    *
    * @return the replica if it must start, to refuse the requests that wait for it; else null
    */
-  @Nullable PartitionHandle leadNoMore(TopicIdPartition id) {
+  @Nullable PartitionHandle standDown(TopicIdPartition id) {
     PartitionHandle replica = idle.get(id);
     IdleReplica state = replica == null ? null : replica.idle();
-    if (state == null) {
+    if (replica == null || state == null) {
       return null;
     }
-    state.lead(null);
-    return state.isNeeded() ? take(id) : null;
+    if (state.isNeeded()) {
+      return take(id);
+    }
+    roles.assign(replica, state, null);
+    return null;
   }
 
   Set<TopicIdPartition> ids() {

@@ -116,7 +116,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       deleted(id);
     } else {
       // It stays until removeStrayReplicasOnce, without a role.
-      PartitionHandle needed = idle.leadNoMore(id);
+      PartitionHandle needed = idle.standDown(id);
       HostedReplica replica = needed == null ? replicas.find(id) : replicas.start(needed);
       if (replica != null && !isClosing(id.topicPartition())) {
         stayOut(replica);
@@ -163,28 +163,30 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     if (registration.isLedBy(parts.self())) {
       replica.partition().assignedToLead(new LeaderEpoch(registration.leaderEpoch()));
     }
-    Assignment assignment =
-        new Assignment(
-            registration.leader(),
-            new LeaderEpoch(registration.leaderEpoch()),
-            registration.partitionEpoch(),
-            registration.replicas(),
-            registration.isr());
-    replica.tell(new PartitionReplica.Assign(assignment, config));
+    replica.tell(new PartitionReplica.Assign(assignmentOf(registration), config));
+  }
+
+  private static Assignment assignmentOf(PartitionRegistration registration) {
+    return new Assignment(
+        registration.leader(),
+        new LeaderEpoch(registration.leaderEpoch()),
+        registration.partitionEpoch(),
+        registration.replicas(),
+        registration.isr());
   }
 
   /** Whether the replica needs no actor yet: see {@link IdleReplicas}. */
   private boolean staysIdle(
       TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
     if (!idle.contains(id)) {
-      ClosedLog log = idle.logOf(id, registration, config);
+      ClosedLog log = idle.logOf(id, config);
       if (log == null) {
         return false;
       }
       idle.add(newHandle(id, config), log);
     }
-    return idle.follow(
-        id, registration, config, registration.isLedBy(parts.self()) && isCurrentRegistration());
+    boolean isOutdated = registration.isLedBy(parts.self()) && !isCurrentRegistration();
+    return idle.follow(id, isOutdated ? null : assignmentOf(registration), config);
   }
 
   private PartitionHandle newHandle(TopicIdPartition id, LogConfig config) {

@@ -1,9 +1,12 @@
 package dev.ritsem.replication.hosting;
 
 import akka.Done;
+import akka.actor.Cancellable;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -21,6 +24,7 @@ import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.IdleReplica;
+import dev.ritsem.replication.IdleRoles;
 import dev.ritsem.replication.PartitionActor;
 import dev.ritsem.replication.PartitionCommand;
 import dev.ritsem.replication.PartitionHandle;
@@ -199,7 +203,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     this.reopenings = new Reopenings(timers);
     this.idle =
         new IdleReplicas(
-            parts.self(),
+            new IdleRoles(node, this::after),
             parts.placement(),
             parts.registry(),
             node.leading().clock(),
@@ -249,6 +253,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         .onMessage(CopyReady.class, this::onCopyReady)
         .onMessage(CopyInPlace.class, this::onCopyInPlace)
         .onMessage(Shutdown.class, this::onShutdown)
+        .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
@@ -522,6 +527,18 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       closingDirectories = true;
       directoryMaintenance.tell(new LogDirectoryMaintenance.Close(closedCleanly, done));
     }
+  }
+
+  /** Idle followers have no actor that would end with the system. */
+  private Behavior<Command> onPostStop() {
+    idle.close();
+    return this;
+  }
+
+  /** On any thread. */
+  private void after(Duration delay, Runnable task) {
+    ActorSystem<Void> system = getContext().getSystem();
+    Cancellable unused = system.scheduler().scheduleOnce(delay, task, system.executionContext());
   }
 
   private void every(long intervalMs, Command command) {

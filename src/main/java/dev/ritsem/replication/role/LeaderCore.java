@@ -1,6 +1,7 @@
 package dev.ritsem.replication.role;
 
 import dev.ritsem.metadata.topic.IsrMember;
+import dev.ritsem.metadata.topic.IsrProposal;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
@@ -11,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -304,6 +306,26 @@ final class LeaderCore<T> {
         .sorted()
         .map(id -> new IsrMember(id, id.equals(self) ? selfEpoch : epochOf(id, candidates)))
         .toList();
+  }
+
+  /**
+   * Counts a proposal that an earlier role of this replica has sent.
+   *
+   * @return false if it is based on another registration, and so has no effect any more
+   */
+  boolean takeOver(IsrProposal proposal) {
+    if (proposal.leaderEpoch() != leaderEpoch.value()
+        || proposal.partitionEpoch() != partitionEpoch) {
+      return false;
+    }
+    proposed = proposal.isr().stream().map(IsrMember::id).collect(Collectors.toUnmodifiableSet());
+    recount();
+    return true;
+  }
+
+  /** Whether a proposal is in flight. */
+  boolean proposes() {
+    return proposed != null;
   }
 
   private boolean shouldBeMember(FollowerProgress follower, IsrCandidates candidates, long nowMs) {

@@ -356,6 +356,18 @@ public final class LeaderReplica implements ReplicaRole {
     }
   }
 
+  /** Before any append: waits for the result of a proposal from the time when it was idle. */
+  public void takeOver(IsrProposal proposal) {
+    if (core.takeOver(proposal)) {
+      owner.propose(proposal);
+    }
+  }
+
+  /** Whether the ISR is that of this version of the registration, and nothing changes it now. */
+  public boolean isSettledAt(int partitionEpoch) {
+    return core.partitionEpoch() == partitionEpoch && !core.proposes() && !core.isUnsettled();
+  }
+
   private void propose() {
     List<IsrMember> isr = core.propose(node.candidates(), node.brokerEpoch().getAsLong(), nowMs());
     if (isr != null) {

@@ -15,7 +15,9 @@ import dev.ritsem.replication.peer.PeerLinks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +38,18 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
     this.self = self;
     this.brokers = brokers;
     this.thread =
-        Executors.newSingleThreadExecutor(
+        new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
             task -> {
               Thread made = new Thread(task, "links-of-" + self.id());
               made.setDaemon(true);
               return made;
-            });
+            },
+            new ThreadPoolExecutor.DiscardPolicy());
   }
 
   @Override
@@ -59,9 +67,7 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
 
   /** Connects and disconnects followers by the brokers that can be reached now. */
   void look() {
-    if (!thread.isShutdown()) {
-      thread.execute(() -> List.copyOf(followed).forEach(Direct::look));
-    }
+    thread.execute(() -> List.copyOf(followed).forEach(Direct::look));
   }
 
   @Override
@@ -77,6 +83,7 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
     private @Nullable FollowerFetchTargets source;
     private @Nullable FollowerFetchRequest fetch;
     private long toldHighWatermark = -1;
+    private long toldLogStartOffset;
     private boolean ended;
 
     Direct(BrokerId leader, TopicId topicId, int number, FollowerFetchListener listener) {
@@ -107,7 +114,7 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
 
     @Override
     public void fetch(FollowerFetchRequest next) {
-      onThread(
+      thread.execute(
           () -> {
             if (source != null && !ended) {
               fetch = next;
@@ -129,6 +136,11 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
         return;
       }
       FollowerFetchResponse answer = partition.answer(self, served, served.maxBytes());
+      Runnable again = () -> thread.execute(() -> serve(served));
+      if (answer instanceof FollowerFetchResponse.Refused
+          && partition.awaitLeadership(served, again) != null) {
+        return;
+      }
       if (answer.endsFetch()) {
         fetch = null;
         Runnable release =
@@ -139,11 +151,12 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
         return;
       }
       FollowerFetchResponse.Records progress = (FollowerFetchResponse.Records) answer;
-      if (progress.highWatermark() != toldHighWatermark) {
+      if (progress.highWatermark() != toldHighWatermark
+          || progress.logStartOffset() != toldLogStartOffset) {
+        toldLogStartOffset = progress.logStartOffset();
         toldHighWatermark = progress.highWatermark();
         listener.answered(progress, () -> {});
       }
-      Runnable again = () -> onThread(() -> serve(served));
       partition.awaitAppend(served, again);
       partition.awaitProgress(progress.highWatermark(), progress.logStartOffset(), again);
     }
@@ -156,17 +169,11 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
 
     @Override
     public void cancel() {
-      onThread(
+      thread.execute(
           () -> {
             ended = true;
             followed.remove(this);
           });
-    }
-
-    private void onThread(Runnable task) {
-      if (!thread.isShutdown()) {
-        thread.execute(task);
-      }
     }
   }
 }

@@ -60,6 +60,7 @@ final class ReplicationTestCluster implements AutoCloseable {
   private final Set<BrokerId> lapsed = ConcurrentHashMap.newKeySet();
 
   private final Map<BrokerId, Runnable> lapseListeners = new ConcurrentHashMap<>();
+  private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
   private ReplicationTestCluster(Path home, Settings settings, Map<String, String> configs) {
     this.home = home;
@@ -108,7 +109,7 @@ final class ReplicationTestCluster implements AutoCloseable {
                 id,
                 settings,
                 itsLinks,
-                TestController.of(proposals -> alter(id, epoch, proposals)),
+                TestController.of(proposals -> propose(id, epoch, proposals)),
                 () -> epoch,
                 new Lease(id),
                 ReplicaHost.spawned(),
@@ -129,6 +130,24 @@ final class ReplicationTestCluster implements AutoCloseable {
 
   private void look() {
     links.values().forEach(DirectLinks::look);
+  }
+
+  private CompletionStage<List<AlterPartitionResult>> propose(
+      BrokerId leader, long epoch, List<IsrProposal> proposals) {
+    return released.thenCompose(open -> alter(leader, epoch, proposals));
+  }
+
+  /** Proposals of leaders do not arrive at the controller until they are released. */
+  void holdProposals() {
+    released = new CompletableFuture<>();
+  }
+
+  void awaitHeldProposal() {
+    Patience.await("a leader has proposed an ISR", () -> released.getNumberOfDependents() > 0);
+  }
+
+  void releaseProposals() {
+    released.complete(null);
   }
 
   private synchronized CompletionStage<List<AlterPartitionResult>> alter(
@@ -217,10 +236,19 @@ final class ReplicationTestCluster implements AutoCloseable {
 
   /** As kill -9 does: nothing is closed in order. */
   void kill(BrokerId id) {
+    remove(id).terminate();
+  }
+
+  /** Closes the logs in order. */
+  void stop(BrokerId id) {
+    remove(id).close();
+  }
+
+  private ReplicationTestNode remove(BrokerId id) {
     ReplicationTestNode node = Objects.requireNonNull(nodes.remove(id));
     Objects.requireNonNull(links.remove(id)).close();
     look();
-    node.terminate();
+    return node;
   }
 
   /** Starts a broker that was killed, as a new incarnation. */

@@ -1,0 +1,115 @@
+package dev.ritsem.replication;
+
+import dev.ritsem.log.ClosedLog;
+import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.replication.peer.FollowedPartition;
+import dev.ritsem.replication.peer.FollowerFetchListener;
+import dev.ritsem.replication.peer.FollowerFetchRequest;
+import dev.ritsem.replication.peer.FollowerFetchResponse;
+import dev.ritsem.replication.peer.LeaderLink;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an idle follower does: it leaves one fetch request with its leader, for the end of its
+ * closed log. That keeps it in the ISR, or brings it back. It applies no response: any that would
+ * change the log has the replica started, which then fetches by itself. Thread-safe.
+ */
+final class IdleFollower implements IdleDuty, FollowerFetchListener {
+  private static final Duration RETRY_DELAY_MIN = Duration.ofMillis(20);
+  private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(500);
+
+  /** The records of a response are dropped, and it has one batch at least. */
+  private static final int FETCH_BYTES = 1;
+
+  private final ClosedLog log;
+  private final LeaderEpoch leaderEpoch;
+  private final Runnable start;
+  private final IdleRoles.Timer timer;
+
+  // Guarded by this.
+  private @Nullable FollowedPartition link;
+  private Duration retryDelay = RETRY_DELAY_MIN;
+  private boolean paused;
+
+  /**
+   * @param start requests the start of the replica
+   */
+  IdleFollower(ClosedLog log, LeaderEpoch leaderEpoch, Runnable start, IdleRoles.Timer timer) {
+    this.log = log;
+    this.leaderEpoch = leaderEpoch;
+    this.start = start;
+    this.timer = timer;
+  }
+
+  synchronized void follow(LeaderLink leader) {
+    link = leader.follow(log.id().topicId(), log.id().partition(), this);
+  }
+
+  @Override
+  public LeaderEpoch leaderEpoch() {
+    return leaderEpoch;
+  }
+
+  @Override
+  public void linkUp() {
+    fetch();
+  }
+
+  @Override
+  public void linkDown() {
+    // The next connection gets the request again.
+  }
+
+  private synchronized void fetch() {
+    if (link != null && !paused) {
+      link.fetch(
+          new FollowerFetchRequest(
+              log.id().topicId(),
+              log.id().partition(),
+              leaderEpoch.value(),
+              log.logEndOffset(),
+              log.epochOfLastRecord(),
+              log.highWatermark(),
+              FETCH_BYTES));
+    }
+  }
+
+  @Override
+  public void answered(FollowerFetchResponse response, Runnable release) {
+    release.run();
+    if (response instanceof FollowerFetchResponse.Refused) {
+      fetchLater();
+    } else if (changesLog(response)) {
+      start.run();
+    }
+  }
+
+  private boolean changesLog(FollowerFetchResponse response) {
+    return response.endsFetch()
+        || (response instanceof FollowerFetchResponse.Records offsets
+            && offsets.logStartOffset() > log.logStartOffset());
+  }
+
+  private synchronized void fetchLater() {
+    if (!paused) {
+      timer.after(retryDelay, this::fetch);
+      Duration doubled = retryDelay.multipliedBy(2);
+      retryDelay = doubled.compareTo(RETRY_DELAY_MAX) < 0 ? doubled : RETRY_DELAY_MAX;
+    }
+  }
+
+  @Override
+  public synchronized void pause() {
+    paused = true;
+  }
+
+  @Override
+  public synchronized void end() {
+    paused = true;
+    if (link != null) {
+      link.cancel();
+      link = null;
+    }
+  }
+}

@@ -25,9 +25,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   sealed interface Command {}
 
   /** Abandon the work after its current step. */
-  enum Cancel implements Command, DeadLetterSuppression {
-    MESSAGE
-  }
+  record Cancel() implements Command, DeadLetterSuppression {}
 
   private record Begun(@Nullable LogWork work, @Nullable Throwable fault) implements Command {}
 
@@ -73,9 +71,9 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Begun.class, this::onBegun)
-        .onMessage(StepDue.class, due -> step(due.work()))
+        .onMessage(StepDue.class, this::onStepDue)
         .onMessage(Stepped.class, this::onStepped)
-        .onMessage(Cancel.class, cancel -> onCancel())
+        .onMessage(Cancel.class, this::onCancel)
         .onMessage(Ended.class, this::onEnded)
         .build();
   }
@@ -83,6 +81,10 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   private Behavior<Command> onBegun(Begun begun) {
     LogWork work = begun.work();
     return work == null ? onEnded(new Ended(/* done= */ false, begun.fault())) : step(work);
+  }
+
+  private Behavior<Command> onStepDue(StepDue due) {
+    return step(due.work());
   }
 
   private Behavior<Command> step(LogWork work) {
@@ -123,7 +125,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
     return this;
   }
 
-  private Behavior<Command> onCancel() {
+  private Behavior<Command> onCancel(Cancel cancel) {
     cancelled = true;
     timers.cancelAll();
     return resting == null ? this : step(resting);

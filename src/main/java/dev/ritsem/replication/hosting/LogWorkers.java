@@ -27,7 +27,7 @@ final class LogWorkers {
   record Started<W>(ActorRef<LogWorker.Command> worker, CompletionStage<Optional<W>> end) {
     /** Abandons the work after its current step, unless that is the last one. */
     void cancel() {
-      worker.tell(LogWorker.Cancel.MESSAGE);
+      worker.tell(new LogWorker.Cancel());
     }
   }
 

@@ -96,7 +96,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
     }
   }
 
-  /** Only an open log tells a follower to truncate: opening checks that no files are missing. */
+  /** Only an open log tells a follower to truncate: opening checks that no records are missing. */
   private FollowerFetchResponse answerIdle(
       IdleReplica idle, IdleReplica.View view, FollowerId follower, FollowerFetchRequest request) {
     ErrorCode refusal =

@@ -286,12 +286,32 @@ final class ReplicaDirectory implements LogHome {
       noteLeftFiles(id.topicPartition(), e);
       throw e;
     }
+    if (closed != null) {
+      checkEnd(log, closed.recoveryPoint());
+    }
     noteOwner(id);
     if (decided.role() instanceof Leader leader) {
       // Mostly it leads in the same epoch again; then its owner has nothing to write on its loop.
       log.startEpoch(leader.leaderEpoch().value());
     }
     return log;
+  }
+
+  /**
+   * An idle replica may be in the ISR, or lead, for the records that its log had when it was
+   * closed. With fewer, it would have the other replicas remove theirs.
+   */
+  private static void checkEnd(Log log, long endWhenClosed) {
+    long end = log.view().logEndOffset();
+    if (end < endWhenClosed) {
+      log.abandon();
+      throw new LogIoException(
+          "find all records of",
+          log.directory(),
+          new IOException(
+              "the log ended at offset %d when it was closed, and now at %d. After a restart of the node it copies the rest from other replicas, if there are some"
+                  .formatted(endWhenClosed, end)));
+    }
   }
 
   /** Partitions that were on their way to this directory when the node stopped. */

@@ -139,6 +139,19 @@ class IdleReplicasTest {
   }
 
   @Test
+  void aLogThatHasLostRecordsMeanwhileIsOfflineUntilTheNextStart() throws Exception {
+    stopWithRecords();
+    Files.write(home.resolve("data/topic-0/00000000000000000000.log"), new byte[0]);
+    try (ReplicationTestNode node = start()) {
+      node.leader("topic", 0).append(Batches.allReplicas("c"), answers);
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+    }
+    try (ReplicationTestNode node = start()) {
+      assertThat(log(node.leader("topic", 0)).logEndOffset()).isZero();
+    }
+  }
+
+  @Test
   void readersAtTheEndAreNotifiedOfTheFirstAppend() {
     stopWithRecords();
     try (ReplicationTestNode node = start()) {

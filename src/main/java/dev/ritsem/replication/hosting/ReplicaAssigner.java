@@ -137,6 +137,8 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
 
   private void stayOut(HostedReplica replica) {
     settling.begin(replica.partition());
+    // While it was idle it may have led in an epoch that its journal lacks.
+    replica.partition().assignedToLead(LeaderEpoch.NONE);
     replica.tell(new PartitionReplica.StayOut());
   }
 

@@ -33,8 +33,11 @@ public final class FollowerFetchSession {
   /** The longest delay of a high watermark that no record carries. */
   static final long PROGRESS_AFTER_MS = 50;
 
-  /** Partitions of which a follower may have fetches here. */
-  static final int PARTITIONS_MAX = 100_000;
+  /**
+   * While so many fetch requests wait for their turn, only those for replicas of this broker are
+   * taken. So its replicas bound the memory.
+   */
+  static final int READY_MAX = 100_000;
 
   private final FollowerId follower;
   private final FollowerFetchTargets source;
@@ -141,8 +144,9 @@ public final class FollowerFetchSession {
     PendingFollowerFetch.Key key = new PendingFollowerFetch.Key(fetch.topicId(), fetch.partition());
     PendingFollowerFetch pending = fetches.get(key);
     if (pending == null) {
-      if (fetches.size() >= PARTITIONS_MAX) {
-        throw new PeerProtocolException("fetches from more than " + PARTITIONS_MAX + " partitions");
+      if (ready.size() >= READY_MAX && source.find(key.topicId(), key.partition()) == null) {
+        throw new PeerProtocolException(
+            "fetches from an unknown partition while " + READY_MAX + " others wait");
       }
       pending = new PendingFollowerFetch(key, this);
       fetches.put(key, pending);

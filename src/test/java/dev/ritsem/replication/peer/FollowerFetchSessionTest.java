@@ -208,6 +208,19 @@ class FollowerFetchSessionTest {
   }
 
   @Test
+  void onlyFetchesForUnknownPartitionsAreLimited() {
+    TopicId known = partition(1).topicId;
+    out.takesAnswers = 0;
+
+    for (int i = 0; i <= FollowerFetchSession.READY_MAX; i++) {
+      fetch(known, i, 0, 0);
+    }
+
+    assertThatThrownBy(() -> fetch(new TopicId(9, 9), 0, 0, 0))
+        .isInstanceOf(PeerProtocolException.class);
+  }
+
+  @Test
   void anotherFetchReplacesTheEarlierOne() {
     ModelPartition partition = partition(1);
     fetch(partition, 0, 0);
@@ -383,12 +396,15 @@ class FollowerFetchSessionTest {
   }
 
   private void fetch(ModelPartition partition, long offset, long seenHighWatermark) {
+    fetch(partition.topicId, 0, offset, seenHighWatermark);
+  }
+
+  private void fetch(TopicId topic, int partition, long offset, long seenHighWatermark) {
     ByteBuffer bytes = ByteBuffer.allocate(100);
     PeerFrame.writeFetch(
         bytes,
         ++lastFetchId,
-        new FollowerFetchRequest(
-            partition.topicId, 0, 5, offset, -1, seenHighWatermark, MAX_BYTES));
+        new FollowerFetchRequest(topic, partition, 5, offset, -1, seenHighWatermark, MAX_BYTES));
     session.onFrame(bytes.flip().position(PeerFrame.LENGTH_BYTES));
     session.onReadComplete();
     loop.runDue();

@@ -256,6 +256,10 @@ public final class PartitionHandle implements Partition {
   @Override
   public CompletionStage<List<ProducerListing>> producers() {
     IdleReplica resting = idle();
+    if (resting != null && resting.log().isUnwritten() && view().role() != Role.OFFLINE) {
+      // A reader must not have files made.
+      return CompletableFuture.completedStage(List.of());
+    }
     if (resting != null) {
       return resting.whenOpen().thenCompose(open -> producers());
     }

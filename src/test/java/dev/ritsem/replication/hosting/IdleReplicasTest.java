@@ -209,9 +209,8 @@ class IdleReplicasTest {
                   .toCompletableFuture()
                   .get(20, TimeUnit.SECONDS))
           .isEqualTo(DeleteRecordsResult.deleted(1));
-      assertThat(
-              node.leader("topic", 1).producers().toCompletableFuture().get(20, TimeUnit.SECONDS))
-          .isEmpty();
+      assertThat(node.leader("topic", 1).producers()).isCompletedWithValue(List.of());
+      assertThat(node.leader("topic", 1).isIdle()).as("it has no files").isTrue();
     }
   }
 

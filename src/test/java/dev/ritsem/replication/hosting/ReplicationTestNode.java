@@ -21,7 +21,9 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.IdleReplica;
 import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.ReplicaEventSerializer;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.Role;
@@ -276,7 +278,12 @@ final class ReplicationTestNode implements AutoCloseable {
 
   /** Opens all logs: a new one has no files before its first use. */
   void openAll() {
-    replicas.all().forEach(partition -> await(partition.producers()));
+    for (Partition partition : replicas.all()) {
+      IdleReplica idle = ((PartitionHandle) partition).idle();
+      if (idle != null) {
+        await(idle.whenOpen().thenApply(open -> true));
+      }
+    }
   }
 
   /** Stops the replicas in order, and the rest. */

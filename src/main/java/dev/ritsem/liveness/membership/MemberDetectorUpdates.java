@@ -36,6 +36,14 @@ public final class MemberDetectorUpdates {
     return memberOf(broker) != null;
   }
 
+  /** Whether a broker's node is a member that does not leave. */
+  public boolean stays(BrokerId broker) {
+    Member member = memberOf(broker);
+    return member != null
+        && !member.status().equals(MemberStatus.leaving())
+        && !member.status().equals(MemberStatus.exiting());
+  }
+
   /** Whether a broker's node is a member with this uid. */
   public boolean isMember(BrokerId broker, long uid) {
     Member member = memberOf(broker);

@@ -431,7 +431,7 @@ public final class ClusteredControl implements NodeControl {
   @Override
   public CompletionStage<Done> leave() {
     CompletableFuture<Done> left = session.leave(LEAVE_LIMIT).toCompletableFuture();
-    stopWaitingWithoutMajority(left, new HandOverWait());
+    stopWaitingWithoutMajority(left, new HandOverWait(heartbeats::stays));
     return left;
   }
 

@@ -6,6 +6,7 @@ import dev.ritsem.model.BrokerId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * How long a stopping node waits for its leaderships to move. Without a majority of the voters no
@@ -27,13 +28,23 @@ final class HandOverWait {
     MAJORITY_IS_UNREACHABLE
   }
 
+  private final Predicate<BrokerId> stays;
   private int withoutLease;
   private int afterStops;
+
+  /**
+   * @param stays whether a node stays in the cluster. Its registration does not say that: it may
+   *     have started again, or be a voter that is no broker any more
+   */
+  HandOverWait(Predicate<BrokerId> stays) {
+    this.stays = stays;
+  }
 
   /** To be called once in each {@link #CHECK_INTERVAL}. */
   Verdict check(boolean holdsLease, Collection<BrokerId> voters, BrokersImage brokers) {
     long stopped =
         voters.stream()
+            .filter(stays.negate())
             .map(brokers::find)
             .filter(Objects::nonNull)
             .filter(BrokerRegistration::fenced)

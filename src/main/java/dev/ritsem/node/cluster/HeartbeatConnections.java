@@ -127,6 +127,11 @@ final class HeartbeatConnections implements BrokerLivenessListener, AutoCloseabl
     session = ownSession;
   }
 
+  /** See {@link MemberDetectorUpdates#stays}. */
+  boolean stays(BrokerId broker) {
+    return members.stays(broker);
+  }
+
   boolean isSuspected(BrokerId broker) {
     return suspectedBrokers.contains(broker);
   }

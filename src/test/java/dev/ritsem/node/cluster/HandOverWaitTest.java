@@ -6,7 +6,9 @@ import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.node.cluster.HandOverWait.Verdict;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -17,7 +19,8 @@ class HandOverWaitTest {
   private static final List<BrokerId> VOTERS =
       List.of(new BrokerId(1), new BrokerId(2), new BrokerId(3));
 
-  private final HandOverWait wait = new HandOverWait();
+  private final Set<BrokerId> staying = new HashSet<>();
+  private final HandOverWait wait = new HandOverWait(staying::contains);
   private final SortedMap<BrokerId, BrokerRegistration> brokers = new TreeMap<>();
 
   private void fenced(int id, boolean inOrder) {
@@ -48,6 +51,15 @@ class HandOverWaitTest {
     fenced(1, true);
     fenced(2, false);
     fenced(4, true);
+
+    assertThat(after(100, true)).isEqualTo(Verdict.WAIT);
+  }
+
+  @Test
+  void aVoterThatHasStoppedOnlyAsABrokerStillCounts() {
+    fenced(1, true);
+    fenced(2, true);
+    staying.add(new BrokerId(2));
 
     assertThat(after(100, true)).isEqualTo(Verdict.WAIT);
   }

@@ -5,6 +5,7 @@ import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CheckpointFile;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
@@ -59,7 +60,8 @@ public final class ClosedLogs {
     Path file = directory.resolve(FILE);
     try {
       if (valid) {
-        read(file, AtomicFile.readText(disk, file))
+        read(file, AtomicFile.readText(disk, file)).stream()
+            .filter(log -> hasItsRecords(disk, directory, log))
             .forEach(log -> closed.logs.put(log.id().topicPartition(), log));
       }
     } catch (NoSuchFileException e) {
@@ -69,6 +71,24 @@ public final class ClosedLogs {
     }
     disk.delete(file);
     return closed;
+  }
+
+  /**
+   * Whether the segments are as large as they were. If not, the log is opened at the start: its
+   * replica must not return to the ISR for records that it has lost.
+   */
+  private static boolean hasItsRecords(Disk disk, Path directory, ClosedLog log) {
+    Path files = directory.resolve(log.id().topicPartition().toString());
+    try {
+      return log.sizeInBytes()
+          == disk.list(files).stream()
+              .filter(file -> file.name().endsWith(LogFileNames.LOG))
+              .mapToLong(Disk.Entry::sizeInBytes)
+              .sum();
+    } catch (IOException e) {
+      LOG.debug("{} is opened at the start, which reports its fault", files, e);
+      return false;
+    }
   }
 
   /** Writes the file; the mark of the clean shutdown must follow. */

@@ -141,12 +141,22 @@ class IdleReplicasTest {
   @Test
   void aLogThatHasLostRecordsMeanwhileIsOfflineUntilTheNextStart() throws Exception {
     stopWithRecords();
-    Files.write(home.resolve("data/topic-0/00000000000000000000.log"), new byte[0]);
     try (ReplicationTestNode node = start()) {
+      Files.write(home.resolve("data/topic-0/00000000000000000000.log"), new byte[0]);
       node.leader("topic", 0).append(Batches.allReplicas("c"), answers);
       assertThat(answers.next().error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
     }
     try (ReplicationTestNode node = start()) {
+      assertThat(log(node.leader("topic", 0)).logEndOffset()).isZero();
+    }
+  }
+
+  @Test
+  void aLogThatHasLostRecordsDuringAStopDoesNotClaimThem() throws Exception {
+    stopWithRecords();
+    Files.write(home.resolve("data/topic-0/00000000000000000000.log"), new byte[0]);
+    try (ReplicationTestNode node = start()) {
+      assertThat(node.leader("topic", 0).isIdle()).isFalse();
       assertThat(log(node.leader("topic", 0)).logEndOffset()).isZero();
     }
   }

@@ -40,10 +40,16 @@ final class Keepalive {
 
   Keepalive(Clock clock) {
     this.clock = clock;
-    this.lastSentNanos = clock.nanoTime();
-    this.lastReceivedNanos = lastSentNanos;
-    this.lastRecordsNanos = lastSentNanos;
-    this.nextCheckNanos = lastSentNanos;
+    connected();
+  }
+
+  /** A connection begins. It does not rest, like its other side, whatever the last one did. */
+  void connected() {
+    lastSentNanos = clock.nanoTime();
+    lastReceivedNanos = lastSentNanos;
+    lastRecordsNanos = lastSentNanos;
+    nextCheckNanos = lastSentNanos;
+    readingPaused = false;
   }
 
   void sent() {

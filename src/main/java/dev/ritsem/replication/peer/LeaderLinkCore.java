@@ -182,8 +182,7 @@ public final class LeaderLinkCore implements LeaderLink {
     cancelTimer();
     state = State.UP;
     upSinceNanos = clock.nanoTime();
-    keepalive.sent();
-    keepalive.setReadingPaused(false);
+    keepalive.connected();
     adaptReading();
     scheduleKeepalive();
     for (LinkedPartition following : List.copyOf(followed)) {

@@ -244,6 +244,17 @@ class LeaderLinkCoreTest {
   }
 
   @Test
+  void aConnectionAfterALongRestSendsPingsAsOftenAsItsLeaderExpects() {
+    loop.advanceMs(60_000);
+    connected();
+    wire.news();
+
+    loop.advanceMs(Keepalive.PING_AFTER_MS);
+
+    assertThat(wire.news()).containsExactly("ping");
+  }
+
+  @Test
   void anIdleLinkSendsPingsAndALeaderWithoutDataIsDisconnected() {
     connected();
     wire.news();

@@ -92,11 +92,23 @@ public record ClusterState(
    * @param leader a broker, or {@link #NONE}
    * @param replicas brokers; the first one should lead
    * @param isr those of them that are in sync
+   * @param offline those of them that are down, or whose log has failed
    */
-  public record Partition(int index, int leader, List<Integer> replicas, List<Integer> isr) {
+  public record Partition(
+      int index,
+      int leader,
+      List<Integer> replicas,
+      List<Integer> isr,
+      @JsonIgnore List<Integer> offline) {
     public Partition {
       replicas = List.copyOf(replicas);
       isr = List.copyOf(isr);
+      offline = List.copyOf(offline);
+    }
+
+    /** One without a replica that is known to be offline. */
+    public Partition(int index, int leader, List<Integer> replicas, List<Integer> isr) {
+      this(index, leader, replicas, isr, List.of());
     }
 
     /** Whether it lacks its leader or an in-sync replica. */

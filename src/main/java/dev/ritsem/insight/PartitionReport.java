@@ -158,6 +158,9 @@ public record PartitionReport(
           ? "has a failed disk"
           : "has no log yet";
     }
+    if (partition.offline().contains(broker)) {
+      return "cannot use its log: look for the cause in that node's output, and restart it";
+    }
     if (partition.isr().contains(broker)) {
       return broker == partition.leader() ? "leads" : "is in sync";
     }

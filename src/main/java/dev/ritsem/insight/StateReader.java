@@ -123,7 +123,8 @@ final class StateReader {
                               one.partitionIndex(),
                               one.leaderId(),
                               one.replicaNodes(),
-                              one.isrNodes()))
+                              one.isrNodes(),
+                              one.offlineReplicas()))
                   .sorted(Comparator.comparingInt(Partition::index))
                   .toList()));
     }

@@ -269,6 +269,22 @@ class HealthTest {
   }
 
   @Test
+  void aReplicaThatIsOfflineIsNotSaidToCopy() {
+    Partition partition = new Partition(0, 1, List.of(1, 2), List.of(1), List.of(2));
+    ClusterState state = cluster(ALL, partition);
+    Map<TopicPartition, Long> sizes = Map.of(new TopicPartition("orders", 0), 100L);
+
+    PartitionReport report =
+        PartitionReport.of(
+            state,
+            Objects.requireNonNull(state.topics().get("orders")),
+            partition,
+            directories(new LogDirectory(2, "/data", false, false, 0, sizes, NO_DETAILS)));
+
+    assertThat(report.verdict()).contains("node 2 cannot use its log", "restart it");
+  }
+
+  @Test
   void aStuckBalancerIsNamedWithTheNextStep() {
     Health health =
         Health.of(cluster(ALL, partition(1, 1, 2, 3)), LogDirectories.NONE, GroupLags.NONE);

@@ -15,6 +15,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -102,10 +103,11 @@ class InterBrokerTlsTest {
   void onlyAProcessWithAValidCertificateCanJoinTheCluster() throws Exception {
     TestCertificate strange = TestCertificate.make(directory, "CN=broker", "ip:127.0.0.1");
 
+    // The node may close the connection while the client still writes its part of the handshake.
     assertThatThrownBy(() -> firstByte(certificate.trusted(), REFUSAL_LIMIT_MS))
-        .isInstanceOf(SSLException.class);
+        .isInstanceOfAny(SSLException.class, SocketException.class);
     assertThatThrownBy(() -> firstByte(strange.keysAndTrust(certificate), REFUSAL_LIMIT_MS))
-        .isInstanceOf(SSLException.class);
+        .isInstanceOfAny(SSLException.class, SocketException.class);
     assertThatThrownBy(() -> firstByte(certificate.keysAndTrust(certificate), SILENCE_MS))
         .isInstanceOf(SocketTimeoutException.class);
     try (Socket plaintext = new Socket(InetAddress.getLoopbackAddress(), clusterPort)) {

@@ -30,6 +30,7 @@ final class IdleFollower implements IdleDuty, FollowerFetchListener {
   // Guarded by this.
   private @Nullable FollowedPartition link;
   private Duration retryDelay = RETRY_DELAY_MIN;
+  private boolean retries;
   private boolean paused;
 
   /**
@@ -52,7 +53,8 @@ final class IdleFollower implements IdleDuty, FollowerFetchListener {
   }
 
   @Override
-  public void linkUp() {
+  public synchronized void linkUp() {
+    retryDelay = RETRY_DELAY_MIN;
     fetch();
   }
 
@@ -92,11 +94,17 @@ final class IdleFollower implements IdleDuty, FollowerFetchListener {
   }
 
   private synchronized void fetchLater() {
-    if (!paused) {
-      timer.after(retryDelay, this::fetch);
+    if (!paused && !retries) {
+      retries = true;
+      timer.after(retryDelay, this::retry);
       Duration doubled = retryDelay.multipliedBy(2);
       retryDelay = doubled.compareTo(RETRY_DELAY_MAX) < 0 ? doubled : RETRY_DELAY_MAX;
     }
+  }
+
+  private synchronized void retry() {
+    retries = false;
+    fetch();
   }
 
   @Override

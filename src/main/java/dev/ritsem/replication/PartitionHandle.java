@@ -256,9 +256,14 @@ public final class PartitionHandle implements Partition {
   @Override
   public CompletionStage<List<ProducerListing>> producers() {
     IdleReplica resting = idle();
-    if (resting != null && resting.log().isUnwritten() && view().role() != Role.OFFLINE) {
+    if (resting != null && resting.log().isUnwritten()) {
       // A reader must not have files made.
-      return CompletableFuture.completedStage(List.of());
+      PartitionView now = view();
+      return now.role() == Role.OFFLINE
+          ? CompletableFuture.failedStage(
+              new WireException(
+                  now.offlineReason(), "This broker has no role for " + id.topicPartition()))
+          : CompletableFuture.completedStage(List.of());
     }
     if (resting != null) {
       return resting.whenOpen().thenCompose(open -> producers());

@@ -121,6 +121,17 @@ class IdleFollowersTest {
   }
 
   @Test
+  void aRequestForProducersMakesNoFilesWithoutTheLeaseEither() {
+    try (ReplicationTestCluster cluster = ReplicationTestCluster.start(home, Map.of())) {
+      Partition leader = cluster.leader(FIRST);
+      cluster.loseLease(FIRST);
+
+      assertThat(leader.producers()).isCompletedExceptionally();
+      assertThat(leader.isIdle()).isTrue();
+    }
+  }
+
+  @Test
   void anIdleFollowerDeletesWhatItsLeaderDeletes() {
     try (ReplicationTestCluster cluster = ReplicationTestCluster.start(home, SOON_IDLE, Map.of())) {
       Partition leader = cluster.leader(FIRST);

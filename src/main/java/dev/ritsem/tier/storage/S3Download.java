@@ -4,6 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
 import java.util.Objects;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
@@ -29,6 +30,7 @@ final class S3Download extends InputStream {
     InputStream open(long position, int length) throws RemoteStorageException;
   }
 
+  private final String name;
   private final Ranges ranges;
   private final long end;
   private long position;
@@ -37,7 +39,8 @@ final class S3Download extends InputStream {
   private int pieceBytes;
   private int breaks;
 
-  private S3Download(Ranges ranges, long position, long length) {
+  private S3Download(String name, Ranges ranges, long position, long length) {
+    this.name = name;
     this.ranges = ranges;
     this.position = position;
     this.pieceEnd = position;
@@ -46,8 +49,9 @@ final class S3Download extends InputStream {
   }
 
   /** Requests the first piece, so a missing object is reported here. */
-  static S3Download begin(Ranges ranges, long position, long length) throws RemoteStorageException {
-    S3Download download = new S3Download(ranges, position, length);
+  static S3Download begin(String name, Ranges ranges, long position, long length)
+      throws RemoteStorageException {
+    S3Download download = new S3Download(name, ranges, position, length);
     if (length > 0) {
       download.requestPiece();
     }
@@ -76,18 +80,17 @@ final class S3Download extends InputStream {
     while (position < end) {
       // Sockets do not notice interrupts.
       if (Thread.currentThread().isInterrupted()) {
-        throw new InterruptedIOException("a download from S3 was interrupted");
+        throw new InterruptedIOException("the download of " + name + " from S3 was interrupted");
       }
       if (position == pieceEnd) {
         nextPiece();
       }
       try {
         return readPiece(target, offset, count);
-      } catch (InterruptedIOException e) {
-        throw e;
       } catch (IOException e) {
-        if (++breaks > BREAKS_MAX) {
-          throw e;
+        if (e instanceof SocketTimeoutException || ++breaks > BREAKS_MAX) {
+          throw new IOException(
+              "the download of %s from S3 failed at byte %,d: %s".formatted(name, position, e), e);
         }
         pieceEnd = position;
       }

@@ -126,7 +126,7 @@ final class S3Store implements ObjectStore {
 
   @Override
   public InputStream read(String name, long position, long length) throws RemoteStorageException {
-    return S3Download.begin((from, bytes) -> open(name, from, bytes), position, length);
+    return S3Download.begin(name, (from, bytes) -> open(name, from, bytes), position, length);
   }
 
   private InputStream open(String name, long position, int length) throws RemoteStorageException {

@@ -142,7 +142,7 @@ class S3StorageTest extends StorageContract {
         });
 
     assertThatThrownBy(() -> readAll(open(Duration.ofMillis(300)), segment))
-        .hasMessageContaining("timed out");
+        .hasMessageContainingAll("orders/", "at byte 0", "timed out");
     assertThat(s3.requests()).hasSize(2);
   }
 

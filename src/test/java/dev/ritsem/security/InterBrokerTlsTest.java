@@ -13,6 +13,7 @@ import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -105,9 +106,11 @@ class InterBrokerTlsTest {
 
     // The node may close the connection while the client still writes its part of the handshake.
     assertThatThrownBy(() -> firstByte(certificate.trusted(), REFUSAL_LIMIT_MS))
-        .isInstanceOfAny(SSLException.class, SocketException.class);
+        .isInstanceOfAny(SSLException.class, SocketException.class)
+        .isNotInstanceOf(ConnectException.class);
     assertThatThrownBy(() -> firstByte(strange.keysAndTrust(certificate), REFUSAL_LIMIT_MS))
-        .isInstanceOfAny(SSLException.class, SocketException.class);
+        .isInstanceOfAny(SSLException.class, SocketException.class)
+        .isNotInstanceOf(ConnectException.class);
     assertThatThrownBy(() -> firstByte(certificate.keysAndTrust(certificate), SILENCE_MS))
         .isInstanceOf(SocketTimeoutException.class);
     try (Socket plaintext = new Socket(InetAddress.getLoopbackAddress(), clusterPort)) {

@@ -37,8 +37,8 @@ final class CurrentRole implements ReplicaRole.Owner {
   private int assignedPartitionEpoch;
 
   /**
-   * The idle follower that the role follows. It ends after the role's first fetch request: the
-   * leader would take a gap between the two for a lost connection, and shrink the ISR.
+   * The {@link IdleFollower} of this replica before its start. It ends after the role's first fetch
+   * request: the leader would take a gap between the two for a lost connection, and shrink the ISR.
    */
   private @Nullable IdleDuty predecessor;
 
@@ -128,7 +128,7 @@ final class CurrentRole implements ReplicaRole.Owner {
         : role != null;
   }
 
-  /** The role has used its link, or has ended. */
+  /** Ends the idle follower, because the role has sent its first fetch request or has ended. */
   void endPredecessor() {
     if (predecessor != null) {
       predecessor.end();

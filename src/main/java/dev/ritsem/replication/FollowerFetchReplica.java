@@ -96,7 +96,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
     }
   }
 
-  /** Only an open log tells a follower to truncate: opening checks that no records are missing. */
+  /** Only an open log has a follower truncate: opening checks that no records are missing. */
   private FollowerFetchResponse answerIdle(
       IdleReplica idle, IdleReplica.View view, FollowerId follower, FollowerFetchRequest request) {
     ErrorCode refusal =
@@ -327,8 +327,8 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
   }
 
   /**
-   * An idle leader has started. Requests that it has kept are not sent again, so the owner of the
-   * log is told of them.
+   * An idle leader has started. Followers do not repeat the fetch requests that it has kept, so
+   * this sends their offsets to the owner of the log.
    */
   void leadershipContinues() {
     reported.forEach(this::tellOwner);

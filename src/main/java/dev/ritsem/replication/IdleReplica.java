@@ -69,7 +69,7 @@ public final class IdleReplica {
     }
   }
 
-  /** It neither leads nor follows. */
+  /** The replica neither leads nor follows from now on. */
   void standDown() {
     view = null;
     take(null);

@@ -59,28 +59,31 @@ public final class RequestMemory {
      * @param midFrame whether it has a frame that is not complete
      */
     boolean mayRead(Paused connection, boolean midFrame) {
-      if (hasRoom() || (midFrame && mayFinish(connection))) {
+      if (allows(connection, midFrame)) {
         return true;
       }
       paused.add(connection);
       waiting.add(this);
-      if (hasRoom()) {
-        // Memory was released between the two checks, possibly before this connection was waiting.
+      if (allows(connection, midFrame)) {
+        // Memory was released, or a frame has ended, possibly before this connection was waiting.
         resumeAll();
       }
       return false;
+    }
+
+    private boolean allows(Paused connection, boolean midFrame) {
+      return hasRoom() || (midFrame && mayFinish(connection));
     }
 
     boolean hasRoom() {
       return reservedBytes.get() < limitBytes - RequestMemory.this.reservedBytes.get();
     }
 
+    /** The node's favoured connection stays so: that of its share may be waiting for it. */
     private boolean mayFinish(Paused connection) {
-      return favours(
-          RequestMemory.this.reservedBytes.get() < limitBytes
-              ? favoured
-              : RequestMemory.this.favoured,
-          connection);
+      AtomicReference<@Nullable Paused> ofNode = RequestMemory.this.favoured;
+      boolean isFull = RequestMemory.this.reservedBytes.get() >= limitBytes;
+      return favours(isFull || ofNode.get() == connection ? ofNode : favoured, connection);
     }
 
     void reserve(long bytes) {

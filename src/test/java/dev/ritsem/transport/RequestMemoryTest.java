@@ -72,6 +72,24 @@ class RequestMemoryTest {
   }
 
   @Test
+  void theFavouredConnectionsOfANodeAndOfAShareDoNotWaitForEachOther() {
+    Share share = memory.join("greedy");
+    Paused ofShare = connection("of the share");
+    Paused ofNode = connection("of the node");
+    share.reserve(60);
+    assertThat(share.mayRead(ofShare, true)).isTrue();
+    share.reserve(50);
+    assertThat(share.mayRead(ofNode, true)).isTrue();
+    assertThat(share.mayRead(ofShare, true)).isFalse();
+
+    share.release(20);
+
+    assertThat(share.mayRead(ofNode, true)).isTrue();
+    share.frameEnded(ofNode);
+    assertThat(resumed).containsExactly("of the share");
+  }
+
+  @Test
   void anOwnerThatComesAgainStillHoldsItsPendingRequests() {
     Share before = memory.join("greedy");
     before.reserve(60);

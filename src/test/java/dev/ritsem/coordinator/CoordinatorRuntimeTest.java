@@ -227,9 +227,10 @@ class CoordinatorRuntimeTest {
     serve(1);
     add(1);
     AwaitedReply<Long> waiting = broker.tell(ENTITY, Action.READ_LATER, 300);
-    broker.lead(0, 2);
-    assertThat(add(1)).isEqualTo("2");
-    broker.lead(0, 3);
+    // A supervisor that skips the image of an epoch cannot know who led in it.
+    broker.partitions.get(0).lead(2);
+    assertThat(add(1)).as("before the image has the epoch").isEqualTo("2");
+    broker.elect(0, CoordinatorFixture.SELF, 2);
     assertThat(add(1)).isEqualTo("3");
     assertThat(waiting.await()).matches("[0-9]+");
   }

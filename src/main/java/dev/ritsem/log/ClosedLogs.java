@@ -48,6 +48,8 @@ public final class ClosedLogs {
 
   private final Map<TopicPartition, ClosedLog> logs = new ConcurrentHashMap<>();
 
+  private boolean changed;
+
   private ClosedLogs() {}
 
   /**
@@ -60,14 +62,19 @@ public final class ClosedLogs {
     Path file = directory.resolve(FILE);
     try {
       if (valid) {
-        read(file, AtomicFile.readText(disk, file)).stream()
-            .filter(log -> hasItsRecords(disk, directory, log))
-            .forEach(log -> closed.logs.put(log.id().topicPartition(), log));
+        for (ClosedLog log : read(file, AtomicFile.readText(disk, file))) {
+          if (hasItsRecords(disk, directory, log)) {
+            closed.logs.put(log.id().topicPartition(), log);
+          } else {
+            closed.changed |= log.sizeInBytes() > 0;
+          }
+        }
       }
     } catch (NoSuchFileException e) {
       return closed;
     } catch (CorruptFileException e) {
       LOG.warn("{}; opening all logs at once", e.getMessage());
+      closed.changed = true;
     }
     disk.delete(file);
     return closed;
@@ -89,6 +96,11 @@ public final class ClosedLogs {
       LOG.debug("{} is opened at the start, which reports its fault", files, e);
       return false;
     }
+  }
+
+  /** Whether a log may have lost records since the stop. */
+  public boolean haveChanged() {
+    return changed;
   }
 
   /** Writes the file; the mark of the clean shutdown must follow. */

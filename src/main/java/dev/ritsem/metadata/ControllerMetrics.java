@@ -99,7 +99,7 @@ public final class ControllerMetrics implements MetricsSource {
     BrokerId leader = now.leader();
     return leader != null
         && now.leaderEpoch() != before.leaderEpoch()
-        && !before.isr().contains(leader);
+        && !before.isComplete(leader);
   }
 
   private void gauge(MetricTable<Counts> table, String name, ToDoubleFunction<Counts> value) {

@@ -1,5 +1,6 @@
 package dev.ritsem.replication;
 
+import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.replication.role.LeaderAndIsr;
@@ -58,15 +59,26 @@ public record ReplicaState(RoleState role, int partitionEpoch, long logStartOffs
       LeaderEpoch leaderEpoch,
       int partitionEpoch,
       List<BrokerId> replicas,
-      List<BrokerId> isr) {
+      List<BrokerId> isr,
+      boolean hasEligibleLeaders) {
     public Assignment {
       replicas = List.copyOf(replicas);
       isr = List.copyOf(isr);
     }
 
+    public static Assignment of(PartitionRegistration registration) {
+      return new Assignment(
+          registration.leader(),
+          new LeaderEpoch(registration.leaderEpoch()),
+          registration.partitionEpoch(),
+          registration.replicas(),
+          registration.isr(),
+          !registration.eligibleLeaders().isEmpty());
+    }
+
     /** The same for a leader. */
     LeaderAndIsr leaderAndIsr() {
-      return new LeaderAndIsr(leaderEpoch, partitionEpoch, replicas, isr);
+      return new LeaderAndIsr(leaderEpoch, partitionEpoch, replicas, isr, hasEligibleLeaders);
     }
   }
 }

@@ -56,7 +56,7 @@ class ClosedLogsTest {
     if (log instanceof Log open) {
       open.close();
     }
-    directory.closeCleanly(List.of(log));
+    directory.closeCleanly(List.of(log), 1);
   }
 
   private void append(Log log, int leaderEpoch, String... values) {

@@ -66,7 +66,7 @@ class DamagedFilesTest {
     Content before = content(log);
     if (random.nextBoolean()) {
       log.close();
-      directory.closeCleanly(List.of(log));
+      directory.closeCleanly(List.of(log), 1);
     } else {
       directory.checkpointHighWatermarks(List.of(log));
       directory.checkpointLogStartOffsets(List.of(log));
@@ -84,7 +84,7 @@ class DamagedFilesTest {
     // The log continues as before, also after the next start.
     again.appendAsLeader(TestBatches.of(clock.nowMs(), "more"), 9);
     again.close();
-    directoryAgain.closeCleanly(List.of(again));
+    directoryAgain.closeCleanly(List.of(again), 1);
     Log last = open(disk, open(disk), before.logStartOffset());
     assertThat(last.view().logEndOffset()).as(damage).isEqualTo(before.logEndOffset() + 1);
     assertThat(content(last).committed()).as(damage).startsWith(first(before.committed()));

@@ -175,8 +175,8 @@ class LogMoveTest {
     Log filled = open(disk, first.get(0));
     values(RECORDS).forEach(value -> append(filled, value));
     filled.close();
-    first.get(0).closeCleanly(List.of(filled));
-    first.get(1).closeCleanly(List.of());
+    first.get(0).closeCleanly(List.of(filled), 1);
+    first.get(1).closeCleanly(List.of(), 1);
 
     List<LogDirectory> both = directories(disk, FROM, TO);
     Disk mortal = new LastOperation(moment).of(Disk.class, disk);

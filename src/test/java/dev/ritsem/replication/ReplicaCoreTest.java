@@ -153,7 +153,8 @@ class ReplicaCoreTest {
           new LeaderEpoch(Math.max(-1, leaderEpoch)),
           partitionEpoch,
           List.of(SELF, OTHER, THIRD),
-          List.of(SELF, OTHER, THIRD));
+          List.of(SELF, OTHER, THIRD),
+          false);
     }
   }
 
@@ -185,7 +186,8 @@ class ReplicaCoreTest {
         new LeaderEpoch(epoch),
         partitionEpoch,
         List.of(SELF, OTHER, THIRD),
-        List.of(SELF, OTHER));
+        List.of(SELF, OTHER),
+        false);
   }
 
   private static Class<? extends RoleState> typeOf(String role) {

@@ -2,7 +2,6 @@ package dev.ritsem.replication;
 
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.replication.ReplicaState.Assignment;
 import java.util.Optional;
 
@@ -19,13 +18,7 @@ public final class ReplicaDecisions {
 
   /** Whether the registration is not older than the previous decision. */
   public boolean follow(PartitionRegistration registration) {
-    Assignment assignment =
-        new Assignment(
-            registration.leader(),
-            new LeaderEpoch(registration.leaderEpoch()),
-            registration.partitionEpoch(),
-            registration.replicas(),
-            registration.isr());
+    Assignment assignment = Assignment.of(registration);
     Optional<ReplicaEvent> event = core.follow(state, assignment);
     event.ifPresent(decided -> state = core.replay(state, decided));
     return core.isOfRole(state, assignment);

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * The observer of a cluster simulation, which reports all events to the invariants.
  *
  * <p>It also knows which partitions may lose acknowledged records ({@link #isVoid}): without
- * flush-before-ack, those whose in-sync replicas all lost unflushed data in power failures.
+ * flush-before-ack, those whose in-sync replicas and eligible leaders all lost unflushed data in
+ * power failures.
  */
 final class ClusterObserver {
   private final List<Invariant> invariants;
@@ -117,11 +118,13 @@ final class ClusterObserver {
     Set<BrokerId> stillInSync = new HashSet<>();
     for (TopicImage topic : TopicsImage.of(image).all()) {
       for (int p = 0; p < topic.partitions().size(); p++) {
-        List<BrokerId> isr = topic.partitions().get(p).isr();
-        if (lostBytes.keySet().containsAll(isr)) {
+        PartitionRegistration partition = topic.partitions().get(p);
+        List<BrokerId> complete =
+            partition.replicas().stream().filter(partition::isComplete).toList();
+        if (lostBytes.keySet().containsAll(complete)) {
           withoutPromise.add(new TopicIdPartition(topic.id(), topic.name(), p));
         } else {
-          stillInSync.addAll(isr);
+          stillInSync.addAll(complete);
         }
       }
     }
@@ -284,7 +287,7 @@ final class ClusterObserver {
               if (sight.leads()) {
                 commit(partition, sight, truth);
               }
-              if (registration.isr().contains(broker) && !hasLostBytes(broker)) {
+              if (registration.isComplete(broker) && !hasLostBytes(broker)) {
                 members.add(sight);
               }
             });

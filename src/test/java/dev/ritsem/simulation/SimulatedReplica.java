@@ -170,12 +170,7 @@ final class SimulatedReplica implements FollowerFetchTarget, ReplicaRole.Owner {
   private void lead(PartitionRegistration next) {
     stopFollowing();
     LeaderReplica current = leading;
-    LeaderAndIsr committed =
-        new LeaderAndIsr(
-            new LeaderEpoch(next.leaderEpoch()),
-            next.partitionEpoch(),
-            next.replicas(),
-            next.isr());
+    LeaderAndIsr committed = LeaderAndIsr.of(next);
     if (current == null) {
       LeaderReplica begun =
           new LeaderReplica(log, refused, committed, log.config(), process.leaderNode(), this);

@@ -162,6 +162,19 @@ public final class LogDirectories implements AutoCloseable {
   }
 
   /**
+   * The broker epoch in which all directories were closed in order; -1 if the node may have lost
+   * records since.
+   *
+   * @param opened the result of {@link #open}
+   */
+  public long previousBrokerEpoch(List<LogDirectory> opened) {
+    List<Long> epochs = opened.stream().map(LogDirectory::previousBrokerEpoch).distinct().toList();
+    return epochs.size() == 1 && offline().isEmpty()
+        ? epochs.get(0)
+        : CleanShutdownMark.NO_BROKER_EPOCH;
+  }
+
+  /**
    * Gives a directory an id, in the form of a topic id. Apache Kafka needs one also where it keeps
    * its metadata outside of {@code log.dirs}.
    */

@@ -11,7 +11,6 @@ import dev.ritsem.log.PartitionFiles;
 import dev.ritsem.log.PartitionMetadataFile;
 import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.config.LogConfig;
-import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.IndependentOperations;
@@ -76,8 +75,6 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
       begin empty.
       """;
 
-  private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
-  private static final String CLEAN_SHUTDOWN_CONTENT = "{\"version\":0,\"brokerEpoch\":-1}";
   private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
   private static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
   private static final String LOG_START_OFFSETS = "log-start-offset-checkpoint";
@@ -98,7 +95,9 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   private final Clock clock;
   private final MetaProperties meta;
   private final AutoCloseable lock;
+  private final CleanShutdownMark mark;
   private final boolean cleanShutdown;
+  private final long previousBrokerEpoch;
   private final OffsetCheckpoint recoveryPoints;
   private final OffsetCheckpoint highWatermarks;
   private final OffsetCheckpoint logStartOffsets;
@@ -126,10 +125,18 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     this.highWatermarks = OffsetCheckpoint.read(disk, path.resolve(HIGH_WATERMARKS));
     this.logStartOffsets = OffsetCheckpoint.read(disk, path.resolve(LOG_START_OFFSETS));
     this.cleanerOffsets = OffsetCheckpoint.read(disk, path.resolve(CLEANER_OFFSETS));
-    this.closedLogs = ClosedLogs.take(disk, path, disk.exists(path.resolve(CLEAN_SHUTDOWN)));
-    this.cleanShutdown = takeCleanShutdownMark();
+    this.mark = new CleanShutdownMark(disk, path);
+    this.cleanShutdown = mark.exists();
+    this.closedLogs = ClosedLogs.take(disk, path, cleanShutdown);
+    this.previousBrokerEpoch =
+        cleanShutdown && !closedLogs.haveChanged()
+            ? mark.brokerEpoch()
+            : CleanShutdownMark.NO_BROKER_EPOCH;
+    if (cleanShutdown) {
+      mark.remove();
+    }
     this.strays = new StrayPartitions(disk, path, clock);
-    findDoomed();
+    findPendingDeletions();
     forgetDeleted();
   }
 
@@ -169,6 +176,11 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   /** Whether the last process that used the directory stopped in order. */
   public boolean cleanShutdown() {
     return cleanShutdown;
+  }
+
+  /** The broker epoch of that stop; -1 if there was none, or a log has changed since. */
+  long previousBrokerEpoch() {
+    return previousBrokerEpoch;
   }
 
   /** Whether the directory was empty when the node already had data in others. */
@@ -439,14 +451,15 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
    * Closes the directory after a clean shutdown of all its logs: the next start scans nothing.
    *
    * @param logs all logs of this directory, closed
+   * @param brokerEpoch of this process; -1 if it has not registered
    */
-  public void closeCleanly(Collection<? extends Checkpointed> logs) {
+  public void closeCleanly(Collection<? extends Checkpointed> logs, long brokerEpoch) {
     checkpointRecoveryPoints(logs);
     checkpointHighWatermarks(logs);
     checkpointLogStartOffsets(logs);
     try {
       ClosedLogs.write(disk, path, logs);
-      AtomicFile.replaceDurably(disk, path.resolve(CLEAN_SHUTDOWN), CLEAN_SHUTDOWN_CONTENT);
+      mark.write(brokerEpoch);
     } catch (IOException e) {
       throw new LogIoException("mark as closed in order", path, e);
     } finally {
@@ -460,18 +473,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     LogDirectories.unlock(lock);
   }
 
-  /** Marks the directory as in use: after a crash the next start scans it. */
-  private boolean takeCleanShutdownMark() throws IOException {
-    Path mark = path.resolve(CLEAN_SHUTDOWN);
-    if (!disk.exists(mark)) {
-      return false;
-    }
-    disk.delete(mark);
-    disk.forceDirectory(path);
-    return true;
-  }
-
-  private void findDoomed() throws IOException {
+  private void findPendingDeletions() throws IOException {
     for (Disk.Entry entry : disk.list(path)) {
       boolean deleted =
           entry.name().endsWith(LogFileNames.DELETED_DIRECTORY)

@@ -42,8 +42,12 @@ import org.jspecify.annotations.Nullable;
  * unfenced. Both steps increase the leader epoch, which fences requests of the old incarnation and
  * makes followers truncate its uncommitted records.
  *
+ * <p>A broker that may have lost records also leaves the ISRs in which it is the last member, if
+ * there are eligible leaders (KIP-966).
+ *
  * <p>The resulting partition changes may be committed in a later write than the broker's change. A
- * new controller completes them if they are missing.
+ * new controller completes them if they are missing. Those of a registration come before it,
+ * because the image does not say what a broker has lost.
  */
 public final class BrokerControl implements SubjectControl {
   /**
@@ -88,9 +92,25 @@ public final class BrokerControl implements SubjectControl {
           "Another broker is registered with that broker id. If the broker was recently restarted"
               + " this should self-resolve once its earlier incarnation is known to be gone.");
     }
-    BrokerRegistration after = registration(image, request, true, false);
-    return new ControllerResult<>(
-        withPartitionChanges(image, new BrokerRegistered(after), request.id()), after);
+    BrokerRegistered fenced = new BrokerRegistered(registration(image, request, true, false));
+    List<MetadataEvent> events =
+        new ArrayList<>(
+            partitions.afterRestartOf(image.apply(fenced), request.id(), loss(before, request)));
+    BrokerRegistration after = registration(image.applyAll(events), request, true, false);
+    events.add(new BrokerRegistered(after));
+    return new ControllerResult<>(events, after);
+  }
+
+  /**
+   * Without an earlier registration there is no epoch to compare, as after a takeover from Kafka.
+   */
+  private static RecordLoss loss(@Nullable BrokerRegistration before, RegisterBroker request) {
+    if (request.newDirectories()) {
+      return RecordLoss.ALL;
+    }
+    return before == null || before.epoch() == request.previousBrokerEpoch()
+        ? RecordLoss.NONE
+        : RecordLoss.SOME;
   }
 
   /**

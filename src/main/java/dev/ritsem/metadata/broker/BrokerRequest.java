@@ -19,6 +19,9 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
    * @param endpoints at least one
    * @param rack of the broker, if configured
    * @param logDirs its log directories
+   * @param previousBrokerEpoch in which it stopped in order, with the records that it has now; not
+   *     positive if it did not
+   * @param newDirectories whether all log directories were empty at this start
    */
   record RegisterBroker(
       BrokerId id,
@@ -26,11 +29,32 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
       UUID incarnation,
       List<Endpoint> endpoints,
       @Nullable String rack,
-      List<RegisteredLogDir> logDirs)
+      List<RegisteredLogDir> logDirs,
+      long previousBrokerEpoch,
+      boolean newDirectories)
       implements BrokerRequest<BrokerRegistration> {
     public RegisterBroker {
       endpoints = List.copyOf(endpoints);
       logDirs = List.copyOf(logDirs);
+    }
+
+    /** Of a broker that may have lost records which were not flushed. */
+    public RegisterBroker(
+        BrokerId id,
+        String clusterId,
+        UUID incarnation,
+        List<Endpoint> endpoints,
+        @Nullable String rack,
+        List<RegisteredLogDir> logDirs) {
+      this(
+          id,
+          clusterId,
+          incarnation,
+          endpoints,
+          rack,
+          logDirs,
+          /* previousBrokerEpoch= */ -1,
+          /* newDirectories= */ false);
     }
   }
 

@@ -273,8 +273,7 @@ final class KraftConversion {
         ids(partition.removingReplicas()),
         null,
         partition.leaderEpoch() + 1,
-        partition.partitionEpoch() + 1,
-        List.of());
+        partition.partitionEpoch() + 1);
   }
 
   private List<Integer> lastLeaders(String subject, KraftRecord.Partition partition) {

@@ -57,9 +57,9 @@ final class IsrChanges {
       return rejected(proposal, error);
     }
     PartitionRegistration after =
-        new NextPartitionRegistration(image, before)
+        election
+            .next(image, topic, before)
             .withIsr(proposal.isr().stream().map(IsrMember::id).toList())
-            .uncleanAllowed(election.uncleanAllowed(topic))
             .decide()
             .orElse(before);
     if (!after.equals(before)) {

@@ -2,6 +2,7 @@ package dev.ritsem.metadata.topic;
 
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
+import dev.ritsem.metadata.broker.RecordLoss;
 import dev.ritsem.metadata.controller.ControllerResult;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionChange;
@@ -28,6 +29,7 @@ final class LeaderElection {
   static final int BALANCED_AT_ONCE_MAX = 1_000;
 
   private static final String UNCLEAN_KEY = "unclean.leader.election.enable";
+  private static final String MIN_ISR_KEY = "min.insync.replicas";
 
   private final TopicConfigRules rules;
   private final int imbalancePercentage;
@@ -43,8 +45,24 @@ final class LeaderElection {
 
   /** Whether a topic allows unclean elections, which can lose acknowledged records. */
   boolean uncleanAllowed(TopicImage topic) {
-    String own = topic.configs().get(UNCLEAN_KEY);
-    return Boolean.parseBoolean(own == null ? rules.brokerValue(UNCLEAN_KEY) : own);
+    return Boolean.parseBoolean(config(topic, UNCLEAN_KEY));
+  }
+
+  private int minInSyncReplicas(TopicImage topic) {
+    String value = config(topic, MIN_ISR_KEY);
+    return value == null ? 1 : Integer.parseInt(value.strip());
+  }
+
+  private @Nullable String config(TopicImage topic, String key) {
+    String own = topic.configs().get(key);
+    return own == null ? rules.brokerValue(key) : own;
+  }
+
+  /** Begins the next registration of a partition, by the configs of its topic. */
+  NextPartitionRegistration next(
+      ClusterImage image, TopicImage topic, PartitionRegistration before) {
+    return new NextPartitionRegistration(image, before, minInSyncReplicas(topic))
+        .uncleanAllowed(uncleanAllowed(topic));
   }
 
   /**
@@ -57,6 +75,30 @@ final class LeaderElection {
   }
 
   /**
+   * Returns the partition changes after the restart of a broker that may have lost records.
+   *
+   * @param image which already has the new registration
+   */
+  List<PartitionChange> afterLossOn(ClusterImage image, BrokerId broker, RecordLoss loss) {
+    return changes(
+        image,
+        (topic, before) ->
+            before.hasReplica(broker)
+                ? next(image, topic, before).withLossOn(broker, loss).decide()
+                : Optional.empty());
+  }
+
+  /** Returns the changes for partitions whose ISR is large enough for a lowered minimum. */
+  List<PartitionChange> afterLowerMinimum(ClusterImage image) {
+    return changes(
+        image,
+        (topic, before) ->
+            !before.eligibleLeaders().isEmpty() && before.isr().size() >= minInSyncReplicas(topic)
+                ? next(image, topic, before).decide()
+                : Optional.empty());
+  }
+
+  /**
    * Returns the changes for partitions that do not match the current state of brokers and configs.
    */
   List<PartitionChange> adjustToImage(
@@ -64,11 +106,7 @@ final class LeaderElection {
     return changes(
         image,
         (topic, before) ->
-            affected.test(before)
-                ? new NextPartitionRegistration(image, before)
-                    .uncleanAllowed(uncleanAllowed(topic))
-                    .decide()
-                : Optional.empty());
+            affected.test(before) ? next(image, topic, before).decide() : Optional.empty());
   }
 
   /** Whether the broker leads a partition that another in-sync replica can take over. */
@@ -113,8 +151,7 @@ final class LeaderElection {
           && before.hasReplica(broker.id())
           && before.isReportedOffline(broker.id(), BrokersImage.of(image)) == reportedOffline) {
         change
-            .apply(new NextPartitionRegistration(image, before))
-            .uncleanAllowed(uncleanAllowed(topic))
+            .apply(next(image, topic, before))
             .decide()
             .ifPresent(
                 after -> changes.add(new PartitionChange(topic.id(), ref.partition(), after)));
@@ -137,7 +174,7 @@ final class LeaderElection {
                         || before.isLedBy(before.preferredLeader())
                         || !imbalanced.contains(before.preferredLeader())
                     ? Optional.empty()
-                    : preferred(image, before));
+                    : preferred(image, topic, before));
     return changes.subList(0, Math.min(changes.size(), BALANCED_AT_ONCE_MAX));
   }
 
@@ -186,8 +223,7 @@ final class LeaderElection {
     return new ControllerResult<>(PartitionChanges.events(List.copyOf(changes.values())), results);
   }
 
-  private static PartitionChange elect(
-      ClusterImage image, ElectionType type, TopicPartition wanted) {
+  private PartitionChange elect(ClusterImage image, ElectionType type, TopicPartition wanted) {
     TopicImage topic = PartitionChanges.requireTopic(image, wanted);
     PartitionRegistration before = PartitionChanges.require(topic, wanted);
     boolean preferred = type == ElectionType.PREFERRED;
@@ -197,17 +233,18 @@ final class LeaderElection {
     }
     Optional<PartitionRegistration> after =
         preferred
-            ? preferred(image, before)
-            : new NextPartitionRegistration(image, before).uncleanAllowed(true).decide();
+            ? preferred(image, topic, before)
+            : next(image, topic, before).uncleanAllowed(true).decide();
     return after
         .filter(next -> preferred ? next.isLedBy(next.preferredLeader()) : next.leader() != null)
         .map(next -> new PartitionChange(topic.id(), wanted.partition(), next))
         .orElseThrow(() -> notAvailable(preferred));
   }
 
-  private static Optional<PartitionRegistration> preferred(
-      ClusterImage image, PartitionRegistration before) {
-    return new NextPartitionRegistration(image, before)
+  private Optional<PartitionRegistration> preferred(
+      ClusterImage image, TopicImage topic, PartitionRegistration before) {
+    return next(image, topic, before)
+        .uncleanAllowed(false)
         .preferredFirst()
         .decide()
         .filter(after -> after.isLedBy(after.preferredLeader()));

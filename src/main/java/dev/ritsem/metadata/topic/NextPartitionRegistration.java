@@ -2,6 +2,7 @@ package dev.ritsem.metadata.topic;
 
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
+import dev.ritsem.metadata.broker.RecordLoss;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.BrokerId;
 import java.util.ArrayList;
@@ -19,20 +20,27 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Replicas on fenced brokers, brokers in controlled shutdown and failed log directories leave
  *       the ISR. The last in-sync replicas stay in it, because they have all acknowledged records.
+ *   <li>If none of them is available, the first eligible leader that can lead replaces them.
+ *       Without one, any replica does if unclean elections are allowed: records that only other
+ *       replicas have are lost.
  *   <li>A reassignment completes when all added replicas are in sync and a remaining replica can
  *       lead.
  *   <li>The leader is kept if possible. Otherwise the first in-sync replica that can lead is
  *       elected. A broker in controlled shutdown still leads if no other replica can.
- *   <li>Otherwise the partition has no leader, unless unclean elections are allowed. Then the first
- *       available replica is elected and becomes the only member of the ISR. Records that only
- *       other replicas have are lost.
+ *   <li>While the ISR is smaller than {@code min.insync.replicas}, the replicas that leave it are
+ *       eligible leaders (KIP-966).
  * </ol>
  */
 final class NextPartitionRegistration {
   private final ClusterImage image;
   private final PartitionRegistration before;
+  private final int minInSyncReplicas;
   private List<BrokerId> replicas;
   private List<BrokerId> isr;
+
+  /** The replicas that have all committed records: the ISR before, and the eligible leaders. */
+  private List<BrokerId> complete;
+
   private List<BrokerId> adding;
   private List<BrokerId> removing;
   private List<OfflineReplica> offline;
@@ -41,12 +49,16 @@ final class NextPartitionRegistration {
 
   /**
    * @param image with the state of the brokers
+   * @param minInSyncReplicas of the topic
    */
-  NextPartitionRegistration(ClusterImage image, PartitionRegistration before) {
+  NextPartitionRegistration(
+      ClusterImage image, PartitionRegistration before, int minInSyncReplicas) {
+    this.minInSyncReplicas = minInSyncReplicas;
     this.image = image;
     this.before = before;
     this.replicas = before.replicas();
     this.isr = before.isr();
+    this.complete = only(before.replicas(), before::isComplete);
     this.adding = before.addingReplicas();
     this.removing = before.removingReplicas();
     this.offline = before.offlineReplicas();
@@ -83,6 +95,25 @@ final class NextPartitionRegistration {
     return this;
   }
 
+  /**
+   * The replica on a broker may have lost records. It stays in the ISR only if no other replica is
+   * known to have them all.
+   */
+  NextPartitionRegistration withLossOn(BrokerId broker, RecordLoss loss) {
+    complete = only(complete, id -> !id.equals(broker));
+    List<BrokerId> others = only(isr, id -> !id.equals(broker));
+    if (others.isEmpty()) {
+      others = complete;
+    }
+    if (others.isEmpty() && loss == RecordLoss.ALL) {
+      // An empty leader would have the other replicas remove all that they have.
+      others = only(byRecords(), id -> !id.equals(broker));
+      others = others.stream().filter(this::mayLead).findFirst().map(List::of).orElse(others);
+    }
+    isr = others.isEmpty() ? isr : others;
+    return this;
+  }
+
   /** Elects the preferred replica if possible, even if the current leader is available. */
   NextPartitionRegistration preferredFirst() {
     preferredFirst = true;
@@ -98,19 +129,20 @@ final class NextPartitionRegistration {
   /** Returns the next registration, or empty if nothing changes. */
   Optional<PartitionRegistration> decide() {
     dropUnavailable();
+    replaceUnavailableIsr();
     completeReassignment();
     BrokerId leader = elect();
-    if (leader != null && !isr.contains(leader)) {
-      isr = List.of(leader);
-    }
     if (isr.isEmpty()) {
       // A reassignment removed all in-sync replicas, which callers allow only with unclean
       // elections. The ISR must not be empty, so the first remaining replica becomes its member.
       isr = replicas.subList(0, 1);
+      complete = List.of();
     }
+    List<BrokerId> eligible = eligibleLeaders();
     boolean same =
         replicas.equals(before.replicas())
             && new HashSet<>(isr).equals(new HashSet<>(before.isr()))
+            && eligible.equals(before.eligibleLeaders())
             && adding.equals(before.addingReplicas())
             && removing.equals(before.removingReplicas())
             && offline.equals(before.offlineReplicas())
@@ -120,8 +152,21 @@ final class NextPartitionRegistration {
         : Optional.of(
             before
                 .next(replicas, isr, adding, removing, leader)
-                .withOfflineReplicas(
+                .with(
+                    eligible,
                     offline.stream().filter(one -> replicas.contains(one.broker())).toList()));
+  }
+
+  /** A broker that is not registered may return with any disk. */
+  private List<BrokerId> eligibleLeaders() {
+    return isr.size() >= Math.min(minInSyncReplicas, replicas.size())
+        ? List.of()
+        : only(
+            replicas,
+            id ->
+                complete.contains(id)
+                    && !isr.contains(id)
+                    && BrokersImage.of(image).find(id) != null);
   }
 
   private boolean mayLead(BrokerId replica) {
@@ -133,10 +178,25 @@ final class NextPartitionRegistration {
   }
 
   private void dropUnavailable() {
-    List<BrokerId> eligible = only(isr, this::mayLead);
-    List<BrokerId> remaining = eligible.isEmpty() ? only(isr, this::isOnline) : eligible;
+    List<BrokerId> able = only(isr, this::mayLead);
+    List<BrokerId> remaining = able.isEmpty() ? only(isr, this::isOnline) : able;
     if (!remaining.isEmpty()) {
       isr = remaining;
+    }
+  }
+
+  private void replaceUnavailableIsr() {
+    if (isr.stream().anyMatch(this::isOnline)) {
+      return;
+    }
+    List<BrokerId> candidates = new ArrayList<>(only(replicas, complete::contains));
+    if (uncleanAllowed) {
+      candidates.addAll(byRecords());
+    }
+    List<BrokerId> able = only(candidates, this::mayLead);
+    if (!able.isEmpty()) {
+      isr = able.subList(0, 1);
+      complete = complete.containsAll(isr) ? complete : List.of();
     }
   }
 
@@ -155,28 +215,28 @@ final class NextPartitionRegistration {
 
   private @Nullable BrokerId elect() {
     BrokerId leader = before.leader();
-    List<BrokerId> eligible = only(replicas, id -> isr.contains(id) && mayLead(id));
-    if (preferredFirst && eligible.contains(replicas.get(0))) {
+    List<BrokerId> able = only(replicas, id -> isr.contains(id) && mayLead(id));
+    if (preferredFirst && able.contains(replicas.get(0))) {
       return replicas.get(0);
     }
-    if (leader != null && eligible.contains(leader)) {
+    if (leader != null && able.contains(leader)) {
       return leader;
     }
-    if (!eligible.isEmpty()) {
-      return eligible.get(0);
+    if (!able.isEmpty()) {
+      return able.get(0);
     }
     List<BrokerId> leaving = only(replicas, id -> isr.contains(id) && isOnline(id));
-    if (!leaving.isEmpty()) {
-      return leader != null && leaving.contains(leader) ? leader : leaving.get(0);
+    if (leaving.isEmpty()) {
+      return null;
     }
-    return uncleanAllowed ? electUncleanly() : null;
+    return leader != null && leaving.contains(leader) ? leader : leaving.get(0);
   }
 
-  // Added replicas come last, because they have the fewest records.
-  private @Nullable BrokerId electUncleanly() {
-    List<BrokerId> candidates = new ArrayList<>(only(replicas, id -> !adding.contains(id)));
-    candidates.addAll(adding);
-    return candidates.stream().filter(this::mayLead).findFirst().orElse(null);
+  /** The replicas; added ones come last, because they have the fewest records. */
+  private List<BrokerId> byRecords() {
+    List<BrokerId> ordered = new ArrayList<>(only(replicas, id -> !adding.contains(id)));
+    ordered.addAll(adding);
+    return ordered;
   }
 
   private static List<BrokerId> only(List<BrokerId> ids, Predicate<BrokerId> condition) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicas, ISR and leader of a partition, as in Kafka's class of the same name. The
  * constructor checks the invariants: replicas are distinct and not empty; the ISR is a subset of
- * the replicas; the leader, if any, is in the ISR; added and removed replicas are disjoint subsets
- * of the replicas.
+ * the replicas; the leader, if any, is in the ISR; eligible leaders are replicas outside of it;
+ * added and removed replicas are disjoint subsets of the replicas.
  *
  * <p>The names of the stored fields are short, because there can be very many partitions.
  *
@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the brokers with a replica; the first one is the preferred leader
  * @param isr the in-sync replicas; never empty, because the last one stays even while it is
  *     unavailable
+ * @param eligibleLeaders replicas that left the ISR when it became smaller than {@code
+ *     min.insync.replicas} (KIP-966). They have all committed records, because the leader commits
+ *     none while there are some
  * @param addingReplicas replicas added by the reassignment, which completes when they are in sync
  * @param removingReplicas replicas to be removed when the reassignment completes
  * @param leader null while no in-sync replica is available
@@ -37,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public record PartitionRegistration(
     @Stored("r") List<BrokerId> replicas,
     @Stored("i") List<BrokerId> isr,
+    @Stored(value = "g", omittedIfEmpty = true) List<BrokerId> eligibleLeaders,
     @Stored(value = "a", omittedIfEmpty = true) List<BrokerId> addingReplicas,
     @Stored(value = "m", omittedIfEmpty = true) List<BrokerId> removingReplicas,
     @Stored("l") @Nullable BrokerId leader,
@@ -44,7 +48,7 @@ public record PartitionRegistration(
     @Stored("p") int partitionEpoch,
     @Stored(value = "o", omittedIfEmpty = true) List<OfflineReplica> offlineReplicas) {
   /** The maximum size of field names, leader and epochs. */
-  private static final int STORED_BYTES_MAX = 48;
+  private static final int STORED_BYTES_MAX = 52;
 
   private static final int OFFLINE_REPLICA_BYTES_MAX = 24;
 
@@ -52,6 +56,7 @@ public record PartitionRegistration(
     offlineReplicas = List.copyOf(offlineReplicas);
     replicas = List.copyOf(replicas);
     isr = List.copyOf(isr);
+    eligibleLeaders = List.copyOf(eligibleLeaders);
     addingReplicas = List.copyOf(addingReplicas);
     removingReplicas = List.copyOf(removingReplicas);
     require(!replicas.isEmpty(), "no replicas", replicas, isr);
@@ -65,6 +70,11 @@ public record PartitionRegistration(
         isr);
     require(
         leader == null || isr.contains(leader), "a leader that is not in the ISR", replicas, isr);
+    require(
+        replicas.containsAll(eligibleLeaders) && Collections.disjoint(eligibleLeaders, isr),
+        "an eligible leader that is no replica, or is in the ISR",
+        replicas,
+        isr);
     require(
         replicas.containsAll(addingReplicas) && replicas.containsAll(removingReplicas),
         "added or removed brokers that are no replicas",
@@ -96,7 +106,7 @@ public record PartitionRegistration(
     this(replicas, isr, List.of(), List.of(), leader, leaderEpoch, partitionEpoch);
   }
 
-  /** Creates the registration of a partition without offline replicas. */
+  /** Creates the registration of a partition without eligible leaders and offline replicas. */
   public PartitionRegistration(
       List<BrokerId> replicas,
       List<BrokerId> isr,
@@ -108,6 +118,7 @@ public record PartitionRegistration(
     this(
         replicas,
         isr,
+        List.of(),
         addingReplicas,
         removingReplicas,
         leader,
@@ -130,8 +141,8 @@ public record PartitionRegistration(
   }
 
   /**
-   * The next registration. Increases the partition epoch, and the leader epoch if the leader
-   * changes or a replica is removed.
+   * The next registration, without eligible leaders. Increases the partition epoch, and the leader
+   * epoch if the leader changes or a replica is removed.
    */
   public PartitionRegistration next(
       List<BrokerId> nextReplicas,
@@ -144,6 +155,7 @@ public record PartitionRegistration(
     return new PartitionRegistration(
         nextReplicas,
         nextIsr,
+        List.of(),
         nextAdding,
         nextRemoving,
         nextLeader,
@@ -154,18 +166,29 @@ public record PartitionRegistration(
 
   /** The same registration with other offline replicas. */
   public PartitionRegistration withOfflineReplicas(List<OfflineReplica> offline) {
-    if (offline.equals(offlineReplicas)) {
+    return with(eligibleLeaders, offline);
+  }
+
+  /** The same registration with other eligible leaders and offline replicas. */
+  PartitionRegistration with(List<BrokerId> eligible, List<OfflineReplica> offline) {
+    if (eligible.equals(eligibleLeaders) && offline.equals(offlineReplicas)) {
       return this;
     }
     return new PartitionRegistration(
         replicas,
         isr,
+        eligible,
         addingReplicas,
         removingReplicas,
         leader,
         leaderEpoch,
         partitionEpoch,
         offline);
+  }
+
+  /** Whether the replica has all committed records, and so can be elected without a loss. */
+  public boolean isComplete(BrokerId replica) {
+    return isr.contains(replica) || eligibleLeaders.contains(replica);
   }
 
   /** Whether a reassignment is in progress. */
@@ -203,7 +226,12 @@ public record PartitionRegistration(
 
   /** An upper bound of the size in the journal. */
   long storedBytesMax() {
-    int ids = replicas.size() + isr.size() + addingReplicas.size() + removingReplicas.size();
+    int ids =
+        replicas.size()
+            + isr.size()
+            + eligibleLeaders.size()
+            + addingReplicas.size()
+            + removingReplicas.size();
     return STORED_BYTES_MAX
         + (long) CborFields.NUMBER_BYTES_MAX * ids
         + (long) OFFLINE_REPLICA_BYTES_MAX * offlineReplicas.size();

@@ -112,16 +112,13 @@ final class Reassignments {
     List<BrokerId> removing = without(origin, target);
     List<BrokerId> replicas = new ArrayList<>(target);
     replicas.addAll(removing);
-    boolean unclean = election.uncleanAllowed(topic);
-    if (!unclean && Collections.disjoint(before.isr(), replicas)) {
+    if (!election.uncleanAllowed(topic) && Collections.disjoint(before.isr(), replicas)) {
       throw new WireException(
           ErrorCode.INVALID_REPLICA_ASSIGNMENT,
           "Unable to revert partition assignment for %s:%d because it would require an unclean leader election."
               .formatted(wanted.partition().topic(), wanted.partition().partition()));
     }
-    return new NextPartitionRegistration(image, before)
-        .withReplicas(replicas, adding, removing)
-        .uncleanAllowed(unclean);
+    return election.next(image, topic, before).withReplicas(replicas, adding, removing);
   }
 
   private static void checkFactor(

@@ -3,6 +3,7 @@ package dev.ritsem.metadata.topic;
 import dev.ritsem.metadata.broker.BrokerControl;
 import dev.ritsem.metadata.broker.BrokerPartitionChanges;
 import dev.ritsem.metadata.broker.BrokerRegistration;
+import dev.ritsem.metadata.broker.RecordLoss;
 import dev.ritsem.metadata.controller.ControllerResult;
 import dev.ritsem.metadata.controller.ControllerSettings;
 import dev.ritsem.metadata.controller.Decisions;
@@ -25,6 +26,7 @@ import dev.ritsem.metadata.topic.TopicRequest.ReportOnlineReplicas;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.model.TopicPartition;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -38,6 +40,11 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
 
   /** Elects leaders for partitions without one, if configs now allow an unclean election. */
   static final String ELECT_LEADERLESS = "elect-leaderless";
+
+  /** Removes eligible leaders after the brokers' default of min.insync.replicas was lowered. */
+  static final String FOLLOW_MIN_ISR = "follow-min-isr";
+
+  private static final Duration FOLLOW_MIN_ISR_INTERVAL = Duration.ofSeconds(5);
 
   private final ControllerSettings settings;
   private final MutationQuotas mutations;
@@ -144,9 +151,10 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
     if (altered.events().isEmpty()) {
       return altered;
     }
-    // The new configs may allow unclean elections.
+    // The new configs may allow unclean elections, or a smaller ISR.
     List<MetadataEvent> events = new ArrayList<>(altered.events());
     events.addAll(electLeaderless(image.applyAll(events)));
+    events.addAll(followMinIsr(image.applyAll(events)));
     return new ControllerResult<>(events, altered.reply());
   }
 
@@ -193,7 +201,12 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
     periodic.add(
         new Periodic(
             ELECT_LEADERLESS, settings.elections().leaderlessInterval(), this::electLeaderless));
+    periodic.add(new Periodic(FOLLOW_MIN_ISR, FOLLOW_MIN_ISR_INTERVAL, this::followMinIsr));
     return periodic;
+  }
+
+  private List<MetadataEvent> followMinIsr(ClusterImage image) {
+    return PartitionChanges.events(election.afterLowerMinimum(image));
   }
 
   private List<MetadataEvent> electLeaderless(ClusterImage image) {
@@ -204,6 +217,13 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
   @Override
   public List<MetadataEvent> afterChangeOf(ClusterImage image, Set<BrokerId> brokers) {
     return PartitionChanges.events(election.afterChangeOf(image, brokers));
+  }
+
+  @Override
+  public List<MetadataEvent> afterRestartOf(ClusterImage image, BrokerId broker, RecordLoss loss) {
+    return loss == RecordLoss.NONE
+        ? afterChangeOf(image, Set.of(broker))
+        : PartitionChanges.events(election.afterLossOn(image, broker, loss));
   }
 
   @Override

@@ -409,7 +409,8 @@ public final class ClusteredControl implements NodeControl {
   }
 
   @Override
-  public CompletionStage<Done> register(String clusterId, List<Endpoint> endpoints) {
+  public CompletionStage<Done> register(
+      String clusterId, List<Endpoint> endpoints, long previousBrokerEpoch) {
     return session
         .register(
             new RegisterBroker(
@@ -419,7 +420,9 @@ public final class ClusteredControl implements NodeControl {
                 endpoints.stream().map(this::withHost).toList(),
                 parts.settings().optional(NodeSettings.BROKER_RACK).orElse(null),
                 RegisteredLogDir.of(
-                    NodeSettings.logDirectories(parts.settings()), parts.settings())))
+                    NodeSettings.logDirectories(parts.settings()), parts.settings()),
+                previousBrokerEpoch,
+                parts.directories().clusterId().isEmpty()))
         .thenApply(registration -> Done.getInstance());
   }
 

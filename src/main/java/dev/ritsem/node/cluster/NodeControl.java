@@ -57,8 +57,10 @@ public interface NodeControl {
    * Registers the node as a fenced broker.
    *
    * @param endpoints of its listeners
+   * @param previousBrokerEpoch in which its logs were closed in order; -1 if they may lack records
    */
-  CompletionStage<Done> register(String clusterId, List<Endpoint> endpoints);
+  CompletionStage<Done> register(
+      String clusterId, List<Endpoint> endpoints, long previousBrokerEpoch);
 
   /**
    * Reports that the logs are open; completes when the broker may lead and is visible to clients.

@@ -176,7 +176,8 @@ public final class StandaloneControl implements NodeControl {
   }
 
   @Override
-  public CompletionStage<Done> register(String clusterId, List<Endpoint> endpoints) {
+  public CompletionStage<Done> register(
+      String clusterId, List<Endpoint> endpoints, long previousBrokerEpoch) {
     return controller
         .ask(
             new RegisterBroker(
@@ -185,7 +186,9 @@ public final class StandaloneControl implements NodeControl {
                 ids.nextUuid(),
                 endpoints,
                 settings.optional(NodeSettings.BROKER_RACK).orElse(null),
-                RegisteredLogDir.of(NodeSettings.logDirectories(settings), settings)))
+                RegisteredLogDir.of(NodeSettings.logDirectories(settings), settings),
+                previousBrokerEpoch,
+                /* newDirectories= */ false))
         .thenApply(
             registration -> {
               brokerEpoch = registration.epoch();

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,6 +82,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
       Clock clock,
       Executor blockingIo,
       CompletableFuture<Done> ready,
+      LongSupplier brokerEpoch,
       ActorRef<ReplicaSupervisor.Command> supervisor) {}
 
   private final Parts parts;
@@ -214,7 +216,11 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
           directory.removeDeleted(
               here.stream().map(PartitionHandle::log).filter(Objects::nonNull).toList(),
               parts.settings().get().get(LogSettings.STRAY_RETENTION_MS));
-      case CLOSE -> directory.close(logs, last != null && areAllClosed(here, last.closedCleanly()));
+      case CLOSE ->
+          directory.close(
+              logs,
+              last != null && areAllClosed(here, last.closedCleanly()),
+              parts.brokerEpoch().getAsLong());
       case HIGH_WATERMARKS -> write(Checkpoint.HIGH_WATERMARKS, directory, here, logs);
       case RECOVERY_POINTS -> write(Checkpoint.RECOVERY_POINTS, directory, here, logs);
       case LOG_START_OFFSETS -> write(Checkpoint.LOG_START_OFFSETS, directory, here, logs);

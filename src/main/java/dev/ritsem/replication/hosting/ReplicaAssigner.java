@@ -165,16 +165,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     if (registration.isLedBy(parts.self())) {
       replica.partition().assignedToLead(new LeaderEpoch(registration.leaderEpoch()));
     }
-    replica.tell(new PartitionReplica.Assign(assignmentOf(registration), config));
-  }
-
-  private static Assignment assignmentOf(PartitionRegistration registration) {
-    return new Assignment(
-        registration.leader(),
-        new LeaderEpoch(registration.leaderEpoch()),
-        registration.partitionEpoch(),
-        registration.replicas(),
-        registration.isr());
+    replica.tell(new PartitionReplica.Assign(Assignment.of(registration), config));
   }
 
   /** Whether the replica needs no actor yet: see {@link IdleReplicas}. */
@@ -188,7 +179,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       idle.add(newHandle(id, config), log);
     }
     boolean isOutdated = registration.isLedBy(parts.self()) && !isCurrentRegistration();
-    return idle.follow(id, isOutdated ? null : assignmentOf(registration), config);
+    return idle.follow(id, isOutdated ? null : Assignment.of(registration), config);
   }
 
   private PartitionHandle newHandle(TopicIdPartition id, LogConfig config) {

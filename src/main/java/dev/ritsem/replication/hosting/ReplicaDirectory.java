@@ -507,9 +507,9 @@ final class ReplicaDirectory implements LogHome {
    * @param logs the logs of this directory that were closed cleanly
    * @param allClosed whether these are all logs; otherwise the next start must check the others
    */
-  void close(Collection<Checkpointed> logs, boolean allClosed) {
+  void close(Collection<Checkpointed> logs, boolean allClosed, long brokerEpoch) {
     if (allClosed && !failed) {
-      directory.closeCleanly(logs);
+      directory.closeCleanly(logs, brokerEpoch);
     } else {
       directory.close();
     }

@@ -182,6 +182,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
                     node.leading().clock(),
                     parts.blockingIo(),
                     parts.ready(),
+                    parts.brokerEpoch(),
                     context.getSelf())),
             "directories");
     this.offline =

@@ -54,6 +54,9 @@ final class LeaderCore<T> {
   /** Committed by the controller. Always contains this broker. */
   private Set<BrokerId> isr;
 
+  /** Whether replicas outside of the ISR can be elected; they would lack what is committed now. */
+  private boolean hasEligibleLeaders;
+
   /** The proposal in flight; null if there is none. */
   private @Nullable Set<BrokerId> proposed;
 
@@ -124,6 +127,7 @@ final class LeaderCore<T> {
     leaderEpoch = committed.leaderEpoch();
     partitionEpoch = committed.partitionEpoch();
     isr = Set.copyOf(committed.isr());
+    hasEligibleLeaders = committed.hasEligibleLeaders();
     proposed = null;
     proposeNotBeforeMs = nowMs;
     epochStart = logEnd;
@@ -181,8 +185,9 @@ final class LeaderCore<T> {
     advance();
   }
 
+  /** The controller's min.insync.replicas may be higher, or have changed at another moment. */
   private boolean lacksReplicas() {
-    return isr.size() < requiredInSyncReplicas();
+    return hasEligibleLeaders || isr.size() < requiredInSyncReplicas();
   }
 
   /**
@@ -361,6 +366,7 @@ final class LeaderCore<T> {
     requireSelf(committed);
     partitionEpoch = committed.partitionEpoch();
     isr = Set.copyOf(committed.isr());
+    hasEligibleLeaders = committed.hasEligibleLeaders();
     proposed = null;
     followersAre(committed, nowMs);
     recount();

@@ -393,12 +393,7 @@ public final class LeaderReplica implements ReplicaRole {
     switch (result.error()) {
       case NONE -> {
         if (committed != null && committed.isLedBy(node.self())) {
-          isrCommitted(
-              new LeaderAndIsr(
-                  new LeaderEpoch(committed.leaderEpoch()),
-                  committed.partitionEpoch(),
-                  committed.replicas(),
-                  committed.isr()));
+          isrCommitted(LeaderAndIsr.of(committed));
         }
       }
       case INELIGIBLE_REPLICA, INVALID_REQUEST -> {

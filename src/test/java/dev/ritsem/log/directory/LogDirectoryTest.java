@@ -260,12 +260,15 @@ class LogDirectoryTest {
   void aCleanShutdownIsReportedOnce() {
     LogDirectory first = open();
     assertThat(first.cleanShutdown()).isFalse();
-    first.closeCleanly(List.of());
+    first.closeCleanly(List.of(), 1);
 
     LogDirectory second = open();
     assertThat(second.cleanShutdown()).isTrue();
+    assertThat(second.previousBrokerEpoch()).isEqualTo(1);
     second.close();
-    assertThat(open().cleanShutdown()).isFalse();
+    LogDirectory third = open();
+    assertThat(third.cleanShutdown()).isFalse();
+    assertThat(third.previousBrokerEpoch()).isEqualTo(-1);
   }
 
   @Test
@@ -276,7 +279,7 @@ class LogDirectoryTest {
     log.advanceHighWatermark(2);
     log.deleteRecordsBefore(1);
     log.close();
-    directory.closeCleanly(List.of(log));
+    directory.closeCleanly(List.of(log), 1);
 
     assertThat(text("recovery-point-offset-checkpoint"))
         .isEqualTo("0\n2\na-b 7 3\n#crc32c 0 506871556\n");
@@ -310,7 +313,7 @@ class LogDirectoryTest {
     Log log = log(directory);
     log.appendAsLeader(TestBatches.of(1, "a"), 0);
     log.close();
-    directory.closeCleanly(List.of(log));
+    directory.closeCleanly(List.of(log), 1);
     disk.put(
         DATA.resolve("recovery-point-offset-checkpoint"),
         "0\n2\na-b 7 1\n".getBytes(StandardCharsets.UTF_8));

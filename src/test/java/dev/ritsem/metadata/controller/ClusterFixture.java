@@ -12,6 +12,7 @@ import dev.ritsem.metadata.broker.BrokerRequest.UnfenceBroker;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.broker.Endpoint;
 import dev.ritsem.metadata.broker.HeartbeatReply;
+import dev.ritsem.metadata.broker.RecordLoss;
 import dev.ritsem.metadata.broker.RegisteredLogDir;
 import dev.ritsem.metadata.config.DynamicBrokerSettings;
 import dev.ritsem.metadata.image.ClusterImage;
@@ -127,6 +128,22 @@ public final class ClusterFixture {
                 List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "b" + id, 9092)),
                 rack,
                 List.of(new RegisteredLogDir("/a", false), new RegisteredLogDir("/b", false)))));
+  }
+
+  /** The decision on a new incarnation of a broker, which may be unknown. */
+  public ControllerResult<BrokerRegistration> restarted(int id, RecordLoss loss) {
+    BrokerRegistration before = BrokersImage.of(image).find(new BrokerId(id));
+    return core.decide(
+        image,
+        new RegisterBroker(
+            new BrokerId(id),
+            CLUSTER_ID,
+            ids.nextUuid(),
+            List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "b" + id, 9092)),
+            null,
+            List.of(),
+            before != null && loss == RecordLoss.NONE ? before.epoch() : -1,
+            loss == RecordLoss.ALL));
   }
 
   public BrokerRegistration start(int id, @Nullable String rack) {

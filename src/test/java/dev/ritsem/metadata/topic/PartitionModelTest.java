@@ -8,6 +8,7 @@ import dev.ritsem.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.metadata.broker.BrokerRequest.UnregisterBroker;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.broker.HeartbeatReply;
+import dev.ritsem.metadata.broker.RecordLoss;
 import dev.ritsem.metadata.controller.ClusterFixture;
 import dev.ritsem.metadata.controller.ControllerResult;
 import dev.ritsem.metadata.image.ClusterImage;
@@ -35,7 +36,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Brokers start, stop, restart, leave and lose log directories while leaders propose ISRs, replicas
  * are reassigned, leaders are elected, and controllers are replaced during their commits. The test
- * knows which replicas have all acknowledged records; every leader must be one of them.
+ * knows which replicas have all acknowledged records; every leader must be one of them. A broker
+ * that crashes loses records, unless no other replica is known to have them.
  */
 class PartitionModelTest {
   private static final int SEEDS = 300;
@@ -65,6 +67,8 @@ class PartitionModelTest {
       }
       cluster.created("a", 3, 3);
       cluster.created("b", 2, 2);
+      cluster.create(new NewTopic("d", 3, 3, Map.of("min.insync.replicas", "2")));
+      cluster.create(new NewTopic("e", 2, 4, Map.of("min.insync.replicas", "3")));
       cluster.created("c", 1, 1);
       for (TopicPartition partition : partitions()) {
         complete.put(partition, new HashSet<>(registration(partition).isr()));
@@ -84,7 +88,7 @@ class PartitionModelTest {
       BrokerId id = new BrokerId(random.nextInt(BROKERS));
       BrokerRegistration broker = BrokersImage.of(cluster.image).find(id);
       switch (random.nextInt(15)) {
-        case 0 -> cluster.register(id.value(), null);
+        case 0 -> restart(id, broker != null && random.nextBoolean());
         case 1, 2, 3, 4 -> heartbeat(broker, false);
         case 5 -> heartbeat(broker, true);
         case 6, 7 -> {
@@ -105,6 +109,22 @@ class PartitionModelTest {
             commit(
                 cluster.core.decide(cluster.image, new ElectLeaders(ElectionType.PREFERRED, null)));
           }
+        }
+      }
+    }
+
+    private void restart(BrokerId id, boolean crashed) {
+      ClusterImage before = cluster.image;
+      // Without a response the broker has not started.
+      if (commit(cluster.restarted(id.value(), crashed ? RecordLoss.SOME : RecordLoss.NONE)) == null
+          || !crashed) {
+        return;
+      }
+      for (TopicPartition partition : partitions()) {
+        PartitionRegistration known =
+            Objects.requireNonNull(TopicsImage.of(before).partition(partition));
+        if (!known.isr().equals(List.of(id)) || !known.eligibleLeaders().isEmpty()) {
+          complete(partition).remove(id);
         }
       }
     }
@@ -164,7 +184,7 @@ class PartitionModelTest {
     private void acknowledge() {
       TopicPartition partition = pick(partitions());
       PartitionRegistration now = registration(partition);
-      if (now.leader() != null) {
+      if (now.leader() != null && now.eligibleLeaders().isEmpty()) {
         complete.put(partition, new HashSet<>(now.isr()));
       }
     }
@@ -232,7 +252,8 @@ class PartitionModelTest {
         BrokerId leader = now.leader();
         assertThat(complete(partition))
             .as("%s is in sync: %s", partition, now)
-            .containsAll(now.isr());
+            .containsAll(now.isr())
+            .containsAll(now.eligibleLeaders());
         if (leader != null) {
           assertThat(now.isOnline(leader, BrokersImage.of(cluster.image)))
               .as("who leads can do so")
@@ -244,6 +265,7 @@ class PartitionModelTest {
           assertThat(now.isr())
               .as("somebody could lead")
               .noneMatch(id -> now.isOnline(id, BrokersImage.of(cluster.image)));
+          assertThat(now.eligibleLeaders()).noneMatch(id -> mayLead(now, id));
         }
         assertThat(
                 now.reassigning()

@@ -339,7 +339,7 @@ class ReplicaDirectoryTest {
     Log log = open(home, topicId);
     log.appendAsLeader(Batches.of("old"), 0);
     log.close();
-    directory.closeCleanly(List.of(log));
+    directory.closeCleanly(List.of(log), 1);
   }
 
   private static Log open(ReplicaDirectory home, TopicId topicId) {

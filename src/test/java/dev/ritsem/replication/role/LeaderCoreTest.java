@@ -221,6 +221,18 @@ class LeaderCoreTest {
   }
 
   @Test
+  void nothingIsCommittedWhileTheControllerHasEligibleLeaders() {
+    LeaderCore<String> core = leader(List.of(SELF, SECOND), 1);
+    core.isrCommitted(new LeaderAndIsr(EPOCH, 1, REPLICAS, List.of(SELF), true), 0);
+    append(core, 5, 0);
+    assertThat(core.highWatermark()).isZero();
+    assertThat(core.admits(ALL)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+
+    commit(core, 2, SELF);
+    assertThat(core.highWatermark()).isEqualTo(5);
+  }
+
+  @Test
   void minInSyncReplicasIsLimitedByTheReplicationFactor() {
     LeaderCore<String> alone =
         new LeaderCore<>(

@@ -185,7 +185,7 @@ public final class DescribeTopicPartitionsHandler
           .setLeaderEpoch(partition.leaderEpoch())
           .setReplicaNodes(ids(partition.replicas()))
           .setIsrNodes(ids(partition.isr()))
-          .setEligibleLeaderReplicas(List.of())
+          .setEligibleLeaderReplicas(ids(partition.eligibleLeaders()))
           .setLastKnownElr(List.of())
           .setOfflineReplicas(
               ids(

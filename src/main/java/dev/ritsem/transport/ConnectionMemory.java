@@ -29,6 +29,10 @@ public final class ConnectionMemory {
   private boolean waits = true;
 
   private long requestBytes;
+
+  /** The part of them that belongs to an incomplete frame. */
+  private long incompleteBytes;
+
   private long unreadBytes;
   private long waitingBytes;
   private boolean ended;
@@ -68,7 +72,9 @@ public final class ConnectionMemory {
     replaceClaim(held);
     if (!ended && !share.belongsTo(owner)) {
       Share next = requests.join(owner);
+      next.countIncomplete(incompleteBytes);
       next.reserve(requestBytes);
+      share.countIncomplete(-incompleteBytes);
       share.release(requestBytes);
       share.leave();
       share = next;
@@ -104,6 +110,20 @@ public final class ConnectionMemory {
   public void release(long less) {
     changeRequests(-less);
     share.release(less);
+  }
+
+  void reserveIncomplete(long more) {
+    incompleteBytes += more;
+    share.countIncomplete(more);
+    reserve(more);
+  }
+
+  /** The frame is complete, or given up. */
+  void releaseIncomplete() {
+    long less = incompleteBytes;
+    incompleteBytes = 0;
+    share.countIncomplete(-less);
+    release(less);
   }
 
   private void changeRequests(long more) {

@@ -167,7 +167,7 @@ public final class FrameAssembler {
       backlog = null;
     }
     if (partial != null) {
-      memory.release(partial.capacity());
+      memory.releaseIncomplete();
       partial.release();
       partial = null;
     }
@@ -225,7 +225,7 @@ public final class FrameAssembler {
     }
     int capacity = memory.isShort() ? READ_BYTES_MIN : firstBytes;
     ByteBuf frame = bytes.alloc().directBuffer(Math.min(length, capacity), length);
-    memory.reserve(frame.capacity());
+    memory.reserveIncomplete(frame.capacity());
     partial = frame;
     partialLength = length;
   }
@@ -243,7 +243,7 @@ public final class FrameAssembler {
       return;
     }
     partial = null;
-    memory.release(frame.capacity());
+    memory.releaseIncomplete();
     firstBytes = Math.max(firstBytes, Math.min(partialLength, PROVEN_BYTES_MAX));
     try {
       receiver.onFrame(frame, 0, partialLength);
@@ -262,7 +262,7 @@ public final class FrameAssembler {
     }
     int capacity = (int) Math.min(partialLength, 4L * frame.capacity());
     ByteBuf larger = frame.alloc().directBuffer(capacity, partialLength);
-    memory.reserve(capacity - frame.capacity());
+    memory.reserveIncomplete(capacity - frame.capacity());
     larger.writeBytes(frame);
     frame.release();
     partial = larger;

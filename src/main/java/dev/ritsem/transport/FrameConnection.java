@@ -316,8 +316,9 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
   @Override
   public void onFrame(ByteBuf holder, int start, int length) {
     frameStartNanos = 0;
-    memory.frameEnded(this);
     receiver.onFrame(holder, start, length);
+    // Now the request counts, for the decision whether another connection may finish its frame.
+    memory.frameEnded(this);
   }
 
   private void adaptReading() {

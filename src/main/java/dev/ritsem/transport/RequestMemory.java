@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A share may be full of incomplete frames. To avoid a deadlock, one of its connections at a
  * time may continue until its frame is complete; if the whole memory is full, one connection of the
- * node. So the reserved memory exceeds the limit by at most one frame and the bytes that
- * connections were reading at that moment.
+ * node. The next one continues only when complete requests alone leave room. So the reserved memory
+ * stays below twice the sum of the limit and a frame, and the bytes that connections were reading
+ * at that moment.
  *
  * <p>Thread-safe.
  */
@@ -32,6 +33,10 @@ public final class RequestMemory {
 
   private final long limitBytes;
   private final AtomicLong reservedBytes = new AtomicLong();
+
+  /** The part of the reserved bytes that belongs to incomplete frames. */
+  private final AtomicLong incompleteBytes = new AtomicLong();
+
   private final AtomicReference<@Nullable Paused> favoured = new AtomicReference<>();
 
   /** Those with connections or reserved bytes. */
@@ -44,6 +49,7 @@ public final class RequestMemory {
   public final class Share {
     private final Object owner;
     private final AtomicLong reservedBytes = new AtomicLong();
+    private final AtomicLong incompleteBytes = new AtomicLong();
     private final AtomicReference<@Nullable Paused> favoured = new AtomicReference<>();
     private final ConcurrentLinkedQueue<Paused> paused = new ConcurrentLinkedQueue<>();
 
@@ -79,11 +85,35 @@ public final class RequestMemory {
       return reservedBytes.get() < limitBytes - RequestMemory.this.reservedBytes.get();
     }
 
-    /** The node's favoured connection stays so: that of its share may be waiting for it. */
     private boolean mayFinish(Paused connection) {
       AtomicReference<@Nullable Paused> ofNode = RequestMemory.this.favoured;
-      boolean isFull = RequestMemory.this.reservedBytes.get() >= limitBytes;
-      return favours(isFull || ofNode.get() == connection ? ofNode : favoured, connection);
+      // The node's favoured connection stays so: that of its share may be waiting for it.
+      if (ofNode.get() == connection || (!isFull() && favoured.get() == connection)) {
+        return true;
+      }
+      AtomicReference<@Nullable Paused> vacant = vacantFavour();
+      return vacant != null && vacant.compareAndSet(null, connection);
+    }
+
+    /**
+     * The favour that a connection can take now; null while the end of a request or frame is
+     * awaited.
+     */
+    private @Nullable AtomicReference<@Nullable Paused> vacantFavour() {
+      long all = RequestMemory.this.reservedBytes.get();
+      boolean full = all >= limitBytes;
+      long incomplete = full ? RequestMemory.this.incompleteBytes.get() : incompleteBytes.get();
+      long ownComplete = full ? 0 : reservedBytes.get() - incomplete;
+      AtomicReference<@Nullable Paused> favour = full ? RequestMemory.this.favoured : favoured;
+      return favour.get() == null && ownComplete < limitBytes - (all - incomplete) ? favour : null;
+    }
+
+    /**
+     * So many of the reserved bytes more, or less if it is negative, belong to incomplete frames.
+     */
+    void countIncomplete(long more) {
+      incompleteBytes.addAndGet(more);
+      RequestMemory.this.incompleteBytes.addAndGet(more);
     }
 
     void reserve(long bytes) {
@@ -95,11 +125,12 @@ public final class RequestMemory {
       if (bytes == 0) {
         return;
       }
-      RequestMemory.this.reservedBytes.addAndGet(-bytes);
+      long before = RequestMemory.this.reservedBytes.getAndAdd(-bytes);
       if (reservedBytes.addAndGet(-bytes) == 0 && connections.get() == 0) {
         forgetUnused(owner);
       }
-      resumeWaiting(false);
+      // Below the limit the favoured connections of the shares continue.
+      resumeWaiting(before >= limitBytes && before - bytes < limitBytes);
     }
 
     /** The connection's frame is complete, or the connection is closed. */
@@ -159,8 +190,8 @@ public final class RequestMemory {
     shares.computeIfPresent(owner, (key, share) -> share.isUnused() ? null : share);
   }
 
-  private static boolean favours(AtomicReference<@Nullable Paused> one, Paused connection) {
-    return one.get() == connection || one.compareAndSet(null, connection);
+  private boolean isFull() {
+    return reservedBytes.get() >= limitBytes;
   }
 
   private static boolean ends(AtomicReference<@Nullable Paused> one, Paused connection) {
@@ -177,7 +208,9 @@ public final class RequestMemory {
   private void resumeWaiting(boolean all) {
     if (!waiting.isEmpty()) {
       for (Share share : waiting) {
-        if (all || share.hasRoom()) {
+        if (all
+            || share.hasRoom()
+            || (share.incompleteBytes.get() > 0 && share.vacantFavour() != null)) {
           share.resumeAll();
         }
       }

@@ -16,6 +16,11 @@ class RequestMemoryTest {
     return () -> resumed.add(name);
   }
 
+  private static void beginFrame(Share share, long bytes) {
+    share.countIncomplete(bytes);
+    share.reserve(bytes);
+  }
+
   @Test
   void anOwnerMayHaveAsMuchAsIsFree() {
     Share greedy = memory.join("greedy");
@@ -47,11 +52,11 @@ class RequestMemoryTest {
   void oneFrameOfEachOwnerMayBeFinished() {
     Share greedy = memory.join("greedy");
     Paused first = connection("first");
-    greedy.reserve(60);
+    beginFrame(greedy, 60);
     assertThat(greedy.mayRead(first, true)).isTrue();
     assertThat(greedy.mayRead(connection("second"), true)).isFalse();
     Share other = memory.join("other");
-    other.reserve(30);
+    beginFrame(other, 30);
     assertThat(other.mayRead(connection("third"), true)).isTrue();
 
     greedy.frameEnded(first);
@@ -62,7 +67,7 @@ class RequestMemoryTest {
   void ifAllIsUsedOneFrameOfTheNodeMayBeFinished() {
     Share greedy = memory.join("greedy");
     Share other = memory.join("other");
-    greedy.reserve(100);
+    beginFrame(greedy, 100);
     Paused first = connection("first");
     assertThat(greedy.mayRead(first, true)).isTrue();
     assertThat(other.mayRead(connection("second"), true)).isFalse();
@@ -76,7 +81,7 @@ class RequestMemoryTest {
     Share share = memory.join("greedy");
     Paused ofShare = connection("of the share");
     Paused ofNode = connection("of the node");
-    share.reserve(60);
+    beginFrame(share, 60);
     assertThat(share.mayRead(ofShare, true)).isTrue();
     share.reserve(50);
     assertThat(share.mayRead(ofNode, true)).isTrue();
@@ -84,9 +89,23 @@ class RequestMemoryTest {
 
     share.release(20);
 
-    assertThat(share.mayRead(ofNode, true)).isTrue();
-    share.frameEnded(ofNode);
     assertThat(resumed).containsExactly("of the share");
+    assertThat(share.mayRead(ofNode, true)).isTrue();
+    assertThat(share.mayRead(ofShare, true)).isTrue();
+  }
+
+  @Test
+  void noFurtherFrameIsFinishedWhileCompleteRequestsFillTheMemory() {
+    Share share = memory.join("greedy");
+    Paused second = connection("second");
+    beginFrame(share, 110);
+    share.reserve(100);
+    assertThat(share.mayRead(second, true)).isFalse();
+
+    share.release(100);
+
+    assertThat(resumed).containsExactly("second");
+    assertThat(share.mayRead(second, true)).isTrue();
   }
 
   @Test

@@ -164,6 +164,10 @@ public record PartitionReport(
     if (partition.isr().contains(broker)) {
       return broker == partition.leader() ? "leads" : "is in sync";
     }
+    if (!partition.hasLeader()) {
+      return "may lack acknowledged records, and waits for node "
+          + partition.isr().stream().map(String::valueOf).collect(Collectors.joining(" or "));
+    }
     Long leaders = bytes.get(partition.leader());
     if (leaders != null && own < leaders) {
       return "copies: it has %d %% of the leader's %s"

@@ -95,7 +95,7 @@ class MetadataSerializerTest {
           false,
           false,
           List.of(),
-          List.of(new RegisteredLogDir("/a", false), new RegisteredLogDir("/b", true)));
+          List.of(new RegisteredLogDir("/a", false, null), new RegisteredLogDir("/b", true, null)));
   private static final PartitionRegistration MOVING =
       new PartitionRegistration(List.of(B2, B1), List.of(B1), List.of(B2), List.of(B1), B1, 1, 2);
   private static final TopicImage TOPIC =

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -125,6 +126,8 @@ final class ClusterObserver {
           withoutPromise.add(new TopicIdPartition(topic.id(), topic.name(), p));
         } else {
           stillInSync.addAll(complete);
+          // It leads again if the others crash, too.
+          Optional.ofNullable(partition.lastKnownLeader()).ifPresent(stillInSync::add);
         }
       }
     }

@@ -20,6 +20,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -105,12 +106,21 @@ public final class BrokerControl implements SubjectControl {
    * Without an earlier registration there is no epoch to compare, as after a takeover from Kafka.
    */
   private static RecordLoss loss(@Nullable BrokerRegistration before, RegisterBroker request) {
-    if (request.newDirectories()) {
-      return RecordLoss.ALL;
+    if (before == null || before.epoch() == request.previousBrokerEpoch()) {
+      return RecordLoss.NONE;
     }
-    return before == null || before.epoch() == request.previousBrokerEpoch()
-        ? RecordLoss.NONE
-        : RecordLoss.SOME;
+    List<String> known = ids(before.logDirs());
+    List<String> now = ids(request.logDirs());
+    boolean allNew =
+        !known.isEmpty()
+            && !now.isEmpty()
+            && now.size() == request.logDirs().size()
+            && Collections.disjoint(known, now);
+    return allNew ? RecordLoss.ALL : RecordLoss.SOME;
+  }
+
+  private static List<String> ids(List<RegisteredLogDir> directories) {
+    return directories.stream().map(RegisteredLogDir::id).filter(Objects::nonNull).toList();
   }
 
   /**

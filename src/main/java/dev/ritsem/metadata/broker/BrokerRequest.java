@@ -21,7 +21,6 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
    * @param logDirs its log directories
    * @param previousBrokerEpoch in which it stopped in order, with the records that it has now; not
    *     positive if it did not
-   * @param newDirectories whether all log directories were empty at this start
    */
   record RegisterBroker(
       BrokerId id,
@@ -30,8 +29,7 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
       List<Endpoint> endpoints,
       @Nullable String rack,
       List<RegisteredLogDir> logDirs,
-      long previousBrokerEpoch,
-      boolean newDirectories)
+      long previousBrokerEpoch)
       implements BrokerRequest<BrokerRegistration> {
     public RegisterBroker {
       endpoints = List.copyOf(endpoints);
@@ -46,15 +44,7 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
         List<Endpoint> endpoints,
         @Nullable String rack,
         List<RegisteredLogDir> logDirs) {
-      this(
-          id,
-          clusterId,
-          incarnation,
-          endpoints,
-          rack,
-          logDirs,
-          /* previousBrokerEpoch= */ -1,
-          /* newDirectories= */ false);
+      this(id, clusterId, incarnation, endpoints, rack, logDirs, /* previousBrokerEpoch= */ -1);
     }
   }
 

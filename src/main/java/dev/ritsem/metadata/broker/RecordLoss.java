@@ -10,6 +10,6 @@ public enum RecordLoss {
    */
   SOME,
 
-  /** Its log directories are new. */
+  /** All its log directories have other ids than before. */
   ALL
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ final class NextPartitionRegistration {
   /** The replicas that have all committed records: the ISR before, and the eligible leaders. */
   private List<BrokerId> complete;
 
+  private @Nullable BrokerId lastKnownLeader;
   private List<BrokerId> adding;
   private List<BrokerId> removing;
   private List<OfflineReplica> offline;
@@ -59,6 +61,7 @@ final class NextPartitionRegistration {
     this.replicas = before.replicas();
     this.isr = before.isr();
     this.complete = only(before.replicas(), before::isComplete);
+    this.lastKnownLeader = before.lastKnownLeader();
     this.adding = before.addingReplicas();
     this.removing = before.removingReplicas();
     this.offline = before.offlineReplicas();
@@ -75,6 +78,8 @@ final class NextPartitionRegistration {
       List<BrokerId> proposed, List<BrokerId> added, List<BrokerId> removed) {
     replicas = proposed;
     isr = only(isr, proposed::contains);
+    lastKnownLeader =
+        lastKnownLeader != null && proposed.contains(lastKnownLeader) ? lastKnownLeader : null;
     adding = added;
     removing = removed;
     return this;
@@ -96,22 +101,35 @@ final class NextPartitionRegistration {
   }
 
   /**
-   * The replica on a broker may have lost records. It stays in the ISR only if no other replica is
-   * known to have them all.
+   * The replica on a broker may have lost records. It stays in the ISR only if no other is better.
    */
   NextPartitionRegistration withLossOn(BrokerId broker, RecordLoss loss) {
-    complete = only(complete, id -> !id.equals(broker));
-    List<BrokerId> others = only(isr, id -> !id.equals(broker));
-    if (others.isEmpty()) {
-      others = complete;
+    complete = without(complete, broker);
+    if (loss == RecordLoss.ALL && broker.equals(lastKnownLeader)) {
+      lastKnownLeader = null;
     }
-    if (others.isEmpty() && loss == RecordLoss.ALL) {
-      // An empty leader would have the other replicas remove all that they have.
-      others = only(byRecords(), id -> !id.equals(broker));
-      others = others.stream().filter(this::mayLead).findFirst().map(List::of).orElse(others);
-    }
-    isr = others.isEmpty() ? isr : others;
+    isr = isr.equals(List.of(broker)) ? successorsOf(broker, loss) : without(isr, broker);
     return this;
+  }
+
+  /** The ISR in place of its last member. */
+  private List<BrokerId> successorsOf(BrokerId last, RecordLoss loss) {
+    if (!complete.isEmpty()) {
+      if (lastKnownLeader == null && loss == RecordLoss.SOME) {
+        lastKnownLeader = last;
+      }
+      return complete;
+    }
+    if (lastKnownLeader != null) {
+      // All may have lost records; this one had the most.
+      return List.of(lastKnownLeader);
+    }
+    List<BrokerId> others = without(byRecords(), last);
+    if (loss == RecordLoss.SOME || others.isEmpty()) {
+      return List.of(last);
+    }
+    // An empty leader would have the other replicas remove all that they have.
+    return others.stream().filter(this::mayLead).findFirst().map(List::of).orElse(others);
   }
 
   /** Elects the preferred replica if possible, even if the current leader is available. */
@@ -139,10 +157,14 @@ final class NextPartitionRegistration {
       complete = List.of();
     }
     List<BrokerId> eligible = eligibleLeaders();
+    if (leader != null || (lastKnownLeader != null && isr.contains(lastKnownLeader))) {
+      lastKnownLeader = null;
+    }
     boolean same =
         replicas.equals(before.replicas())
             && new HashSet<>(isr).equals(new HashSet<>(before.isr()))
             && eligible.equals(before.eligibleLeaders())
+            && Objects.equals(lastKnownLeader, before.lastKnownLeader())
             && adding.equals(before.addingReplicas())
             && removing.equals(before.removingReplicas())
             && offline.equals(before.offlineReplicas())
@@ -154,6 +176,7 @@ final class NextPartitionRegistration {
                 .next(replicas, isr, adding, removing, leader)
                 .with(
                     eligible,
+                    lastKnownLeader,
                     offline.stream().filter(one -> replicas.contains(one.broker())).toList()));
   }
 
@@ -232,11 +255,19 @@ final class NextPartitionRegistration {
     return leader != null && leaving.contains(leader) ? leader : leaving.get(0);
   }
 
-  /** The replicas; added ones come last, because they have the fewest records. */
+  /** The replicas by the records that they are likely to have; added ones have the fewest. */
   private List<BrokerId> byRecords() {
-    List<BrokerId> ordered = new ArrayList<>(only(replicas, id -> !adding.contains(id)));
-    ordered.addAll(adding);
-    return ordered;
+    return Stream.of(
+            Stream.ofNullable(lastKnownLeader).toList(),
+            only(replicas, id -> !adding.contains(id)),
+            adding)
+        .flatMap(List::stream)
+        .distinct()
+        .toList();
+  }
+
+  private static List<BrokerId> without(List<BrokerId> ids, BrokerId one) {
+    return only(ids, id -> !id.equals(one));
   }
 
   private static List<BrokerId> only(List<BrokerId> ids, Predicate<BrokerId> condition) {

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param eligibleLeaders replicas that left the ISR when it became smaller than {@code
  *     min.insync.replicas} (KIP-966). They have all committed records, because the leader commits
  *     none while there are some
+ * @param lastKnownLeader of a partition without a leader: the last in-sync replica, if it gave way
+ *     to eligible leaders after a crash
  * @param addingReplicas replicas added by the reassignment, which completes when they are in sync
  * @param removingReplicas replicas to be removed when the reassignment completes
  * @param leader null while no in-sync replica is available
@@ -41,6 +43,7 @@ public record PartitionRegistration(
     @Stored("r") List<BrokerId> replicas,
     @Stored("i") List<BrokerId> isr,
     @Stored(value = "g", omittedIfEmpty = true) List<BrokerId> eligibleLeaders,
+    @Stored("k") @Nullable BrokerId lastKnownLeader,
     @Stored(value = "a", omittedIfEmpty = true) List<BrokerId> addingReplicas,
     @Stored(value = "m", omittedIfEmpty = true) List<BrokerId> removingReplicas,
     @Stored("l") @Nullable BrokerId leader,
@@ -48,7 +51,7 @@ public record PartitionRegistration(
     @Stored("p") int partitionEpoch,
     @Stored(value = "o", omittedIfEmpty = true) List<OfflineReplica> offlineReplicas) {
   /** The maximum size of field names, leader and epochs. */
-  private static final int STORED_BYTES_MAX = 52;
+  private static final int STORED_BYTES_MAX = 59;
 
   private static final int OFFLINE_REPLICA_BYTES_MAX = 24;
 
@@ -119,6 +122,7 @@ public record PartitionRegistration(
         replicas,
         isr,
         List.of(),
+        null,
         addingReplicas,
         removingReplicas,
         leader,
@@ -156,6 +160,7 @@ public record PartitionRegistration(
         nextReplicas,
         nextIsr,
         List.of(),
+        null,
         nextAdding,
         nextRemoving,
         nextLeader,
@@ -166,18 +171,22 @@ public record PartitionRegistration(
 
   /** The same registration with other offline replicas. */
   public PartitionRegistration withOfflineReplicas(List<OfflineReplica> offline) {
-    return with(eligibleLeaders, offline);
+    return with(eligibleLeaders, lastKnownLeader, offline);
   }
 
-  /** The same registration with other eligible leaders and offline replicas. */
-  PartitionRegistration with(List<BrokerId> eligible, List<OfflineReplica> offline) {
-    if (eligible.equals(eligibleLeaders) && offline.equals(offlineReplicas)) {
+  /** The same registration with other candidates for an election, and other offline replicas. */
+  PartitionRegistration with(
+      List<BrokerId> eligible, @Nullable BrokerId lastKnown, List<OfflineReplica> offline) {
+    if (Objects.equals(lastKnown, lastKnownLeader)
+        && eligible.equals(eligibleLeaders)
+        && offline.equals(offlineReplicas)) {
       return this;
     }
     return new PartitionRegistration(
         replicas,
         isr,
         eligible,
+        lastKnown,
         addingReplicas,
         removingReplicas,
         leader,

@@ -301,8 +301,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 ClusterSettings.interBrokerListener(settings, sockets.listeners()).name());
     server.serveBrokers(dispatcher, authorizerReady);
     if (ClusterSettings.isBroker(settings)) {
-      await(
-          control.register(clusterId, server.endpoints(), locked.previousBrokerEpoch(directories)));
+      await(control.register(clusterId, server.endpoints(), directories));
       shutdown.onHandOver("leaderships", control::leave);
       await(replicas.ready());
       await(control.ready(replicas::following));

@@ -14,6 +14,7 @@ import dev.ritsem.liveness.ControllerSingleton;
 import dev.ritsem.liveness.VoterCandidates;
 import dev.ritsem.liveness.membership.LastToLeave;
 import dev.ritsem.log.directory.LogDirectories;
+import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.ConfigRules;
 import dev.ritsem.metadata.MetadataSubjects;
@@ -410,7 +411,7 @@ public final class ClusteredControl implements NodeControl {
 
   @Override
   public CompletionStage<Done> register(
-      String clusterId, List<Endpoint> endpoints, long previousBrokerEpoch) {
+      String clusterId, List<Endpoint> endpoints, List<LogDirectory> opened) {
     return session
         .register(
             new RegisterBroker(
@@ -419,10 +420,8 @@ public final class ClusteredControl implements NodeControl {
                 incarnation,
                 endpoints.stream().map(this::withHost).toList(),
                 parts.settings().optional(NodeSettings.BROKER_RACK).orElse(null),
-                RegisteredLogDir.of(
-                    NodeSettings.logDirectories(parts.settings()), parts.settings()),
-                previousBrokerEpoch,
-                parts.directories().clusterId().isEmpty()))
+                RegisteredLogDir.of(parts.directories().paths(), opened, parts.settings()),
+                parts.directories().previousBrokerEpoch(opened)))
         .thenApply(registration -> Done.getInstance());
   }
 

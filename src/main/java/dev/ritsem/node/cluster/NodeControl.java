@@ -2,6 +2,7 @@ package dev.ritsem.node.cluster;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
+import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.metadata.broker.Endpoint;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.model.BrokerId;
@@ -57,10 +58,10 @@ public interface NodeControl {
    * Registers the node as a fenced broker.
    *
    * @param endpoints of its listeners
-   * @param previousBrokerEpoch in which its logs were closed in order; -1 if they may lack records
+   * @param opened its log directories that are not offline
    */
   CompletionStage<Done> register(
-      String clusterId, List<Endpoint> endpoints, long previousBrokerEpoch);
+      String clusterId, List<Endpoint> endpoints, List<LogDirectory> opened);
 
   /**
    * Reports that the logs are open; completes when the broker may lead and is visible to clients.

@@ -7,6 +7,7 @@ import akka.actor.typed.Props;
 import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.group.GroupConfigs;
 import dev.ritsem.log.directory.LogDirectories;
+import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.metadata.ConfigRules;
 import dev.ritsem.metadata.MetadataSubjects;
 import dev.ritsem.metadata.broker.BrokerRequest.RegisterBroker;
@@ -177,7 +178,7 @@ public final class StandaloneControl implements NodeControl {
 
   @Override
   public CompletionStage<Done> register(
-      String clusterId, List<Endpoint> endpoints, long previousBrokerEpoch) {
+      String clusterId, List<Endpoint> endpoints, List<LogDirectory> opened) {
     return controller
         .ask(
             new RegisterBroker(
@@ -186,9 +187,7 @@ public final class StandaloneControl implements NodeControl {
                 ids.nextUuid(),
                 endpoints,
                 settings.optional(NodeSettings.BROKER_RACK).orElse(null),
-                RegisteredLogDir.of(NodeSettings.logDirectories(settings), settings),
-                previousBrokerEpoch,
-                /* newDirectories= */ false))
+                RegisteredLogDir.of(NodeSettings.logDirectories(settings), opened, settings)))
         .thenApply(
             registration -> {
               brokerEpoch = registration.epoch();

@@ -186,7 +186,7 @@ final class LeaderCore<T> {
   }
 
   /** The controller's min.insync.replicas may be higher, or have changed at another moment. */
-  private boolean lacksReplicas() {
+  boolean lacksReplicas() {
     return hasEligibleLeaders || isr.size() < requiredInSyncReplicas();
   }
 

@@ -276,17 +276,19 @@ public final class LeaderReplica implements ReplicaRole {
   }
 
   private String refusal(ErrorCode error) {
-    int required = core.requiredInSyncReplicas();
+    int own = core.requiredInSyncReplicas();
+    String required =
+        core.isr().size() < own ? Integer.toString(own) : "higher on the controller's node";
     return switch (error) {
       case NOT_LEADER_OR_FOLLOWER -> "This broker cannot tell whether it still leads";
       case FENCED_LEADER_EPOCH -> "The leader epoch is " + core.leaderEpoch().value();
       case NOT_ENOUGH_REPLICAS ->
-          core.isr().size() < required
-              ? "The in-sync replicas are %s, min.insync.replicas is %d"
+          core.lacksReplicas()
+              ? "The in-sync replicas are %s, min.insync.replicas is %s"
                   .formatted(core.isr(), required)
               : "More than %d appends to this partition wait".formatted(LeaderCore.WAITING_MAX);
       case NOT_ENOUGH_REPLICAS_AFTER_APPEND ->
-          "The records were stored, but the in-sync replicas are %s and min.insync.replicas is %d"
+          "The records were stored, but the in-sync replicas are %s and min.insync.replicas is %s"
               .formatted(core.isr(), required);
       default -> throw new IllegalArgumentException("no append is refused with " + error);
     };

@@ -127,7 +127,9 @@ public final class ClusterFixture {
                 incarnation,
                 List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "b" + id, 9092)),
                 rack,
-                List.of(new RegisteredLogDir("/a", false), new RegisteredLogDir("/b", false)))));
+                List.of(
+                    new RegisteredLogDir("/a", false, "a" + id),
+                    new RegisteredLogDir("/b", false, "b" + id)))));
   }
 
   /** The decision on a new incarnation of a broker, which may be unknown. */
@@ -141,9 +143,10 @@ public final class ClusterFixture {
             ids.nextUuid(),
             List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "b" + id, 9092)),
             null,
-            List.of(),
-            before != null && loss == RecordLoss.NONE ? before.epoch() : -1,
-            loss == RecordLoss.ALL));
+            loss == RecordLoss.ALL
+                ? List.of(new RegisteredLogDir("/a", false, ids.nextTopicId().toString()))
+                : before == null ? List.of() : before.logDirs(),
+            before != null && loss == RecordLoss.NONE ? before.epoch() : -1));
   }
 
   public BrokerRegistration start(int id, @Nullable String rack) {

@@ -8,14 +8,18 @@ import dev.ritsem.metadata.config.ConfigAlteration;
 import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.metadata.controller.ClusterFixture;
 import dev.ritsem.metadata.topic.TopicEvent.TopicConfigsChanged;
+import dev.ritsem.metadata.topic.TopicRequest.AlterReassignments;
 import dev.ritsem.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Elections while the ISR is smaller than min.insync.replicas (KIP-966). */
 class EligibleLeadersTest {
@@ -60,11 +64,38 @@ class EligibleLeadersTest {
   }
 
   @Test
-  void ifAllHaveCrashedTheLastThatReturnsLeads() {
+  void anEligibleLeaderThatHasCrashedIsNoneAnyMore() {
     restart(1, RecordLoss.SOME);
     assertThat(state()).isEqualTo("leader 0, ISR [0], eligible []");
 
     restart(0, RecordLoss.SOME);
+    assertThat(state()).isEqualTo("leader 0, ISR [0], eligible []");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SOME", "ALL"})
+  void ifTheEligibleLeaderHasLostRecordsTooTheLastLeaderLeads(RecordLoss loss) {
+    restart(2, RecordLoss.NONE);
+    restart(0, RecordLoss.SOME);
+
+    restart(1, loss);
+
+    assertThat(state()).isEqualTo("leader 0, ISR [0], eligible []");
+  }
+
+  @Test
+  void anUncleanElectionPrefersTheLastLeader() {
+    cluster.commit(
+        cluster.core.decide(
+            cluster.image,
+            new AlterReassignments(
+                List.of(new NewReassignment(new TopicPartition("a", 0), List.of(2, 1, 0))), true)));
+    restart(2, RecordLoss.NONE);
+    restart(0, RecordLoss.SOME);
+
+    cluster.commit(
+        cluster.core.decide(cluster.image, new ElectLeaders(ElectionType.UNCLEAN, null)));
+
     assertThat(state()).isEqualTo("leader 0, ISR [0], eligible []");
   }
 

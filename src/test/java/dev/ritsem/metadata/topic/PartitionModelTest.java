@@ -115,16 +115,19 @@ class PartitionModelTest {
 
     private void restart(BrokerId id, boolean crashed) {
       ClusterImage before = cluster.image;
-      // Without a response the broker has not started.
-      if (commit(cluster.restarted(id.value(), crashed ? RecordLoss.SOME : RecordLoss.NONE)) == null
-          || !crashed) {
+      if (!crashed) {
+        commit(cluster.restarted(id.value(), RecordLoss.NONE));
         return;
       }
+      cluster.commit(cluster.restarted(id.value(), RecordLoss.SOME));
       for (TopicPartition partition : partitions()) {
         PartitionRegistration known =
             Objects.requireNonNull(TopicsImage.of(before).partition(partition));
         if (!known.isr().equals(List.of(id)) || !known.eligibleLeaders().isEmpty()) {
           complete(partition).remove(id);
+        } else {
+          // No replica is known to have all records; the promise begins anew.
+          complete.put(partition, new HashSet<>(registration(partition).isr()));
         }
       }
     }

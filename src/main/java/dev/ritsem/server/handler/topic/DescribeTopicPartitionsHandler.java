@@ -19,6 +19,7 @@ import dev.ritsem.server.handler.KeyedResults;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
@@ -186,7 +187,7 @@ public final class DescribeTopicPartitionsHandler
           .setReplicaNodes(ids(partition.replicas()))
           .setIsrNodes(ids(partition.isr()))
           .setEligibleLeaderReplicas(ids(partition.eligibleLeaders()))
-          .setLastKnownElr(List.of())
+          .setLastKnownElr(ids(Stream.ofNullable(partition.lastKnownLeader()).toList()))
           .setOfflineReplicas(
               ids(
                   partition.replicas().stream()

@@ -146,15 +146,19 @@ class IdlingTest {
       // Idle or not, it dies between any two operations.
       process.cutAfter(random.nextInt(OPERATIONS_MAX));
       for (int partition = 0; partition < PARTITIONS; partition++) {
-        if (random.nextBoolean()) {
-          send(node, partition, 1 + random.nextInt(PIPELINED_MAX));
+        // A replica that is being moved when the disk dies does not come back.
+        Partition found = node.replicas().find(topic(), partition);
+        if (random.nextBoolean() && found != null) {
+          send(found, known[partition], 1 + random.nextInt(PIPELINED_MAX));
         }
       }
       Patience.await(
           "it dies, or all is idle",
           () ->
               process.isOff()
-                  || IntStream.range(0, PARTITIONS).allMatch(one -> find(node, one).isIdle()));
+                  || IntStream.range(0, PARTITIONS)
+                      .mapToObj(one -> node.replicas().find(topic(), one))
+                      .allMatch(one -> one != null && one.isIdle()));
       process.cutAfter(0);
       if (random.nextBoolean()) {
         disk.killProcess();
@@ -193,7 +197,7 @@ class IdlingTest {
           "all are acknowledged",
           () -> {
             for (CompletableFuture<AppendResult> answer :
-                send(node, partition, end - state.acknowledged)) {
+                send(find(node, partition), state, end - state.acknowledged)) {
               AppendResult result = answer.get(60, TimeUnit.SECONDS);
               if (!result.isStored()) {
                 // The client sends this batch and those behind it again.
@@ -206,12 +210,11 @@ class IdlingTest {
           });
     }
 
-    private List<CompletableFuture<AppendResult>> send(
-        ReplicationTestNode node, int partition, int count) {
-      Known state = known[partition];
+    private static List<CompletableFuture<AppendResult>> send(
+        Partition partition, Known state, int count) {
       List<CompletableFuture<AppendResult>> answers = new ArrayList<>();
       for (int next = state.acknowledged; next < state.acknowledged + count; next++) {
-        answers.add(send(find(node, partition), next));
+        answers.add(send(partition, next));
       }
       state.sent = Math.max(state.sent, state.acknowledged + count);
       return answers;

@@ -54,7 +54,12 @@ public final class ConnectorReader {
   /** Connectors and tasks. */
   private static final int PARTS_MAX = 10_000;
 
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  /** Made with the first status: it takes a tenth of the time of a node's start. */
+  private static final class Json {
+    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+
+    private Json() {}
+  }
 
   private final ClusterReader reader;
 
@@ -185,7 +190,7 @@ public final class ConnectorReader {
 
   private static Part part(@Nullable Integer task, String value) {
     try {
-      return Part.of(task, JSON.readTree(value));
+      return Part.of(task, Json.MAPPER.readTree(value));
     } catch (JsonProcessingException e) {
       return new Part(task, "UNKNOWN", "", "its state in %s cannot be read".formatted(TOPIC));
     }

@@ -221,12 +221,15 @@ final class WarmUpCommand extends RitsemCommand {
     for (int id = 1; id <= NODES; id++) {
       voters.add(id + "@" + freeAddress());
     }
+    String http = freeAddress();
     List<CompletableFuture<RitsemNode>> nodes =
         voters.stream()
-            .map(voter -> RitsemNode.start(settings(voters, voter, data)).toCompletableFuture())
+            .map(voter -> settings(voters, voter, data, voter.equals(voters.get(0)) ? http : ""))
+            .map(settings -> RitsemNode.start(settings).toCompletableFuture())
             .toList();
     CompletableFuture.allOf(nodes.toArray(CompletableFuture[]::new)).join();
     use(nodes.get(0).join().bootstrapServers(), "--replication-factor", Integer.toString(NODES));
+    PAGES.forEach(page -> request(http, page));
     CompletableFuture.allOf(
             nodes.stream()
                 .map(node -> node.join().stop().toCompletableFuture())
@@ -235,7 +238,7 @@ final class WarmUpCommand extends RitsemCommand {
     DemoNode.deleteTree(data);
   }
 
-  private static Settings settings(List<String> voters, String voter, Path data) {
+  private static Settings settings(List<String> voters, String voter, Path data, String http) {
     int at = voter.indexOf('@');
     String id = voter.substring(0, at);
     return NodeSettings.of(
@@ -250,6 +253,8 @@ final class WarmUpCommand extends RitsemCommand {
             voter.substring(at + 1),
             "controller.quorum.voters",
             String.join(",", voters),
+            "ritsem.http.address",
+            http,
             "offsets.topic.num.partitions",
             "1"));
   }

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>If none of them is available, the first eligible leader that can lead replaces them.
  *       Without one, any replica does if unclean elections are allowed: records that only other
  *       replicas have are lost.
- *   <li>A reassignment completes when all added replicas are in sync and a remaining replica can
- *       lead.
+ *   <li>A reassignment completes when all added replicas are in sync, or all remaining ones if
+ *       these are fewer than before, and a remaining replica can lead.
  *   <li>The leader is kept if possible. Otherwise the first in-sync replica that can lead is
  *       elected. A broker in controlled shutdown still leads if no other replica can.
  *   <li>While the ISR is smaller than {@code min.insync.replicas}, the replicas that leave it are
@@ -228,7 +228,12 @@ final class NextPartitionRegistration {
       return;
     }
     List<BrokerId> staying = only(isr, replica -> !removing.contains(replica));
-    if (isr.containsAll(adding) && staying.stream().anyMatch(this::mayLead)) {
+    // A lower replication factor must not leave fewer copies than it names (KAFKA-19148).
+    List<BrokerId> awaited =
+        adding.size() < removing.size()
+            ? only(replicas, replica -> !removing.contains(replica))
+            : adding;
+    if (isr.containsAll(awaited) && staying.stream().anyMatch(this::mayLead)) {
       replicas = only(replicas, replica -> !removing.contains(replica));
       isr = staying;
       adding = List.of();

@@ -272,7 +272,11 @@ class PartitionModelTest {
         }
         assertThat(
                 now.reassigning()
-                    && now.isr().containsAll(now.addingReplicas())
+                    && now.isr()
+                        .containsAll(
+                            now.addingReplicas().size() < now.removingReplicas().size()
+                                ? now.targetReplicas()
+                                : now.addingReplicas())
                     && now.isr().stream()
                         .filter(id -> !now.removingReplicas().contains(id))
                         .anyMatch(id -> mayLead(now, id)))

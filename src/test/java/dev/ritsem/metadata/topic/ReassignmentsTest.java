@@ -62,6 +62,17 @@ class ReassignmentsTest {
   }
 
   @Test
+  void replicasAreNotRemovedWhileARemainingOneIsBehind() {
+    cluster.start(2, null);
+
+    reassign(1, 2);
+    assertThat(partition().removingReplicas()).isEqualTo(ids(0));
+
+    joins(2);
+    assertThat(partition().replicas()).isEqualTo(ids(1, 2));
+  }
+
+  @Test
   void replicasAreRemovedImmediately() {
     assertThat(reassign(1, 2)).isEqualTo(ErrorCode.NONE);
 

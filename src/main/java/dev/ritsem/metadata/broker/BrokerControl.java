@@ -96,7 +96,7 @@ public final class BrokerControl implements SubjectControl {
     BrokerRegistered fenced = new BrokerRegistered(registration(image, request, true, false));
     List<MetadataEvent> events =
         new ArrayList<>(
-            partitions.afterRestartOf(image.apply(fenced), request.id(), loss(before, request)));
+            partitions.afterLossOn(image.apply(fenced), request.id(), loss(before, request)));
     BrokerRegistration after = registration(image.applyAll(events), request, true, false);
     events.add(new BrokerRegistered(after));
     return new ControllerResult<>(events, after);
@@ -111,12 +111,14 @@ public final class BrokerControl implements SubjectControl {
     }
     List<String> known = ids(before.logDirs());
     List<String> now = ids(request.logDirs());
+    if (now.containsAll(known)) {
+      return RecordLoss.SOME;
+    }
     boolean allNew =
-        !known.isEmpty()
-            && !now.isEmpty()
+        !now.isEmpty()
             && now.size() == request.logDirs().size()
             && Collections.disjoint(known, now);
-    return allNew ? RecordLoss.ALL : RecordLoss.SOME;
+    return allNew ? RecordLoss.ALL : RecordLoss.DIRECTORY;
   }
 
   private static List<String> ids(List<RegisteredLogDir> directories) {
@@ -224,7 +226,11 @@ public final class BrokerControl implements SubjectControl {
           "Broker ID %s is not currently registered".formatted(id));
     }
     MetadataEvent gone = new BrokerUnregistered(id, broker.epoch());
-    return new ControllerResult<>(withPartitionChanges(image, gone, id), broker);
+    // Its id may return with any disk.
+    List<MetadataEvent> events =
+        new ArrayList<>(partitions.afterLossOn(image.apply(gone), id, RecordLoss.DIRECTORY));
+    events.add(gone);
+    return new ControllerResult<>(events, broker);
   }
 
   private ControllerResult<BrokerRegistration> decided(

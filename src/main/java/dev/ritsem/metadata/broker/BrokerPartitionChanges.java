@@ -11,8 +11,11 @@ public interface BrokerPartitionChanges {
   /** The changes of leaders and ISRs after changes of brokers that the image already contains. */
   List<MetadataEvent> afterChangeOf(ClusterImage image, Set<BrokerId> brokers);
 
-  /** The same after the registration of a new incarnation, which the image already contains. */
-  List<MetadataEvent> afterRestartOf(ClusterImage image, BrokerId broker, RecordLoss loss);
+  /**
+   * The same after the registration of a new incarnation, or the removal of a broker, which the
+   * image already contains.
+   */
+  List<MetadataEvent> afterLossOn(ClusterImage image, BrokerId broker, RecordLoss loss);
 
   /** Whether the broker leads a partition that another in-sync replica can take over. */
   boolean hasLeadershipToHandOver(ClusterImage image, BrokerId broker);

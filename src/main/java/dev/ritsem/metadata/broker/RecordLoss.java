@@ -10,6 +10,11 @@ public enum RecordLoss {
    */
   SOME,
 
+  /**
+   * One of its log directories is gone, or may be: it is offline, or the broker was unregistered.
+   */
+  DIRECTORY,
+
   /** All its log directories have other ids than before. */
   ALL
 }

@@ -105,7 +105,7 @@ final class NextPartitionRegistration {
    */
   NextPartitionRegistration withLossOn(BrokerId broker, RecordLoss loss) {
     complete = without(complete, broker);
-    if (loss == RecordLoss.ALL && broker.equals(lastKnownLeader)) {
+    if (loss != RecordLoss.SOME && broker.equals(lastKnownLeader)) {
       lastKnownLeader = null;
     }
     isr = isr.equals(List.of(broker)) ? successorsOf(broker, loss) : without(isr, broker);
@@ -125,7 +125,7 @@ final class NextPartitionRegistration {
       return List.of(lastKnownLeader);
     }
     List<BrokerId> others = without(byRecords(), last);
-    if (loss == RecordLoss.SOME || others.isEmpty()) {
+    if (loss != RecordLoss.ALL || others.isEmpty()) {
       return List.of(last);
     }
     // An empty leader would have the other replicas remove all that they have.
@@ -180,16 +180,10 @@ final class NextPartitionRegistration {
                     offline.stream().filter(one -> replicas.contains(one.broker())).toList()));
   }
 
-  /** A broker that is not registered may return with any disk. */
   private List<BrokerId> eligibleLeaders() {
     return isr.size() >= Math.min(minInSyncReplicas, replicas.size())
         ? List.of()
-        : only(
-            replicas,
-            id ->
-                complete.contains(id)
-                    && !isr.contains(id)
-                    && BrokersImage.of(image).find(id) != null);
+        : only(replicas, id -> complete.contains(id) && !isr.contains(id));
   }
 
   private boolean mayLead(BrokerId replica) {

@@ -220,7 +220,7 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
   }
 
   @Override
-  public List<MetadataEvent> afterRestartOf(ClusterImage image, BrokerId broker, RecordLoss loss) {
+  public List<MetadataEvent> afterLossOn(ClusterImage image, BrokerId broker, RecordLoss loss) {
     return loss == RecordLoss.NONE
         ? afterChangeOf(image, Set.of(broker))
         : PartitionChanges.events(election.afterLossOn(image, broker, loss));

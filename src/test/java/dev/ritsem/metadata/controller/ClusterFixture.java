@@ -143,10 +143,16 @@ public final class ClusterFixture {
             ids.nextUuid(),
             List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "b" + id, 9092)),
             null,
-            loss == RecordLoss.ALL
-                ? List.of(new RegisteredLogDir("/a", false, ids.nextTopicId().toString()))
-                : before == null ? List.of() : before.logDirs(),
+            before == null ? List.of() : directoriesAfter(loss, before.logDirs()),
             before != null && loss == RecordLoss.NONE ? before.epoch() : -1));
+  }
+
+  private List<RegisteredLogDir> directoriesAfter(RecordLoss loss, List<RegisteredLogDir> before) {
+    return switch (loss) {
+      case NONE, SOME -> before;
+      case DIRECTORY -> before.subList(0, 1);
+      case ALL -> List.of(new RegisteredLogDir("/a", false, ids.nextTopicId().toString()));
+    };
   }
 
   public BrokerRegistration start(int id, @Nullable String rack) {

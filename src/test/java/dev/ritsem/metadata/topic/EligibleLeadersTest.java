@@ -84,6 +84,24 @@ class EligibleLeadersTest {
   }
 
   @Test
+  void notIfItHasLostADirectory() {
+    restart(0, RecordLoss.DIRECTORY);
+
+    restart(1, RecordLoss.SOME);
+
+    assertThat(state()).isEqualTo("leader 1, ISR [1], eligible []");
+  }
+
+  @Test
+  void aNewBrokerWithTheIdOfARemovedOneWaitsForTheEligibleLeader() {
+    cluster.commit(cluster.core.decide(cluster.image, new UnregisterBroker(new BrokerId(0))));
+
+    cluster.start(0, null);
+
+    assertThat(state()).isEqualTo("leader null, ISR [1], eligible []");
+  }
+
+  @Test
   void anUncleanElectionPrefersTheLastLeader() {
     cluster.commit(
         cluster.core.decide(

@@ -200,7 +200,9 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
     ReplicaDirectory home = parts.placement().place(id);
     if (registration.isr().equals(List.of(parts.self()))) {
-      home.hasOnlyCopy(id);
+      // The journal lies in the first directory.
+      boolean isJournalNew = parts.placement().directories().get(0).wasAdded();
+      home.hasOnlyCopy(id, isJournalNew && registration.leaderEpoch() > 0);
     }
     PartitionHandle rested = idle.take(id);
     return replicas.start(rested == null ? newHandle(id, config) : rested);

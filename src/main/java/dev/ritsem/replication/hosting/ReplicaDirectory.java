@@ -30,7 +30,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,8 +76,11 @@ final class ReplicaDirectory implements LogHome {
   /** Directories of the node that were empty at a start; their disks may not be mounted. */
   private final List<Path> added;
 
-  /** Replicas whose records no other broker has, until they are open. */
-  private final Set<TopicIdPartition> onlyHere = ConcurrentHashMap.newKeySet();
+  /**
+   * Replicas whose records no other broker has, until they are open: whether they may have had a
+   * role that the journal lacks.
+   */
+  private final Map<TopicIdPartition, Boolean> onlyHere = new ConcurrentHashMap<>();
 
   /** Logs that this process has closed in order, here or in another directory, and opens again. */
   private final Map<TopicIdPartition, OpenState> reopening = new ConcurrentHashMap<>();
@@ -200,10 +202,19 @@ final class ReplicaDirectory implements LogHome {
     failedBefore.put(failed.id(), failed);
   }
 
-  /** Must be called before a replica is opened whose records no other broker has. */
-  void hasOnlyCopy(TopicIdPartition id) {
+  /** Whether the directory was empty when the node had data in others. */
+  boolean wasAdded() {
+    return added.contains(path());
+  }
+
+  /**
+   * Must be called before a replica is opened whose records no other broker has.
+   *
+   * @param rolesLost whether it may have had roles that are not in the journal
+   */
+  void hasOnlyCopy(TopicIdPartition id, boolean rolesLost) {
     if (!added.isEmpty()) {
-      onlyHere.add(id);
+      onlyHere.put(id, rolesLost);
     }
   }
 
@@ -257,8 +268,9 @@ final class ReplicaDirectory implements LogHome {
           directory.pathOf(id.topicPartition()),
           new IOException("it may lie in a log directory that is offline"));
     }
-    if (onlyHere.remove(id)
-        && hadRole
+    Boolean rolesLost = onlyHere.remove(id);
+    if (rolesLost != null
+        && (hadRole || rolesLost)
         && failed == null
         && !isThere(directory.pathOf(id.topicPartition()))) {
       // An empty log would be served as if it had never had records.

@@ -221,12 +221,16 @@ class ReplicaDirectoryTest {
         new ReplicaDirectory(
             opened.get(0), disk, clock, Runnable::run, opened.subList(1, 2), false);
 
-    home.hasOnlyCopy(new TopicIdPartition(OLD, NAME));
+    home.hasOnlyCopy(new TopicIdPartition(OLD, NAME), false);
     assertThatThrownBy(() -> open(home, OLD, FOLLOWER))
         .hasMessageContainingAll("/second was empty at a start", "mount it", "ritsem-added");
+    home.hasOnlyCopy(new TopicIdPartition(OLD, NAME), true);
+    assertThatThrownBy(() -> open(home, OLD, ReplicaState.INITIAL))
+        .as("the journal was on the missing disk")
+        .hasMessageContaining("mount it");
     // Others have the records of this one.
     assertThat(open(home, OLD, FOLLOWER).view().logEndOffset()).isZero();
-    home.hasOnlyCopy(new TopicIdPartition(OLD, NAME));
+    home.hasOnlyCopy(new TopicIdPartition(OLD, NAME), false);
     assertThat(open(home, OLD, FOLLOWER).view().logEndOffset()).isZero();
     closeAll(opened);
 

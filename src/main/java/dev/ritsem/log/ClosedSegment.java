@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A segment that takes no more records, and its files, for the copy in the remote storage.
  *
  * @param endOffset the offset after its last record
- * @param maxTimestamp the largest timestamp of its records, or -1
+ * @param maxTimestamp the largest timestamp of its records; without one, the time of the last
+ *     change of its file
  * @param transactionIndex null if no aborted transaction ends in the segment
  * @param producerSnapshot the state of the producers at the end offset
  * @param epochs the leader epochs from the start of the log to the end of the segment, each with

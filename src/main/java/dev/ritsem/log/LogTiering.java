@@ -7,6 +7,7 @@ import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
 import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.model.OffsetAndEpoch;
+import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ public final class LogTiering {
         segment.baseOffset(),
         endOffset,
         segment.sizeInBytes(),
-        new TimeLookup(view).largestTimestamp(index),
+        newestMs(view, index),
         segment.file().path(),
         file(segment, LogFileNames.OFFSET_INDEX),
         file(segment, LogFileNames.TIME_INDEX),
@@ -82,6 +83,17 @@ public final class LogTiering {
         view.epochs().truncatedTo(endOffset).entries().stream()
             .map(entry -> new OffsetAndEpoch(entry.startOffset(), entry.epoch()))
             .toList());
+  }
+
+  /** As in Kafka, records without timestamps are as old as their file. */
+  private static long newestMs(PublishedView view, int index) {
+    long largest = new TimeLookup(view).largestTimestamp(index);
+    Segment segment = view.segments().get(index);
+    try {
+      return largest == RecordBatch.NO_TIMESTAMP ? segment.lastModifiedMs() : largest;
+    } catch (IOException e) {
+      throw new LogIoException("look at", segment.file().path(), e);
+    }
   }
 
   private Path file(Segment segment, String suffix) {

@@ -159,6 +159,17 @@ class LogTieringTest extends LogFixture {
   }
 
   @Test
+  void recordsWithoutTimestampsAreAsOldAsTheirFile() {
+    log.startEpoch(3);
+    log.appendAsLeader(TestBatches.of(-1, "a"), 3);
+    log.advanceHighWatermark(1);
+    log.roll();
+    log.flush();
+
+    assertThat(log.tiering().closedSegments(0).get(0).maxTimestamp()).isNotNegative();
+  }
+
+  @Test
   void theFilesOfAClosedSegmentAreComplete() throws IOException {
     log.startEpoch(3);
     log.appendAsLeader(TestBatches.idempotent(PRODUCER, 0, 0, clock.nowMs(), 1), 3);

@@ -83,6 +83,12 @@ final class PartitionCreation {
           "The topic %s currently has %d partition(s); %d would not be an increase."
               .formatted(topic.name(), present, request.totalCount()));
     }
+    if (topic.name().equals(TopicImage.REMOTE_LOG_METADATA)) {
+      throw new WireException(
+          ErrorCode.INVALID_PARTITIONS,
+          "Partitions cannot be added to %s: nodes would not find the remote segments."
+              .formatted(topic.name()));
+    }
     return request.totalCount() - present;
   }
 

@@ -65,11 +65,6 @@ final class MetadataTopic {
     return TopicsImage.of(images.current()).find(NAME);
   }
 
-  /** The partitions that are used. More can be added to a topic, but must not move the records. */
-  int partitionsOf(TopicImage topic) {
-    return Math.min(topic.partitions().size(), settings.partitions());
-  }
-
   /** Where the segments of a partition are, computed as Kafka does. */
   static int partitionOf(TopicIdPartition id, int partitions) {
     Uuid topic = id.topicId();

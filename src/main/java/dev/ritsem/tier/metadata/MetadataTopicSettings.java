@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the topic {@code __remote_log_metadata} is created and used.
  *
- * @param partitions also the number of partitions that are used, if the topic has more
+ * @param partitions of a new topic; afterwards its own number counts, on all nodes alike
  * @param consumeWaitMs maximum time until a record is written and read again
  */
 public record MetadataTopicSettings(

@@ -150,7 +150,7 @@ final class MetadataWriter {
     }
     List<Integer> ready = new ArrayList<>();
     synchronized (this) {
-      int partitions = topic.partitionsOf(image);
+      int partitions = image.partitions().size();
       for (Write write : unplaced) {
         queues
             .computeIfAbsent(MetadataTopic.partitionOf(write.id, partitions), first -> new Queue())

@@ -117,7 +117,7 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager {
   }
 
   private void follow(TopicImage image) {
-    if (progress.setTopic(image.id(), topic.partitionsOf(image))) {
+    if (progress.setTopic(image.id(), image.partitions().size())) {
       log.error(
           "Topic {} was deleted and created again: remote segments from before are not known any"
               + " more, and stay in the storage",

@@ -13,6 +13,16 @@ class PartitionCreationTest {
   private final ClusterFixture cluster = ClusterFixture.ofBrokers(3);
 
   @Test
+  void theMetadataOfRemoteSegmentsKeepTheirPartitions() {
+    cluster.created(TopicImage.REMOTE_LOG_METADATA, 2, 1);
+
+    assertRefused(
+        NewPartitions.increaseTo(TopicImage.REMOTE_LOG_METADATA, 3),
+        ErrorCode.INVALID_PARTITIONS,
+        "Partitions cannot be added to __remote_log_metadata: nodes would not find the remote segments.");
+  }
+
+  @Test
   void addsPartitionsUpToTheTotalAndKeepsExistingOnes() {
     List<PartitionRegistration> before = cluster.created("a", 2, 2).partitions();
 

@@ -9,6 +9,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Role;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +154,9 @@ final class DeletedTieredTopics {
     TopicsImage image = TopicsImage.of(images.current());
     List<RemoteLogSegmentMetadata> left =
         LeftSegments.in(
-            log, partition, owner -> !TopicImage.isTiered(image.find(id(owner.topicId()))));
+            log,
+            partition,
+            owner -> !TopicImage.isTiered(image.find(WireIds.topicId(owner.topicId()))));
     if (left.isEmpty()) {
       return true;
     }
@@ -187,10 +189,6 @@ final class DeletedTieredTopics {
   }
 
   private static TopicId topic(RemoteLogSegmentMetadata segment) {
-    return id(segment.topicIdPartition().topicId());
-  }
-
-  private static TopicId id(Uuid id) {
-    return new TopicId(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    return WireIds.topicId(segment.topicIdPartition().topicId());
   }
 }

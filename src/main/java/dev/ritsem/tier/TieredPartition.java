@@ -5,6 +5,7 @@ import dev.ritsem.log.LogTiering;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteLogState;
 import dev.ritsem.log.RemoteLogState.Delay;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Role;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
@@ -52,9 +52,7 @@ final class TieredPartition {
     this.transfer = transfer;
     this.name =
         new TopicIdPartition(
-            new Uuid(
-                partition.id().topicId().mostSignificantBits(),
-                partition.id().topicId().leastSignificantBits()),
+            WireIds.uuid(partition.id().topicId()),
             partition.id().partition(),
             partition.id().topic());
   }

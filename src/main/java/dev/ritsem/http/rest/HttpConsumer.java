@@ -9,8 +9,8 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
-import dev.ritsem.server.handler.PartitionLookup;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -305,7 +305,7 @@ final class HttpConsumer {
   }
 
   private @Nullable String nameOf(Uuid id) {
-    TopicImage topic = TopicsImage.of(parts.images().current()).find(PartitionLookup.topicId(id));
+    TopicImage topic = TopicsImage.of(parts.images().current()).find(WireIds.topicId(id));
     return topic == null ? null : topic.name();
   }
 

@@ -7,7 +7,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.CompletionCause;
-import dev.ritsem.server.handler.PartitionLookup;
+import dev.ritsem.protocol.WireIds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,10 +41,7 @@ record TopicReader(ClusterReader reader, ImagePublisher images) {
     return RecordFetch.read(
             reader,
             new RecordFetch.Source(
-                topic.name(),
-                PartitionLookup.uuid(topic.id()),
-                partition.partition(),
-                leader.value()),
+                topic.name(), WireIds.uuid(topic.id()), partition.partition(), leader.value()),
             offset,
             FETCH_BYTES_MAX,
             IsolationLevel.READ_COMMITTED)

@@ -7,12 +7,12 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.CompressionLevels;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.routing.BrokerClient;
-import dev.ritsem.server.handler.PartitionLookup;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -175,7 +175,7 @@ final class TopicWriter {
       TopicProduceData data =
           new TopicProduceData()
               .setName(topic.name())
-              .setTopicId(PartitionLookup.uuid(topic.id()))
+              .setTopicId(WireIds.uuid(topic.id()))
               .setPartitionData(new ArrayList<>());
       batches.forEach(
           (partition, records) ->

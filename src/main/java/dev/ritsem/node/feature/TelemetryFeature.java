@@ -8,6 +8,7 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.telemetry.ClientMetricsImage;
 import dev.ritsem.metrics.PrometheusText;
 import dev.ritsem.model.IdleThreads;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.handler.cluster.GetTelemetrySubscriptionsHandler;
 import dev.ritsem.server.handler.cluster.PushTelemetryHandler;
 import dev.ritsem.server.telemetry.ClientMetricsReceiver;
@@ -73,6 +74,6 @@ public final class TelemetryFeature implements Feature {
 
   private static Uuid newId(NodeContext node) {
     UUID id = node.machine().sources().ids().nextUuid();
-    return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    return WireIds.uuid(id);
   }
 }

@@ -8,6 +8,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.protocol.WireRecords;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.LogRecord;
@@ -91,7 +92,7 @@ final class CommittedRecords {
   /** The id of the topic, for requests. */
   Uuid topicId() {
     TopicId topicId = topic().id();
-    return new Uuid(topicId.mostSignificantBits(), topicId.leastSignificantBits());
+    return WireIds.uuid(topicId);
   }
 
   private CompletionStage<ApiMessage> askLeader(ApiKeys api, ApiMessage request) {

@@ -15,7 +15,6 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.Replicas;
 import java.util.Optional;
-import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,14 +28,6 @@ public final class PartitionLookup {
   public PartitionLookup(Replicas replicas, ImagePublisher images) {
     this.replicas = replicas;
     this.images = images;
-  }
-
-  public static TopicId topicId(Uuid id) {
-    return new TopicId(id.getMostSignificantBits(), id.getLeastSignificantBits());
-  }
-
-  public static Uuid uuid(TopicId id) {
-    return new Uuid(id.mostSignificantBits(), id.leastSignificantBits());
   }
 
   /**

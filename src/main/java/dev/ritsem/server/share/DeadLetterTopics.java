@@ -13,6 +13,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.record.RecordHeader;
 import dev.ritsem.routing.BrokerClient;
 import java.nio.ByteBuffer;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -138,8 +138,7 @@ public final class DeadLetterTopics {
         .topicData()
         .add(
             new ProduceRequestData.TopicProduceData()
-                .setTopicId(
-                    new Uuid(target.id().mostSignificantBits(), target.id().leastSignificantBits()))
+                .setTopicId(WireIds.uuid(target.id()))
                 .setPartitionData(
                     List.of(
                         new ProduceRequestData.PartitionProduceData()

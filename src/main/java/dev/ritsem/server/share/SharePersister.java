@@ -7,13 +7,12 @@ import dev.ritsem.coordinator.share.ShareState;
 import dev.ritsem.coordinator.share.StateBatch;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.routing.BrokerClient;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupStateResponseData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
@@ -83,10 +82,6 @@ public final class SharePersister {
     }
   }
 
-  private static Uuid uuid(TopicId id) {
-    return new Uuid(id.mostSignificantBits(), id.leastSignificantBits());
-  }
-
   /** Creates or resets the state. */
   public CompletionStage<ErrorCode> initialize(
       SharePartitionKey key, int stateEpoch, long startOffset) {
@@ -96,7 +91,7 @@ public final class SharePersister {
             .setTopics(
                 List.of(
                     new InitializeShareGroupStateRequestData.InitializeStateData()
-                        .setTopicId(uuid(key.topicId()))
+                        .setTopicId(WireIds.uuid(key.topicId()))
                         .setPartitions(
                             List.of(
                                 new InitializeShareGroupStateRequestData.PartitionData()
@@ -123,7 +118,7 @@ public final class SharePersister {
             .setTopics(
                 List.of(
                     new ReadShareGroupStateRequestData.ReadStateData()
-                        .setTopicId(uuid(key.topicId()))
+                        .setTopicId(WireIds.uuid(key.topicId()))
                         .setPartitions(
                             List.of(
                                 new ReadShareGroupStateRequestData.PartitionData()
@@ -163,7 +158,7 @@ public final class SharePersister {
             .setTopics(
                 List.of(
                     new WriteShareGroupStateRequestData.WriteStateData()
-                        .setTopicId(uuid(key.topicId()))
+                        .setTopicId(WireIds.uuid(key.topicId()))
                         .setPartitions(
                             List.of(
                                 new WriteShareGroupStateRequestData.PartitionData()
@@ -204,7 +199,7 @@ public final class SharePersister {
             .setTopics(
                 List.of(
                     new DeleteShareGroupStateRequestData.DeleteStateData()
-                        .setTopicId(uuid(key.topicId()))
+                        .setTopicId(WireIds.uuid(key.topicId()))
                         .setPartitions(
                             List.of(
                                 new DeleteShareGroupStateRequestData.PartitionData()
@@ -229,7 +224,7 @@ public final class SharePersister {
             .setTopics(
                 List.of(
                     new ReadShareGroupStateSummaryRequestData.ReadStateSummaryData()
-                        .setTopicId(uuid(key.topicId()))
+                        .setTopicId(WireIds.uuid(key.topicId()))
                         .setPartitions(
                             List.of(
                                 new ReadShareGroupStateSummaryRequestData.PartitionData()

@@ -1,6 +1,6 @@
 package dev.ritsem.tier.metadata;
 
-import dev.ritsem.model.TopicId;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.record.FieldReader;
 import dev.ritsem.record.FieldWriter;
 import java.nio.ByteBuffer;
@@ -106,12 +106,14 @@ final class MetadataRecordFormat {
   }
 
   private static FieldWriter segmentId(RemoteLogSegmentId segment, FieldWriter out) {
-    return partition(segment.topicIdPartition(), out).uuid(id(segment.id())).endOfStructure();
+    return partition(segment.topicIdPartition(), out)
+        .uuid(WireIds.topicId(segment.id()))
+        .endOfStructure();
   }
 
   private static FieldWriter partition(TopicIdPartition partition, FieldWriter out) {
     return out.string(partition.topic())
-        .uuid(id(partition.topicId()))
+        .uuid(WireIds.topicId(partition.topicId()))
         .int32(partition.partition())
         .endOfStructure();
   }
@@ -120,10 +122,6 @@ final class MetadataRecordFormat {
     return metadata.isPresent()
         ? out.bytes(metadata.get().value())
         : out.arrayLength(FieldWriter.NULL_LENGTH);
-  }
-
-  private static TopicId id(Uuid uuid) {
-    return new TopicId(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
   }
 
   /**
@@ -210,14 +208,14 @@ final class MetadataRecordFormat {
 
   private static RemoteLogSegmentId readSegmentId(FieldReader in) {
     TopicIdPartition partition = readPartition(in);
-    Uuid id = uuid(in.uuid());
+    Uuid id = WireIds.uuid(in.uuid());
     in.endOfStructure();
     return new RemoteLogSegmentId(partition, id);
   }
 
   private static TopicIdPartition readPartition(FieldReader in) {
     String topic = in.string();
-    Uuid topicId = uuid(in.uuid());
+    Uuid topicId = WireIds.uuid(in.uuid());
     int partition = in.int32();
     in.endOfStructure();
     return new TopicIdPartition(topicId, partition, topic);
@@ -225,9 +223,5 @@ final class MetadataRecordFormat {
 
   private static Optional<CustomMetadata> readCustomMetadata(FieldReader in) {
     return Optional.ofNullable(in.nullableBytes()).map(CustomMetadata::new);
-  }
-
-  private static Uuid uuid(TopicId id) {
-    return new Uuid(id.mostSignificantBits(), id.leastSignificantBits());
   }
 }

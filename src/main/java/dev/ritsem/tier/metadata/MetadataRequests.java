@@ -2,6 +2,7 @@ package dev.ritsem.tier.metadata;
 
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.protocol.WireRecords;
 import dev.ritsem.tier.metadata.MetadataProgress.Position;
 import java.nio.ByteBuffer;
@@ -42,7 +43,7 @@ final class MetadataRequests {
   private MetadataRequests() {}
 
   private static Uuid id(TopicImage topic) {
-    return new Uuid(topic.id().mostSignificantBits(), topic.id().leastSignificantBits());
+    return WireIds.uuid(topic.id());
   }
 
   private static int leaderEpoch(TopicImage topic, int partition) {

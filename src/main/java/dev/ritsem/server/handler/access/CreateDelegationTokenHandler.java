@@ -6,6 +6,7 @@ import dev.ritsem.metadata.token.StoredToken;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.TokenPasswords;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
@@ -14,7 +15,6 @@ import dev.ritsem.server.handler.ResponseSender;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
@@ -108,7 +108,7 @@ public final class CreateDelegationTokenHandler
     String tokenId;
     do {
       UUID id = ids.nextUuid();
-      tokenId = new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()).toString();
+      tokenId = WireIds.uuid(id).toString();
     } while (tokenId.startsWith("-"));
     return tokenId;
   }

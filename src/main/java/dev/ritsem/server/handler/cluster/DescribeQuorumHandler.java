@@ -7,6 +7,7 @@ import dev.ritsem.metadata.quorum.QuorumStatus;
 import dev.ritsem.metadata.quorum.QuorumStatus.VoterStatus;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -153,8 +153,7 @@ public final class DescribeQuorumHandler implements RequestHandler<DescribeQuoru
             .setLastCaughtUpTimestamp(voter.lastCaughtUpMs());
     UUID incarnation = voter.incarnation();
     if (incarnation != null && version >= FIRST_VERSION_WITH_DIRECTORIES) {
-      state.setReplicaDirectoryId(
-          new Uuid(incarnation.getMostSignificantBits(), incarnation.getLeastSignificantBits()));
+      state.setReplicaDirectoryId(WireIds.uuid(incarnation));
     }
     return state;
   }

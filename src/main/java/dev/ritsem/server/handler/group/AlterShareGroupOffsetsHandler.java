@@ -8,6 +8,7 @@ import dev.ritsem.coordinator.share.SharePartitionKey;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
@@ -64,7 +65,7 @@ public final class AlterShareGroupOffsetsHandler
       boolean isAllowed = rights.allow(topic.topicName());
       TopicImage image = isAllowed ? partitions.topic(topic.topicName()) : null;
       if (image != null) {
-        answer.setTopicId(PartitionLookup.uuid(image.id()));
+        answer.setTopicId(WireIds.uuid(image.id()));
       }
       for (AlterShareGroupOffsetsRequestPartition partition : topic.partitions()) {
         AlterShareGroupOffsetsResponsePartition part =

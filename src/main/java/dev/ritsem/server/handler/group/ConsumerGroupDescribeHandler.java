@@ -13,10 +13,10 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
-import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.Refusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +120,7 @@ public final class ConsumerGroupDescribeHandler
           if (topic != null) {
             topics.add(
                 new TopicPartitions()
-                    .setTopicId(PartitionLookup.uuid(id))
+                    .setTopicId(WireIds.uuid(id))
                     .setTopicName(topic.name())
                     .setPartitions(new ArrayList<>(partitions)));
           }

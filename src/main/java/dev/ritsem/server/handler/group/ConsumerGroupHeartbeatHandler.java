@@ -7,13 +7,13 @@ import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeatResult;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.CoordinatorReply;
 import dev.ritsem.server.handler.GroupLimits;
-import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.Refusal;
 import dev.ritsem.server.handler.TopicRights;
 import java.util.ArrayList;
@@ -134,7 +134,7 @@ public final class ConsumerGroupHeartbeatHandler
     Map<TopicId, List<Integer>> owned = new HashMap<>();
     for (ConsumerGroupHeartbeatRequestData.TopicPartitions topic : topics) {
       owned
-          .computeIfAbsent(PartitionLookup.topicId(topic.topicId()), id -> new ArrayList<>())
+          .computeIfAbsent(WireIds.topicId(topic.topicId()), id -> new ArrayList<>())
           .addAll(topic.partitions());
     }
     return owned;
@@ -155,7 +155,7 @@ public final class ConsumerGroupHeartbeatHandler
         (id, partitions) ->
             topics.add(
                 new TopicPartitions()
-                    .setTopicId(PartitionLookup.uuid(id))
+                    .setTopicId(WireIds.uuid(id))
                     .setPartitions(new ArrayList<>(partitions))));
     return new Assignment().setTopicPartitions(topics);
   }

@@ -3,6 +3,7 @@ package dev.ritsem.server.handler.group;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
@@ -65,8 +66,7 @@ public final class DeleteShareGroupOffsetsHandler
           deleted.forEach(
               (id, answer) ->
                   answer
-                      .setTopicId(
-                          errors.containsKey(id) ? PartitionLookup.uuid(id) : Uuid.ZERO_UUID)
+                      .setTopicId(errors.containsKey(id) ? WireIds.uuid(id) : Uuid.ZERO_UUID)
                       .setErrorCode(
                           errors.getOrDefault(id, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION).code()));
           return response;

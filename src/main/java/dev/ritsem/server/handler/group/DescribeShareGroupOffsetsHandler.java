@@ -8,6 +8,7 @@ import dev.ritsem.coordinator.share.ShareState;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
@@ -139,7 +140,7 @@ public final class DescribeShareGroupOffsetsHandler
     DescribeShareGroupOffsetsResponseTopic topic =
         new DescribeShareGroupOffsetsResponseTopic()
             .setTopicName(name)
-            .setTopicId(PartitionLookup.uuid(id));
+            .setTopicId(WireIds.uuid(id));
     TopicImage image = partitions.topic(id);
     for (int number : numbers) {
       DescribeShareGroupOffsetsResponsePartition part =

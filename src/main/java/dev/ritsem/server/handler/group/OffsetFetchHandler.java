@@ -10,12 +10,12 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.NamedGroups;
-import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.Refusal;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -155,7 +155,7 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
       }
       List<FetchOffsets.Topic> topics = new ArrayList<>(asked.size());
       for (OffsetFetchRequestTopics topic : asked) {
-        TopicId id = byId ? PartitionLookup.topicId(topic.topicId()) : TopicId.ZERO;
+        TopicId id = byId ? WireIds.topicId(topic.topicId()) : TopicId.ZERO;
         TopicImage found = byId ? TopicsImage.of(image).find(id) : null;
         String name = found == null ? topic.name() : found.name();
         if (byId && found == null) {
@@ -188,7 +188,7 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
         topics.add(
             new OffsetFetchResponseTopics()
                 .setName(topic.name())
-                .setTopicId(PartitionLookup.uuid(id))
+                .setTopicId(WireIds.uuid(id))
                 .setPartitions(
                     topic.partitions().stream().map(OffsetFetchHandler::partition).toList()));
       }

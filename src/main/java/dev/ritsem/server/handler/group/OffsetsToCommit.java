@@ -5,8 +5,8 @@ import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
-import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.TopicRights;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,9 +46,7 @@ final class OffsetsToCommit {
   /** Starts a topic of the request; its partitions follow. */
   Topic topic(String name, Uuid id) {
     TopicImage found =
-        byId
-            ? TopicsImage.of(image).find(PartitionLookup.topicId(id))
-            : TopicsImage.of(image).find(name);
+        byId ? TopicsImage.of(image).find(WireIds.topicId(id)) : TopicsImage.of(image).find(name);
     if (byId && found == null) {
       return new Topic(null, ErrorCode.UNKNOWN_TOPIC_ID);
     }

@@ -9,10 +9,10 @@ import dev.ritsem.coordinator.group.share.ShareMember;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
-import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.Refusal;
 import dev.ritsem.server.handler.ShareVersion;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ public final class ShareGroupDescribeHandler
               if (topic != null) {
                 topics.add(
                     new TopicPartitions()
-                        .setTopicId(PartitionLookup.uuid(id))
+                        .setTopicId(WireIds.uuid(id))
                         .setTopicName(topic.name())
                         .setPartitions(new ArrayList<>(partitions)));
               }

@@ -6,12 +6,12 @@ import dev.ritsem.coordinator.group.share.ShareGroupRequest.ShareHeartbeatResult
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.ShareStateChange;
 import dev.ritsem.coordinator.share.ShareState;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.CoordinatorReply;
 import dev.ritsem.server.handler.GroupLimits;
-import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.Refusal;
 import dev.ritsem.server.handler.ShareVersion;
 import dev.ritsem.server.handler.TopicRights;
@@ -135,7 +135,7 @@ public final class ShareGroupHeartbeatHandler
         (id, partitions) ->
             topics.add(
                 new TopicPartitions()
-                    .setTopicId(PartitionLookup.uuid(id))
+                    .setTopicId(WireIds.uuid(id))
                     .setPartitions(new ArrayList<>(partitions))));
     return new Assignment().setTopicPartitions(topics);
   }

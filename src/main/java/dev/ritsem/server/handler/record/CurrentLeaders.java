@@ -3,6 +3,7 @@ package dev.ritsem.server.handler.record;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.Connection;
 import dev.ritsem.server.handler.ClientAddress;
 import dev.ritsem.server.handler.PartitionLookup;
@@ -27,7 +28,7 @@ record CurrentLeaders(PartitionLookup partitions, Connection client) {
       TopicProduceResponse topic,
       PartitionProduceResponse partition,
       ProduceResponseData response) {
-    TopicId id = PartitionLookup.topicId(topic.topicId());
+    TopicId id = WireIds.topicId(topic.topicId());
     PartitionRegistration registration =
         partitions.registration(id, topic.name(), partition.index());
     if (registration == null) {

@@ -1,7 +1,7 @@
 package dev.ritsem.server.handler.record;
 
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.server.handler.PartitionLookup;
+import dev.ritsem.protocol.WireIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +112,7 @@ record FetchContext(
         topic =
             new FetchResponseData.FetchableTopicResponse()
                 .setTopic(key.topic() == null ? "" : key.topic())
-                .setTopicId(PartitionLookup.uuid(key.topicId()));
+                .setTopicId(WireIds.uuid(key.topicId()));
         topicKey = key;
         response.responses().add(topic);
       }

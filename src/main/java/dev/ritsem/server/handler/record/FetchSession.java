@@ -2,7 +2,7 @@ package dev.ritsem.server.handler.record;
 
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
-import dev.ritsem.server.handler.PartitionLookup;
+import dev.ritsem.protocol.WireIds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -90,8 +90,7 @@ final class FetchSession {
       for (int partition : topic.partitions()) {
         partitions.remove(
             usesTopicIds
-                ? new FetchedPartition.Key(
-                    null, PartitionLookup.topicId(topic.topicId()), partition)
+                ? new FetchedPartition.Key(null, WireIds.topicId(topic.topicId()), partition)
                 : new FetchedPartition.Key(topic.topic(), TopicId.ZERO, partition));
       }
     }
@@ -117,7 +116,7 @@ final class FetchSession {
       FetchRequestData request,
       boolean usesTopicIds) {
     for (FetchTopic topic : request.topics()) {
-      TopicId id = usesTopicIds ? PartitionLookup.topicId(topic.topicId()) : TopicId.ZERO;
+      TopicId id = usesTopicIds ? WireIds.topicId(topic.topicId()) : TopicId.ZERO;
       String name = usesTopicIds ? null : topic.topic();
       for (FetchPartition partition : topic.partitions()) {
         FetchedPartition.Key key = new FetchedPartition.Key(name, id, partition.partition());

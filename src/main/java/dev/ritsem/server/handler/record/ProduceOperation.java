@@ -5,6 +5,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.protocol.WireRecords;
 import dev.ritsem.record.BatchRejected;
 import dev.ritsem.record.BatchRejected.Fault;
@@ -305,7 +306,7 @@ final class ProduceOperation {
 
   private Partition find(TopicProduceData topic, int index) {
     if (context.version() >= FIRST_VERSION_WITH_TOPIC_IDS) {
-      TopicId id = PartitionLookup.topicId(topic.topicId());
+      TopicId id = WireIds.topicId(topic.topicId());
       rights.require(id, partitions);
       Partition found = partitions.byId(id, index);
       refuseInternal(found.id().topic());

@@ -3,10 +3,10 @@ package dev.ritsem.server.handler.share;
 import dev.ritsem.coordinator.share.SharePartitionKey;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
-import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.ShareVersion;
 import dev.ritsem.server.handler.TopicRights;
 import dev.ritsem.server.share.ShareGroupValues;
@@ -82,7 +82,7 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
             .apply(
                 new SharePartitionKey(
                     request.groupId(),
-                    PartitionLookup.topicId(topic.topicId()),
+                    WireIds.topicId(topic.topicId()),
                     partition.partitionIndex()),
                 request.memberId(),
                 rights,

@@ -6,6 +6,7 @@ import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.Waiter;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.protocol.WireRecords;
 import dev.ritsem.record.RecordsSlice;
 import dev.ritsem.replication.BrokerTopicMetrics.Event;
@@ -14,7 +15,6 @@ import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.handler.ClientAddress;
 import dev.ritsem.server.handler.ColdReads;
-import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.TopicRights;
 import dev.ritsem.server.quota.ConnectionQuota;
 import dev.ritsem.server.share.AcquireRequest;
@@ -129,7 +129,7 @@ final class ShareFetchOperation {
   }
 
   private SharePartitionKey key(Uuid topicId, int partition) {
-    return new SharePartitionKey(request.groupId(), PartitionLookup.topicId(topicId), partition);
+    return new SharePartitionKey(request.groupId(), WireIds.topicId(topicId), partition);
   }
 
   private PartitionData answer(SharePartitionKey key) {
@@ -358,7 +358,7 @@ final class ShareFetchOperation {
             .setAcquisitionLockTimeoutMs(parts.values().lockDurationMs(request.groupId()));
     long bytes = 0;
     for (Map.Entry<SharePartitionKey, PartitionData> answer : answers.entrySet()) {
-      Uuid topicId = PartitionLookup.uuid(answer.getKey().topicId());
+      Uuid topicId = WireIds.uuid(answer.getKey().topicId());
       ShareFetchableTopicResponse topic = response.responses().find(topicId);
       if (topic == null) {
         topic = new ShareFetchableTopicResponse().setTopicId(topicId);

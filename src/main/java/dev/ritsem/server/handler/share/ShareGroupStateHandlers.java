@@ -17,6 +17,7 @@ import dev.ritsem.coordinator.share.StateBatch;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
@@ -195,7 +196,7 @@ public final class ShareGroupStateHandlers {
         for (var partition : topic.partitions()) {
           var result = new ReadShareGroupStateSummaryResponseData.PartitionResult();
           results.partitions().add(result.setPartition(partition.partition()));
-          TopicId topicId = PartitionLookup.topicId(topic.topicId());
+          TopicId topicId = WireIds.topicId(topic.topicId());
           if (partitions.registration(topicId, null, partition.partition()) == null) {
             result.setErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
             continue;
@@ -284,8 +285,7 @@ public final class ShareGroupStateHandlers {
         refused.accept(NEGATIVE_PARTITION);
         return;
       }
-      SharePartitionKey key =
-          new SharePartitionKey(groupId, PartitionLookup.topicId(topicId), partition);
+      SharePartitionKey key = new SharePartitionKey(groupId, WireIds.topicId(topicId), partition);
       calls.add(
           (parts, place) ->
               states.tell(

@@ -6,7 +6,7 @@ import dev.ritsem.metadata.topic.ReplicaAssignment;
 import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicResult;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TopicId;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -108,7 +107,7 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
       CreatableTopicResult topic =
           new CreatableTopicResult()
               .setName(result.name())
-              .setTopicId(uuid(result.id()))
+              .setTopicId(WireIds.uuid(result.id()))
               .setErrorCode(result.error().code())
               .setErrorMessage(result.message());
       if (result.succeeded() && !maySeeConfigs(result, access)) {
@@ -154,9 +153,5 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                   .setErrorMessage(refusal.message()));
     }
     return response;
-  }
-
-  private static Uuid uuid(TopicId id) {
-    return new Uuid(id.mostSignificantBits(), id.leastSignificantBits());
   }
 }

@@ -10,6 +10,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
@@ -19,7 +20,6 @@ import dev.ritsem.server.handler.Refusal;
 import dev.ritsem.server.handler.ResponseSender;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
@@ -86,7 +86,7 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
       return request.topicNames().stream().map(TopicRef::named).toList();
     }
     return request.topics().stream()
-        .map(topic -> new TopicRef(topic.name(), topicId(topic.topicId())))
+        .map(topic -> new TopicRef(topic.name(), WireIds.topicId(topic.topicId())))
         .toList();
   }
 
@@ -143,12 +143,8 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
       @Nullable String name, TopicId id, ErrorCode error, @Nullable String message) {
     return new DeletableTopicResult()
         .setName(name)
-        .setTopicId(new Uuid(id.mostSignificantBits(), id.leastSignificantBits()))
+        .setTopicId(WireIds.uuid(id))
         .setErrorCode(error.code())
         .setErrorMessage(message);
-  }
-
-  private static TopicId topicId(Uuid id) {
-    return new TopicId(id.getMostSignificantBits(), id.getLeastSignificantBits());
   }
 }

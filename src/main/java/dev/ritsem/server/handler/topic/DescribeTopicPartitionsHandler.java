@@ -10,6 +10,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
@@ -163,9 +163,7 @@ public final class DescribeTopicPartitionsHandler
       int first = Math.min(firstPartition, count);
       int end = Math.min(count, first + room);
       DescribeTopicPartitionsResponseTopic entry =
-          entry(topic.name())
-              .setTopicId(
-                  new Uuid(topic.id().mostSignificantBits(), topic.id().leastSignificantBits()));
+          entry(topic.name()).setTopicId(WireIds.uuid(topic.id()));
       for (int partition = first; partition < end; partition++) {
         entry.partitions().add(partition(partition, topic.partitions().get(partition)));
       }

@@ -17,6 +17,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
@@ -24,7 +25,6 @@ import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.AuthorizedOperations;
 import dev.ritsem.server.handler.ClientAddress;
 import dev.ritsem.server.handler.KeyedResults;
-import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.ResponseSender;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -271,7 +271,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     if (id.equals(Uuid.ZERO_UUID)) {
       return failed("", id, ErrorCode.INVALID_REQUEST);
     }
-    TopicImage topic = TopicsImage.of(image).find(PartitionLookup.topicId(id));
+    TopicImage topic = TopicsImage.of(image).find(WireIds.topicId(id));
     if (topic == null) {
       return failed(null, id, ErrorCode.UNKNOWN_TOPIC_ID);
     }
@@ -316,7 +316,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     }
     return new MetadataResponseTopic()
         .setName(topic.name())
-        .setTopicId(PartitionLookup.uuid(topic.id()))
+        .setTopicId(WireIds.uuid(topic.id()))
         .setIsInternal(topic.internal())
         .setPartitions(partitions)
         .setTopicAuthorizedOperations(operations(request, context, topic.name()));

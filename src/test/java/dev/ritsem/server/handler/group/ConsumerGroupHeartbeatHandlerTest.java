@@ -8,9 +8,9 @@ import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeat;
 import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeatResult;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.handler.ClosableConnection;
 import dev.ritsem.server.handler.HandlerCalls;
-import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.RecordedGroups;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +56,7 @@ class ConsumerGroupHeartbeatHandlerTest {
             .setTopicPartitions(
                 List.of(
                     new TopicPartitions()
-                        .setTopicId(PartitionLookup.uuid(TOPIC))
+                        .setTopicId(WireIds.uuid(TOPIC))
                         .setPartitions(List.of(0))));
     if (version >= 1) {
       request.setSubscribedTopicRegex("a.*");
@@ -95,7 +95,7 @@ class ConsumerGroupHeartbeatHandlerTest {
         .extracting(
             ConsumerGroupHeartbeatResponseData.TopicPartitions::topicId,
             ConsumerGroupHeartbeatResponseData.TopicPartitions::partitions)
-        .containsExactly(tuple(PartitionLookup.uuid(TOPIC), List.of(0, 2)));
+        .containsExactly(tuple(WireIds.uuid(TOPIC), List.of(0, 2)));
   }
 
   @ParameterizedTest

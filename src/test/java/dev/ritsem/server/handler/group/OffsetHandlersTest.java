@@ -16,8 +16,8 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.handler.HandlerCalls;
-import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.RecordedGroups;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -441,7 +441,7 @@ class OffsetHandlersTest {
   }
 
   private String named(Uuid id) {
-    TopicId topicId = PartitionLookup.topicId(id);
+    TopicId topicId = WireIds.topicId(id);
     return Objects.requireNonNull(TopicsImage.of(controller.image()).find(topicId)).name();
   }
 
@@ -479,6 +479,6 @@ class OffsetHandlersTest {
   }
 
   private static Uuid uuid(TopicId id) {
-    return PartitionLookup.uuid(id);
+    return WireIds.uuid(id);
   }
 }

@@ -14,9 +14,9 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.handler.HandlerCalls;
 import dev.ritsem.server.handler.HandlerCalls.SomeConnection;
-import dev.ritsem.server.handler.PartitionLookup;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -71,7 +71,7 @@ class MetadataHandlerTest {
       assertThat(partition.leaderId()).isEqualTo(partition.replicaNodes().get(0));
       assertThat(partition.leaderEpoch()).isEqualTo(version < 7 ? -1 : 0);
     }
-    assertThat(topic.topicId()).isEqualTo(version < 10 ? Uuid.ZERO_UUID : PartitionLookup.uuid(id));
+    assertThat(topic.topicId()).isEqualTo(version < 10 ? Uuid.ZERO_UUID : WireIds.uuid(id));
     assertThat(response.controllerId()).isEqualTo(version < 1 ? -1 : 1);
     assertThat(response.clusterId()).isEqualTo(version < 2 ? null : CoreController.CLUSTER_ID);
   }
@@ -160,7 +160,7 @@ class MetadataHandlerTest {
 
   @Test
   void findsTopicsByIdWhetherClientsSendNoNameOrAnEmptyOne() {
-    Uuid id = PartitionLookup.uuid(controller.create(NewTopic.withDefaults("a")).id());
+    Uuid id = WireIds.uuid(controller.create(NewTopic.withDefaults("a")).id());
     Uuid unknown = new Uuid(7, 7);
     for (String name : Arrays.asList(null, "")) {
       for (short version : List.of((short) 12, NEWEST)) {
@@ -188,7 +188,7 @@ class MetadataHandlerTest {
 
   @Test
   void refusesIdsInVersionsThatCannotHaveThem() {
-    Uuid id = PartitionLookup.uuid(controller.create(NewTopic.withDefaults("a")).id());
+    Uuid id = WireIds.uuid(controller.create(NewTopic.withDefaults("a")).id());
 
     MetadataResponseData response =
         call(

@@ -1,16 +1,11 @@
 package dev.ritsem.insight;
 
 import dev.ritsem.insight.RecordFetch.Fetched;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.PriorityQueue;
-import java.util.Set;
-import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
-import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
+import dev.ritsem.protocol.AbortedTransactions;
+import dev.ritsem.record.BatchIterator;
+import dev.ritsem.record.LogRecord;
+import dev.ritsem.record.RecordBatch;
+import dev.ritsem.record.RecordIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,23 +28,10 @@ record Unread(Kind kind, long offset, @Nullable Long timeMs) {
 
   /** The first record at or after an offset, from the batches that a consumer gets there. */
   static Unread of(long offset, Fetched fetched) {
-    PriorityQueue<AbortedTransaction> aborted =
-        new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-    aborted.addAll(fetched.aborted());
-    Set<Long> aborting = new HashSet<>();
+    AbortedTransactions aborted = new AbortedTransactions(fetched.aborted());
     long next = offset;
-    for (MutableRecordBatch batch : fetched.records().batches()) {
-      AbortedTransaction first = aborted.peek();
-      while (first != null && first.firstOffset() <= batch.lastOffset()) {
-        aborting.add(first.producerId());
-        aborted.poll();
-        first = aborted.peek();
-      }
-      if (batch.isControlBatch()) {
-        if (endsAborted(batch)) {
-          aborting.remove(batch.producerId());
-        }
-      } else if (!batch.isTransactional() || !aborting.contains(batch.producerId())) {
+    for (RecordBatch batch : BatchIterator.over(fetched.records().buffer())) {
+      if (!aborted.leaveOut(batch)) {
         Unread found = first(batch, offset);
         if (found != null) {
           return found;
@@ -64,17 +46,10 @@ record Unread(Kind kind, long offset, @Nullable Long timeMs) {
         next >= fetched.lastStableOffset() ? Kind.TRANSACTION : Kind.SEARCHING, next, null);
   }
 
-  private static boolean endsAborted(MutableRecordBatch control) {
-    for (Record marker : control) {
-      return ControlRecordType.parse(marker.key()) == ControlRecordType.ABORT;
-    }
-    return false;
-  }
-
-  private static @Nullable Unread first(MutableRecordBatch batch, long offset) {
-    try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
+  private static @Nullable Unread first(RecordBatch batch, long offset) {
+    try (RecordIterator records = RecordIterator.outlines(batch)) {
       while (records.hasNext()) {
-        Record record = records.next();
+        LogRecord record = records.next();
         if (record.offset() >= offset) {
           // Records without a time have a negative one, and those of 1970 had no clock.
           return new Unread(

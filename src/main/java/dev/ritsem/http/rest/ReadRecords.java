@@ -1,17 +1,13 @@
 package dev.ritsem.http.rest;
 
+import dev.ritsem.protocol.AbortedTransactions;
 import dev.ritsem.record.BatchIterator;
-import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Set;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +38,7 @@ record ReadRecords(List<ReadRecord> records, long next, boolean isComplete) {
    */
   static ReadRecords of(
       ByteBuffer batches, long offset, List<AbortedTransaction> aborted, int bytesMax) {
-    Aborted transactions = new Aborted(aborted);
+    AbortedTransactions transactions = new AbortedTransactions(aborted);
     List<ReadRecord> found = new ArrayList<>();
     long next = offset;
     long bytes = 0;
@@ -81,37 +77,5 @@ record ReadRecords(List<ReadRecord> records, long next, boolean isComplete) {
 
   private static int sizeOf(@Nullable ByteBuffer bytes) {
     return bytes == null ? 0 : bytes.remaining();
-  }
-
-  /** The producers whose transaction at this place of the log was aborted. */
-  private static final class Aborted {
-    private final PriorityQueue<AbortedTransaction> later =
-        new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-
-    private final Set<Long> producers = new HashSet<>();
-
-    private Aborted(List<AbortedTransaction> transactions) {
-      later.addAll(transactions);
-    }
-
-    /** Whether a batch has no records for clients. Called for each batch, in order. */
-    private boolean leaveOut(RecordBatch batch) {
-      while (!later.isEmpty() && later.element().firstOffset() <= batch.lastOffset()) {
-        producers.add(later.remove().producerId());
-      }
-      if (batch.isControl()) {
-        if (isAbortMarker(batch)) {
-          producers.remove(batch.producerId());
-        }
-        return true;
-      }
-      return batch.isTransactional() && producers.contains(batch.producerId());
-    }
-
-    private static boolean isAbortMarker(RecordBatch batch) {
-      return RecordIterator.toList(batch).stream()
-          .map(LogRecord::key)
-          .anyMatch(key -> key != null && ControlRecordType.of(key) == ControlRecordType.ABORT);
-    }
   }
 }

@@ -8,6 +8,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.AbortedTransactions;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.protocol.WireRecords;
 import dev.ritsem.record.BatchIterator;
@@ -17,15 +18,10 @@ import dev.ritsem.record.RecordIterator;
 import dev.ritsem.routing.BrokerClient;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.PriorityQueue;
-import java.util.Queue;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,14 +30,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.jspecify.annotations.Nullable;
 
 /** The committed records of a partition, which any broker may lead. Thread-safe; does not block. */
 final class CommittedRecords {
@@ -195,7 +189,7 @@ final class CommittedRecords {
   }
 
   /** Batches that stay valid after the release of their response. */
-  private record FetchedBatches(ByteBuffer bytes, AbortedProducers aborted) {}
+  private record FetchedBatches(ByteBuffer bytes, AbortedTransactions aborted) {}
 
   private static FetchedBatches batches(FetchResponseData response) {
     check(response.errorCode());
@@ -204,15 +198,15 @@ final class CommittedRecords {
     ByteBuffer bytes = WireRecords.bytesOf(part.records());
     return new FetchedBatches(
         ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip(),
-        new AbortedProducers(part.abortedTransactions()));
+        new AbortedTransactions(part.abortedTransactions()));
   }
 
   private static Fetched fetched(FetchedBatches batches, long offset) {
     List<LogRecord> records = new ArrayList<>();
-    AbortedProducers aborted = batches.aborted();
+    AbortedTransactions aborted = batches.aborted();
     long next = offset;
     for (RecordBatch batch : BatchIterator.over(batches.bytes())) {
-      if (!aborted.contain(batch) && !batch.isControl()) {
+      if (!aborted.leaveOut(batch)) {
         try (RecordIterator all = RecordIterator.over(batch)) {
           while (all.hasNext()) {
             LogRecord record = all.next();
@@ -225,33 +219,6 @@ final class CommittedRecords {
       next = Math.max(next, batch.nextOffset());
     }
     return new Fetched(records, next);
-  }
-
-  /** The producers whose transactions were aborted, while batches are read in order. */
-  private static final class AbortedProducers {
-    /** Some may begin before the first batch. */
-    private final Queue<AbortedTransaction> transactions =
-        new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-
-    private final Set<Long> open = new HashSet<>();
-
-    AbortedProducers(@Nullable List<AbortedTransaction> transactions) {
-      if (transactions != null) {
-        this.transactions.addAll(transactions);
-      }
-    }
-
-    /** Whether the batch belongs to an aborted transaction. A marker ends its transaction. */
-    boolean contain(RecordBatch batch) {
-      while (!transactions.isEmpty() && transactions.peek().firstOffset() <= batch.baseOffset()) {
-        open.add(transactions.remove().producerId());
-      }
-      if (batch.isControl()) {
-        open.remove(batch.producerId());
-        return false;
-      }
-      return batch.isTransactional() && open.contains(batch.producerId());
-    }
   }
 
   /** Deletes the records below an offset. */

@@ -1,19 +1,14 @@
 package dev.ritsem.client.internal.consumer;
 
+import dev.ritsem.protocol.AbortedTransactions;
 import dev.ritsem.record.BatchIterator;
-import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -33,8 +28,7 @@ public final class FetchedRecords {
   private final BatchIterator batches;
   private final int sizeInBytes;
   private final boolean checkCrcs;
-  private final Queue<AbortedTransaction> aborted;
-  private final Set<Long> abortedProducers = new HashSet<>();
+  private final AbortedTransactions aborted;
   private final long nextOffset;
 
   private @Nullable RecordBatch batch;
@@ -50,10 +44,7 @@ public final class FetchedRecords {
     this.batches = new BatchIterator(bytes);
     this.sizeInBytes = bytes.remaining();
     this.checkCrcs = checkCrcs;
-    this.aborted = new ArrayDeque<>();
-    abortedTransactions.stream()
-        .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
-        .forEach(aborted::add);
+    this.aborted = new AbortedTransactions(abortedTransactions);
     this.origin = new RecordOrigin(reader.partition, TimestampType.CREATE_TIME, Optional.empty());
     this.nextOffset = endOf(bytes, reader.fetchPosition());
   }
@@ -124,31 +115,12 @@ public final class FetchedRecords {
               .formatted(reader.partition, next.baseOffset()));
     }
     batch = next;
-    if (isLeftOut(next)) {
+    if (aborted.leaveOut(next)) {
       records = List.<LogRecord>of().iterator();
       return;
     }
     origin = RecordOrigin.of(reader.partition, next);
     records =
         next.isCompressed() ? RecordIterator.toList(next).iterator() : RecordIterator.over(next);
-  }
-
-  private boolean isLeftOut(RecordBatch next) {
-    while (!aborted.isEmpty() && aborted.peek().firstOffset() <= next.lastOffset()) {
-      abortedProducers.add(aborted.remove().producerId());
-    }
-    if (next.isControl()) {
-      if (abortedProducers.contains(next.producerId()) && isAbortMarker(next)) {
-        abortedProducers.remove(next.producerId());
-      }
-      return true;
-    }
-    return next.isTransactional() && abortedProducers.contains(next.producerId());
-  }
-
-  private static boolean isAbortMarker(RecordBatch batch) {
-    return RecordIterator.toList(batch).stream()
-        .map(LogRecord::key)
-        .anyMatch(key -> key != null && ControlRecordType.of(key) == ControlRecordType.ABORT);
   }
 }

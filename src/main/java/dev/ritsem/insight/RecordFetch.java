@@ -1,15 +1,13 @@
 package dev.ritsem.insight;
 
 import dev.ritsem.protocol.WireRecords;
-import java.nio.ByteBuffer;
+import dev.ritsem.routing.RecordRequests;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -19,8 +17,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Reads some batches of a partition from its leader, in a copy of their bytes. */
 public final class RecordFetch {
-  /** A fetch request that belongs to no session. */
-  private static final int WITHOUT_SESSION = -1;
 
   private RecordFetch() {}
 
@@ -62,23 +58,8 @@ public final class RecordFetch {
   /** The request, for which {@link #copy} reads the response. */
   static FetchRequestData request(
       Source source, long offset, int maxBytes, IsolationLevel isolation) {
-    return new FetchRequestData()
-        .setMaxWaitMs(0)
-        .setMinBytes(0)
-        .setMaxBytes(maxBytes)
-        .setIsolationLevel(isolation.id())
-        .setSessionEpoch(WITHOUT_SESSION)
-        .setTopics(
-            List.of(
-                new FetchTopic()
-                    .setTopic(source.topic())
-                    .setTopicId(source.topicId())
-                    .setPartitions(
-                        List.of(
-                            new FetchPartition()
-                                .setPartition(source.partition())
-                                .setFetchOffset(offset)
-                                .setPartitionMaxBytes(maxBytes)))));
+    return new RecordRequests(source.topic(), source.topicId())
+        .fetch(source.partition(), offset, maxBytes, isolation);
   }
 
   /** The batches of a response, whose memory is used again. */
@@ -91,9 +72,8 @@ public final class RecordFetch {
       if (partition.errorCode() != Errors.NONE.code()) {
         throw Errors.forCode(partition.errorCode()).exception();
       }
-      ByteBuffer bytes = WireRecords.bytesOf(partition.records()).duplicate();
       return new Fetched(
-          MemoryRecords.readableRecords(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip()),
+          MemoryRecords.readableRecords(WireRecords.copyOf(partition.records())),
           partition.highWatermark(),
           partition.lastStableOffset(),
           Objects.requireNonNullElse(partition.abortedTransactions(), List.of()));

@@ -1,22 +1,19 @@
 package dev.ritsem.insight;
 
 import dev.ritsem.model.Clock;
-import dev.ritsem.protocol.WireRecords;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
-import dev.ritsem.record.MemoryRecordsSlice;
 import dev.ritsem.record.RecordHeader;
 import dev.ritsem.routing.ClusterClient;
+import dev.ritsem.routing.RecordRequests;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -25,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes single records by hand. Thread-safe; does not block; does not retry. */
 public final class RecordWriter {
-  private static final short ALL_IN_SYNC = -1;
   private static final int REPLICATION_MS_MAX = 3_000;
 
   private final ClusterClient cluster;
@@ -89,20 +85,8 @@ public final class RecordWriter {
 
   private ProduceRequestData request(
       MetadataResponseData metadata, TopicPartition to, Content content) {
-    TopicProduceDataCollection topics = new TopicProduceDataCollection();
-    topics.add(
-        new TopicProduceData()
-            .setName(to.topic())
-            .setTopicId(metadata.topics().find(to.topic()).topicId())
-            .setPartitionData(
-                List.of(
-                    new PartitionProduceData()
-                        .setIndex(to.partition())
-                        .setRecords(new WireRecords(new MemoryRecordsSlice(batch(content)))))));
-    return new ProduceRequestData()
-        .setAcks(ALL_IN_SYNC)
-        .setTimeoutMs(REPLICATION_MS_MAX)
-        .setTopicData(topics);
+    return new RecordRequests(to.topic(), metadata.topics().find(to.topic()).topicId())
+        .produce(Map.of(to.partition(), batch(content)), REPLICATION_MS_MAX);
   }
 
   private ByteBuffer batch(Content content) {
@@ -113,8 +97,7 @@ public final class RecordWriter {
   }
 
   private static RecordPlace written(ProduceResponseData response, TopicPartition to) {
-    PartitionProduceResponse written =
-        response.responses().iterator().next().partitionResponses().get(0);
+    PartitionProduceResponse written = RecordRequests.onlyResult(response);
     ClusterClient.throwIfFailed(written.errorCode(), to.toString(), written.errorMessage());
     return new RecordPlace(to.topic(), to.partition(), written.baseOffset());
   }

@@ -68,6 +68,12 @@ public final class WireRecords implements BaseRecords {
     throw new IllegalArgumentException("records of an unknown kind: " + records.getClass());
   }
 
+  /** The same in a buffer of their own, which stays valid after the release of the message. */
+  public static ByteBuffer copyOf(@Nullable BaseRecords records) {
+    ByteBuffer bytes = bytesOf(records).duplicate();
+    return ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
+  }
+
   /** Releases a records field; null and records of a decoder hold nothing. */
   public static void release(@Nullable BaseRecords records) {
     if (records instanceof WireRecords wire) {

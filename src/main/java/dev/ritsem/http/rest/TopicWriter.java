@@ -13,6 +13,7 @@ import dev.ritsem.record.Compression;
 import dev.ritsem.record.CompressionLevels;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.routing.RecordRequests;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,12 +26,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +42,6 @@ final class TopicWriter {
 
   private static final long PAUSE_MS = 100;
   private static final int TIMEOUT_MS = 3_000;
-  private static final short ACKS_ALL = -1;
 
   private final ImagePublisher images;
   private final BrokerClient brokers;
@@ -172,21 +169,10 @@ final class TopicWriter {
 
     private CompletionStage<Answer> send(
         BrokerId leader, Map<Integer, List<RecordToWrite>> batches) {
-      TopicProduceData data =
-          new TopicProduceData()
-              .setName(topic.name())
-              .setTopicId(WireIds.uuid(topic.id()))
-              .setPartitionData(new ArrayList<>());
-      batches.forEach(
-          (partition, records) ->
-              data.partitionData()
-                  .add(
-                      new PartitionProduceData()
-                          .setIndex(partition)
-                          .setRecords(MemoryRecords.readableRecords(batch(partition, records)))));
+      Map<Integer, ByteBuffer> built = new HashMap<>();
+      batches.forEach((partition, records) -> built.put(partition, batch(partition, records)));
       ProduceRequestData request =
-          new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(TIMEOUT_MS);
-      request.topicData().add(data);
+          new RecordRequests(topic.name(), WireIds.uuid(topic.id())).produce(built, TIMEOUT_MS);
       return brokers
           .send(leader, ApiKeys.PRODUCE, request)
           .handle((response, failure) -> new Answer(batches, (ProduceResponseData) response));

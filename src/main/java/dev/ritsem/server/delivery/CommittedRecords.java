@@ -16,6 +16,7 @@ import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
 import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.routing.RecordRequests;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,12 +27,13 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -39,7 +41,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** The committed records of a partition, which any broker may lead. Thread-safe; does not block. */
 final class CommittedRecords {
-  private static final byte READ_COMMITTED = 1;
   private static final long EARLIEST = -2;
   private static final int TIMEOUT_MS = 5_000;
 
@@ -89,6 +90,10 @@ final class CommittedRecords {
     return WireIds.uuid(topicId);
   }
 
+  private RecordRequests requests() {
+    return new RecordRequests(id.topic(), topicId());
+  }
+
   private CompletionStage<ApiMessage> askLeader(ApiKeys api, ApiMessage request) {
     BrokerId leader = topic().leader(id.partition());
     return leader == null
@@ -99,21 +104,9 @@ final class CommittedRecords {
 
   /** The first offset that can be read. */
   CompletionStage<Long> firstOffset() {
-    ListOffsetsRequestData request =
-        new ListOffsetsRequestData()
-            .setReplicaId(-1)
-            .setTimeoutMs(TIMEOUT_MS)
-            .setTopics(
-                List.of(
-                    new ListOffsetsRequestData.ListOffsetsTopic()
-                        .setName(id.topic())
-                        .setPartitions(
-                            List.of(
-                                new ListOffsetsRequestData.ListOffsetsPartition()
-                                    .setPartitionIndex(id.partition())
-                                    .setCurrentLeaderEpoch(-1)
-                                    .setTimestamp(EARLIEST)))));
-    return askLeader(ApiKeys.LIST_OFFSETS, request)
+    ListOffsetsPartition first =
+        new ListOffsetsPartition().setPartitionIndex(id.partition()).setTimestamp(EARLIEST);
+    return askLeader(ApiKeys.LIST_OFFSETS, requests().offsets(List.of(first), TIMEOUT_MS))
         .thenApply(
             response -> {
               ListOffsetsPartitionResponse found =
@@ -126,23 +119,7 @@ final class CommittedRecords {
   /** Reads committed records from an offset on; none at the end. */
   CompletionStage<Fetched> fetch(long offset, int maxBytes) {
     FetchRequestData request =
-        new FetchRequestData()
-            .setMaxWaitMs(0)
-            .setMinBytes(0)
-            .setMaxBytes(maxBytes)
-            .setIsolationLevel(READ_COMMITTED)
-            .setSessionId(0)
-            .setSessionEpoch(-1)
-            .setTopics(
-                List.of(
-                    new FetchRequestData.FetchTopic()
-                        .setTopicId(topicId())
-                        .setPartitions(
-                            List.of(
-                                new FetchRequestData.FetchPartition()
-                                    .setPartition(id.partition())
-                                    .setFetchOffset(offset)
-                                    .setPartitionMaxBytes(maxBytes)))));
+        requests().fetch(id.partition(), offset, maxBytes, IsolationLevel.READ_COMMITTED);
     return askLeader(ApiKeys.FETCH, request)
         .thenApply(
             response -> {
@@ -195,10 +172,8 @@ final class CommittedRecords {
     check(response.errorCode());
     PartitionData part = response.responses().get(0).partitions().get(0);
     check(part.errorCode());
-    ByteBuffer bytes = WireRecords.bytesOf(part.records());
     return new FetchedBatches(
-        ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip(),
-        new AbortedTransactions(part.abortedTransactions()));
+        WireRecords.copyOf(part.records()), new AbortedTransactions(part.abortedTransactions()));
   }
 
   private static Fetched fetched(FetchedBatches batches, long offset) {

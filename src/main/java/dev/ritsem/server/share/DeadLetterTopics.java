@@ -16,6 +16,7 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.record.RecordHeader;
 import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.routing.RecordRequests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,7 +29,6 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,29 +133,13 @@ public final class DeadLetterTopics {
       throw new WireException(ErrorCode.LEADER_NOT_AVAILABLE, topic + " has no leader");
     }
     ProduceRequestData request =
-        new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-    request
-        .topicData()
-        .add(
-            new ProduceRequestData.TopicProduceData()
-                .setTopicId(WireIds.uuid(target.id()))
-                .setPartitionData(
-                    List.of(
-                        new ProduceRequestData.PartitionProduceData()
-                            .setIndex(partition)
-                            .setRecords(MemoryRecords.readableRecords(batch)))));
+        new RecordRequests(topic, WireIds.uuid(target.id()))
+            .produce(Map.of(partition, batch), TIMEOUT_MS);
     return brokers.send(leader, ApiKeys.PRODUCE, request).thenApply(DeadLetterTopics::errorOf);
   }
 
   private static Errors errorOf(ApiMessage response) {
-    return Errors.forCode(
-        ((ProduceResponseData) response)
-            .responses()
-            .iterator()
-            .next()
-            .partitionResponses()
-            .get(0)
-            .errorCode());
+    return Errors.forCode(RecordRequests.onlyResult((ProduceResponseData) response).errorCode());
   }
 
   /**

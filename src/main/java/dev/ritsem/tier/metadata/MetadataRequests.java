@@ -4,34 +4,27 @@ import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.protocol.WireRecords;
+import dev.ritsem.routing.RecordRequests;
 import dev.ritsem.tier.metadata.MetadataProgress.Position;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** The requests to the leaders of the metadata topic, and the parts of their responses. */
 final class MetadataRequests {
   static final long EARLIEST = -2;
   static final long LATEST = -1;
-
-  private static final int WITHOUT_SESSION = -1;
 
   /** How long a leader waits for new records: also how long a new partition has to wait. */
   private static final int WAIT_MS = 500;
@@ -42,8 +35,8 @@ final class MetadataRequests {
 
   private MetadataRequests() {}
 
-  private static Uuid id(TopicImage topic) {
-    return WireIds.uuid(topic.id());
+  private static RecordRequests requests(TopicImage topic) {
+    return new RecordRequests(topic.name(), WireIds.uuid(topic.id()));
   }
 
   private static int leaderEpoch(TopicImage topic, int partition) {
@@ -53,24 +46,17 @@ final class MetadataRequests {
 
   /** A request for committed records from these positions on. */
   static FetchRequestData fetch(TopicImage topic, List<Position> positions) {
-    FetchTopic wanted = new FetchTopic().setTopic(topic.name()).setTopicId(id(topic));
+    List<FetchPartition> wanted = new ArrayList<>();
     for (Position position : positions) {
-      wanted
-          .partitions()
-          .add(
-              new FetchPartition()
-                  .setPartition(position.partition())
-                  .setCurrentLeaderEpoch(leaderEpoch(topic, position.partition()))
-                  .setFetchOffset(position.next())
-                  .setLastFetchedEpoch(position.lastEpoch())
-                  .setPartitionMaxBytes(PARTITION_BYTES));
+      wanted.add(
+          new FetchPartition()
+              .setPartition(position.partition())
+              .setCurrentLeaderEpoch(leaderEpoch(topic, position.partition()))
+              .setFetchOffset(position.next())
+              .setLastFetchedEpoch(position.lastEpoch())
+              .setPartitionMaxBytes(PARTITION_BYTES));
     }
-    return new FetchRequestData()
-        .setMaxWaitMs(WAIT_MS)
-        .setMinBytes(1)
-        .setMaxBytes(RESPONSE_BYTES)
-        .setSessionEpoch(WITHOUT_SESSION)
-        .setTopics(List.of(wanted));
+    return requests(topic).fetch(wanted, RESPONSE_BYTES).setMaxWaitMs(WAIT_MS).setMinBytes(1);
   }
 
   /**
@@ -87,13 +73,12 @@ final class MetadataRequests {
       Map<Integer, Fetched> partitions = new HashMap<>();
       for (FetchResponseData.FetchableTopicResponse topic : response.responses()) {
         for (PartitionData one : topic.partitions()) {
-          ByteBuffer bytes = WireRecords.bytesOf(one.records()).duplicate();
           partitions.put(
               one.partitionIndex(),
               new Fetched(
                   one.errorCode(),
                   one.divergingEpoch().epoch() >= 0,
-                  ByteBuffer.allocate(bytes.remaining()).put(bytes).flip()));
+                  WireRecords.copyOf(one.records())));
         }
       }
       return partitions;
@@ -113,10 +98,7 @@ final class MetadataRequests {
               .setCurrentLeaderEpoch(leaderEpoch(topic, position.partition()))
               .setTimestamp(timestamp));
     }
-    return new ListOffsetsRequestData()
-        .setReplicaId(-1)
-        .setTimeoutMs(PRODUCE_TIMEOUT_MS)
-        .setTopics(List.of(new ListOffsetsTopic().setName(topic.name()).setPartitions(wanted)));
+    return requests(topic).offsets(wanted, PRODUCE_TIMEOUT_MS);
   }
 
   /** The partitions of a response by their numbers. */
@@ -131,19 +113,6 @@ final class MetadataRequests {
 
   /** A request to append a batch, with the response when it is committed. */
   static ProduceRequestData produce(TopicImage topic, int partition, ByteBuffer batch) {
-    ProduceRequestData request =
-        new ProduceRequestData().setAcks((short) -1).setTimeoutMs(PRODUCE_TIMEOUT_MS);
-    request
-        .topicData()
-        .add(
-            new TopicProduceData()
-                .setName(topic.name())
-                .setTopicId(id(topic))
-                .setPartitionData(
-                    List.of(
-                        new PartitionProduceData()
-                            .setIndex(partition)
-                            .setRecords(MemoryRecords.readableRecords(batch)))));
-    return request;
+    return requests(topic).produce(Map.of(partition, batch), PRODUCE_TIMEOUT_MS);
   }
 }

@@ -4,7 +4,9 @@ import static dev.ritsem.plan.AdminAnswers.get;
 
 import dev.ritsem.metadata.topic.BrokerLoads;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,9 +44,6 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaClusterWriter implements ClusterWriter {
   private static final int ITERATIONS = 8_192;
   private static final KafkaFuture<?> DONE = KafkaFuture.completedFuture(true);
-
-  /** The id of no broker. */
-  private static final Integer NOBODY = -1;
 
   private final Admin admin;
   private final SchemaSubjects schemas;
@@ -113,61 +112,46 @@ public final class KafkaClusterWriter implements ClusterWriter {
             get(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic));
     Map<TopicPartition, PartitionReassignment> moves =
         get(admin.listPartitionReassignments().reassignments());
+    Collection<Node> nodes = get(admin.describeCluster().nodes());
     BrokerLoads<Integer> loads =
         new BrokerLoads<>(
-            get(admin.describeCluster().nodes()).stream()
+            nodes.stream()
                 .map(node -> new BrokerLoads.Broker<>(node.id(), node.rack(), true, true))
                 .toList(),
             () -> 0);
-    Map<TopicPartition, List<Integer>> before = new HashMap<>();
+    Map<TopicPartitionInfo, List<Integer>> before = new LinkedHashMap<>();
     for (TopicPartitionInfo partition : description.partitions()) {
-      TopicPartition id = new TopicPartition(topic, partition.partition());
-      List<Integer> ids = inSyncFirst(partition);
-      PartitionReassignment move = moves.get(id);
+      List<Integer> ids = new ArrayList<>(ids(partition.replicas()));
+      PartitionReassignment move = moves.get(new TopicPartition(topic, partition.partition()));
       if (move != null) {
         ids.removeAll(move.removingReplicas());
       }
       loads.add(ids);
-      before.put(id, ids);
+      before.put(partition, ids);
     }
     Map<TopicPartition, Optional<NewPartitionReassignment>> after = new HashMap<>();
     before.forEach(
-        (id, ids) -> {
+        (partition, ids) -> {
           if (ids.size() != replicas) {
-            after.put(id, Optional.of(new NewPartitionReassignment(resized(ids, replicas, loads))));
+            Integer leader = partition.leader() == null ? null : partition.leader().id();
+            List<Integer> resized =
+                loads
+                    .resize(ids, ids(partition.isr()), leader, replicas)
+                    .orElseThrow(
+                        () ->
+                            new InvalidReplicationFactorException(
+                                "%d replicas need as many brokers, and %d run"
+                                    .formatted(replicas, nodes.size())));
+            after.put(
+                new TopicPartition(topic, partition.partition()),
+                Optional.of(new NewPartitionReassignment(resized)));
           }
         });
     return checking ? DONE : admin.alterPartitionReassignments(after).all();
   }
 
-  /** The preferred leader stays first if it is in sync, and the last ones are removed first. */
-  private static List<Integer> inSyncFirst(TopicPartitionInfo partition) {
-    List<Integer> inSync = partition.isr().stream().map(Node::id).toList();
-    List<Integer> ids = new ArrayList<>(partition.replicas().stream().map(Node::id).toList());
-    List<Integer> behind = new ArrayList<>(ids);
-    behind.removeAll(inSync);
-    ids.removeAll(behind);
-    ids.addAll(behind);
-    return ids;
-  }
-
-  private static List<Integer> resized(
-      List<Integer> replicas, int count, BrokerLoads<Integer> loads) {
-    List<Integer> chosen = new ArrayList<>(replicas.subList(0, Math.min(count, replicas.size())));
-    while (chosen.size() < count) {
-      Integer next =
-          loads
-              .nextReplica(chosen)
-              .orElseThrow(
-                  () ->
-                      new InvalidReplicationFactorException(
-                          "%d replicas need as many brokers, and %d run"
-                              .formatted(count, chosen.size())));
-      // From none of the known brokers, so that it counts for the new one.
-      loads.moveReplica(NOBODY, next);
-      chosen.add(next);
-    }
-    return chosen;
+  private static List<Integer> ids(List<Node> nodes) {
+    return nodes.stream().map(Node::id).toList();
   }
 
   @Override

@@ -14,11 +14,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many replicas and leaderships brokers have, and who gets the next one: the one rule for new
- * partitions, for moves and for brokers that are emptied. Its goals are those of Kafka's
- * ReplicaPlacer: replicas of a partition on different brokers and evenly over racks; leaders (first
- * replicas) evenly over active brokers; replicas evenly over brokers; others than active brokers
- * only if there are too few, and never first.
+ * How many replicas and leaderships brokers have, and which gets the next one: the rule for new
+ * partitions, for changes of the replication factor and for the plans of commands that empty a
+ * broker. The balancer also weighs bytes and traffic, in its own planner. Its goals are those of
+ * Kafka's ReplicaPlacer: replicas of a partition on different brokers and evenly over racks;
+ * leaders (first replicas) evenly over active brokers; replicas evenly over brokers; others than
+ * active brokers only if there are too few, and never first.
  *
  * @param <B> the ids of brokers
  */
@@ -110,6 +111,49 @@ public final class BrokerLoads<B extends Comparable<B>> {
     }
     add(replicas);
     return replicas;
+  }
+
+  /**
+   * Gives a partition that is counted more or fewer replicas, in as many racks as possible, and
+   * counts the change.
+   *
+   * @param leader stays; null if there is none
+   * @return empty if too few brokers can take a replica
+   */
+  public Optional<List<B>> resize(
+      List<B> replicas, Collection<B> inSync, @Nullable B leader, int count) {
+    List<B> chosen = new ArrayList<>(replicas);
+    while (chosen.size() < count) {
+      Optional<B> next = nextReplica(chosen);
+      if (next.isEmpty()) {
+        return Optional.empty();
+      }
+      change(next.get(), 1, 0);
+      chosen.add(next.get());
+    }
+    while (chosen.size() > count) {
+      B surplus = surplus(chosen, inSync, leader);
+      change(surplus, -1, 0);
+      chosen.remove(surplus);
+    }
+    return Optional.of(chosen);
+  }
+
+  /** Those that are not in sync go first, then those that share a rack, then on full brokers. */
+  private B surplus(List<B> replicas, Collection<B> inSync, @Nullable B leader) {
+    return replicas.stream()
+        .filter(one -> !one.equals(leader))
+        .max(
+            Comparator.<B, Boolean>comparing(one -> !inSync.contains(one))
+                .thenComparingLong(
+                    one -> replicas.stream().filter(other -> rack(other).equals(rack(one))).count())
+                .thenComparingInt(this::replicas))
+        .orElseThrow();
+  }
+
+  private String rack(B id) {
+    Load<B> load = loads.get(id);
+    return load == null ? "" : load.rack;
   }
 
   /** The broker for one more replica of a partition; empty if none is left. */

@@ -255,8 +255,9 @@ public final class Setting<T> {
    * A rule for values.
    *
    * @param text completes "must be"
+   * @param choices the allowed values or members; empty if the rule is no list of them
    */
-  public record Rule<T>(String text, Predicate<T> test) {}
+  public record Rule<T>(String text, Predicate<T> test, List<String> choices) {}
 
   /** Collects what a setting is. */
   public static final class Builder<T> {
@@ -338,12 +339,13 @@ public final class Setting<T> {
     /** Allows only these values; of a list, only these members. */
     public Builder<T> oneOf(String... allowed) {
       List<String> names = List.of(allowed);
-      return rule(
-          (type == Type.LIST ? "made of " : "one of ") + names,
+      Predicate<T> test =
           value ->
               value instanceof List<?> members
                   ? names.containsAll(members)
-                  : names.contains(String.valueOf(value)));
+                  : names.contains(String.valueOf(value));
+      rules.add(new Rule<>((type == Type.LIST ? "made of " : "one of ") + names, test, names));
+      return this;
     }
 
     /**
@@ -351,7 +353,7 @@ public final class Setting<T> {
      * message.
      */
     public Builder<T> rule(String text, Predicate<T> test) {
-      rules.add(new Rule<>(text, test));
+      rules.add(new Rule<>(text, test, List.of()));
       return this;
     }
 

@@ -296,8 +296,7 @@ public final class LogSettings {
           .dynamic()
           .atLeast(-2L)
           .documentation(
-              "How long tiered segments remain on local disks; -2 for the value of"
-                  + " log.retention.ms.")
+              "How long tiered segments remain on local disks; -2 for the whole retention time.")
           .addTo(DECLARED);
 
   static final Setting<Long> LOCAL_RETENTION_BYTES =
@@ -305,8 +304,7 @@ public final class LogSettings {
           .dynamic()
           .atLeast(-2L)
           .documentation(
-              "Maximum size of a tiered partition on local disks; -2 for the value of"
-                  + " log.retention.bytes.")
+              "Maximum size of a tiered partition on local disks; -2 for the whole retention size.")
           .addTo(DECLARED);
 
   static final Setting<Long> REMOTE_COPY_LAG_MS =
@@ -333,7 +331,8 @@ public final class LogSettings {
   static final Setting<Integer> COMPRESSION_GZIP_LEVEL =
       Setting.ofInt("compression.gzip.level", -1)
           .dynamic()
-          .rule("from 1 to 9, or -1", level -> level == -1 || (level >= 1 && level <= 9))
+          .rule(
+              "between 1 and 9 or equal to -1", level -> level == -1 || (level >= 1 && level <= 9))
           .documentation("The level, if compression.type is gzip.")
           .addTo(DECLARED);
 

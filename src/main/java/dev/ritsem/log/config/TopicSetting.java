@@ -84,8 +84,13 @@ public final class TopicSetting<T> {
             .documentation(broker.documentation())
             .synonym(broker);
     for (Setting.Rule<T> rule : broker.rules()) {
-      String range = rule.text().replace("at most", "no more than");
-      builder.check(rule.test(), "Value must be " + range);
+      if (rule.choices().isEmpty()) {
+        // In Kafka's words.
+        String range = rule.text().replace("at most", "no more than").replace(".0", "");
+        builder.check(rule.test(), "Value must be " + range);
+      } else {
+        builder.oneOf(rule.choices().toArray(String[]::new));
+      }
     }
     return builder.build();
   }

@@ -78,20 +78,10 @@ public final class TopicSettings {
           .build();
 
   public static final TopicSetting<Long> LOCAL_RETENTION_MS =
-      TopicSetting.of(Setting.ofLong("local.retention.ms"), LIKE_TOTAL_RETENTION)
-          .synonym(LogSettings.LOCAL_RETENTION_MS)
-          .atLeast(-2L)
-          .documentation(
-              "How long tiered segments remain on local disks; -2 for the value of retention.ms.")
-          .build();
+      TopicSetting.like(LogSettings.LOCAL_RETENTION_MS, "local.retention.ms");
 
   public static final TopicSetting<Long> LOCAL_RETENTION_BYTES =
-      TopicSetting.of(Setting.ofLong("local.retention.bytes"), LIKE_TOTAL_RETENTION)
-          .synonym(LogSettings.LOCAL_RETENTION_BYTES)
-          .atLeast(-2L)
-          .documentation(
-              "Maximum size of a tiered log on local disks; -2 for the value of retention.bytes.")
-          .build();
+      TopicSetting.like(LogSettings.LOCAL_RETENTION_BYTES, "local.retention.bytes");
 
   public static final TopicSetting<Long> REMOTE_COPY_LAG_MS =
       TopicSetting.like(LogSettings.REMOTE_COPY_LAG_MS, "remote.copy.lag.ms");
@@ -132,48 +122,23 @@ public final class TopicSettings {
       TopicSetting.like(LogSettings.CLEANER_MAX_COMPACTION_LAG_MS, "max.compaction.lag.ms");
 
   public static final TopicSetting<Double> MIN_CLEANABLE_DIRTY_RATIO =
-      TopicSetting.of(Setting.ofDouble("min.cleanable.dirty.ratio"), 0.5)
-          .check(ratio -> ratio >= 0, "Value must be at least 0")
-          .check(ratio -> ratio <= 1, "Value must be no more than 1")
-          .synonym(LogSettings.CLEANER_MIN_CLEANABLE_RATIO)
-          .documentation("Minimum share of uncompacted bytes for a compaction.")
-          .build();
+      TopicSetting.like(LogSettings.CLEANER_MIN_CLEANABLE_RATIO, "min.cleanable.dirty.ratio");
 
   public static final TopicSetting<List<String>> CLEANUP_POLICY =
-      TopicSetting.of(Setting.ofList("cleanup.policy"), List.of("delete"))
-          .oneOf("compact", "delete")
-          .synonym(LogSettings.CLEANUP_POLICY)
-          .documentation(
-              "The treatment of old segments: delete removes them, compact keeps the newest record"
-                  + " of each key; both are possible.")
-          .build();
+      TopicSetting.like(LogSettings.CLEANUP_POLICY, "cleanup.policy");
 
   public static final TopicSetting<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE =
-      TopicSetting.of(Setting.ofBoolean("unclean.leader.election.enable"), false)
-          .synonym(LogSettings.UNCLEAN_LEADER_ELECTION_ENABLE)
-          .documentation(
-              "Whether a replica that is not in sync can become leader. This loses acknowledged"
-                  + " records.")
-          .build();
+      TopicSetting.like(
+          LogSettings.UNCLEAN_LEADER_ELECTION_ENABLE, "unclean.leader.election.enable");
 
   public static final TopicSetting<Integer> MIN_INSYNC_REPLICAS =
       TopicSetting.like(LogSettings.MIN_INSYNC_REPLICAS, "min.insync.replicas");
 
   public static final TopicSetting<String> COMPRESSION_TYPE =
-      TopicSetting.of(Setting.ofString("compression.type"), "producer")
-          .oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer")
-          .synonym(LogSettings.COMPRESSION_TYPE)
-          .documentation("The compression of stored batches; producer keeps the producer's.")
-          .build();
+      TopicSetting.like(LogSettings.COMPRESSION_TYPE, "compression.type");
 
   public static final TopicSetting<Integer> COMPRESSION_GZIP_LEVEL =
-      TopicSetting.of(Setting.ofInt("compression.gzip.level"), -1)
-          .synonym(LogSettings.COMPRESSION_GZIP_LEVEL)
-          .check(
-              level -> level == -1 || (level >= 1 && level <= 9),
-              "Value must be between 1 and 9 or equal to -1")
-          .documentation("The level, if compression.type is gzip.")
-          .build();
+      TopicSetting.like(LogSettings.COMPRESSION_GZIP_LEVEL, "compression.gzip.level");
 
   public static final TopicSetting<Integer> COMPRESSION_LZ4_LEVEL =
       TopicSetting.like(LogSettings.COMPRESSION_LZ4_LEVEL, "compression.lz4.level");
@@ -189,11 +154,7 @@ public final class TopicSettings {
           .build();
 
   public static final TopicSetting<String> MESSAGE_TIMESTAMP_TYPE =
-      TopicSetting.of(Setting.ofString("message.timestamp.type"), "CreateTime")
-          .oneOf("CreateTime", "LogAppendTime")
-          .synonym(LogSettings.MESSAGE_TIMESTAMP_TYPE)
-          .documentation("Whether records keep the producer's timestamp or get the broker's.")
-          .build();
+      TopicSetting.like(LogSettings.MESSAGE_TIMESTAMP_TYPE, "message.timestamp.type");
 
   public static final TopicSetting<Long> MESSAGE_TIMESTAMP_BEFORE_MAX_MS =
       TopicSetting.like(

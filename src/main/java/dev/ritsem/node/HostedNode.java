@@ -69,7 +69,7 @@ public final class HostedNode implements AutoCloseable {
    * @throws NodeStartException if another process uses the directories
    */
   public static HostedNode prepare(Settings settings) {
-    if (ClusterSettings.clustered(settings, NodeSettings.nodeId(settings))) {
+    if (ClusterSettings.clustered(settings, NodeIdentity.nodeId(settings))) {
       throw new SettingsException(
           "%s makes this node one of a cluster: such a node needs an actor system of its own (RitsemNode.start)"
               .formatted(ClusterSettings.VOTERS));
@@ -109,7 +109,7 @@ public final class HostedNode implements AutoCloseable {
             () -> {
               try {
                 NodeRun run = assembly.runIn(system, directories, loops);
-                node.complete(RitsemNode.of(NodeSettings.nodeId(settings), run, metrics));
+                node.complete(RitsemNode.of(NodeIdentity.nodeId(settings), run, metrics));
               } catch (Throwable failure) {
                 node.completeExceptionally(failure);
               }

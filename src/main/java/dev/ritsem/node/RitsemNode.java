@@ -96,7 +96,7 @@ public final class RitsemNode {
     BrokerId nodeId;
     boolean clustered;
     try {
-      nodeId = NodeSettings.nodeId(settings);
+      nodeId = NodeIdentity.nodeId(settings);
       clustered = KnownVoters.areElsewhere(settings) || ClusterSettings.clustered(settings, nodeId);
     } catch (SettingsException e) {
       return CompletableFuture.failedFuture(e);

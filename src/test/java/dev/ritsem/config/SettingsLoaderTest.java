@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,8 +73,8 @@ class SettingsLoaderTest {
             .file(write("node.properties", providers + "broker.rack = " + reference))
             .load();
 
-    assertThat(loaded.settings().get(NodeSettings.BROKER_RACK)).isEqualTo("east-7");
-    assertThat(loaded.settings().source(NodeSettings.BROKER_RACK).orElseThrow())
+    assertThat(loaded.settings().get(NodeIdentity.BROKER_RACK)).isEqualTo("east-7");
+    assertThat(loaded.settings().source(NodeIdentity.BROKER_RACK).orElseThrow())
         .contains("node.properties:3", reference);
     assertThat(loaded.notes()).isEmpty();
     assertThat(loaded.warnings()).isEmpty();

@@ -103,7 +103,7 @@ class ConfFilesTest {
 
     SettingsLoader.Loaded loaded = new SettingsLoader(catalogue).file(file).load();
 
-    assertThat(NodeSettings.nodeId(loaded.settings()).value()).isEqualTo(1);
+    assertThat(NodeIdentity.nodeId(loaded.settings()).value()).isEqualTo(1);
     assertThat(loaded.notes()).singleElement().asString().startsWith("Settings without effect: ");
     assertThat(loaded.warnings()).isEmpty();
   }

@@ -110,7 +110,7 @@ class DeploymentFilesTest {
     SettingsLoader.Loaded loaded = loader.load();
     assertThat(loaded.warnings()).isEmpty();
     Settings read = loaded.settings();
-    BrokerId self = NodeSettings.nodeId(read);
+    BrokerId self = NodeIdentity.nodeId(read);
     ClusterSettings cluster = ClusterSettings.of(read, self);
     assertThat(self.value()).isEqualTo(id);
     assertThat(cluster.voter()).isTrue();

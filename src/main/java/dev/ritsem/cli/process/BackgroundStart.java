@@ -6,7 +6,7 @@ import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.FileFaults;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.server.SocketServerSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -55,7 +55,7 @@ final class BackgroundStart {
   BackgroundStart(StartRequest request, Settings settings, PrintWriter out) {
     this.request = request;
     this.out = out;
-    this.directory = NodeSettings.logDirectories(settings).get(0);
+    this.directory = NodeIdentity.logDirectories(settings).get(0);
     Path wanted = request.logFile();
     this.logFile = wanted == null ? directory.resolve("ritsem.log") : wanted;
     this.listensByDefault = SocketServerSettings.isByDefault(settings);

@@ -6,7 +6,7 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.directory.LogDirectoryException;
 import dev.ritsem.model.FileFaults;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.StartObserver;
 import dev.ritsem.node.SystemResources;
@@ -87,7 +87,7 @@ public final class DiscoveringStart implements RestartingNode.NodeStart {
   private void discover() throws IOException {
     new KafkaTakeover(machine.disk(), settings).checkNotReleased();
     NodeActorSystem.Parts parts = starts.apply(settings).parts();
-    ClusterSettings cluster = voters.whileUnknown(NodeSettings.nodeId(settings));
+    ClusterSettings cluster = voters.whileUnknown(NodeIdentity.nodeId(settings));
     try (LogDirectories locked = lock()) {
       observer.locked(cluster.self(), locked.paths());
       EventLoops loops = EventLoops.of(1);
@@ -125,7 +125,7 @@ public final class DiscoveringStart implements RestartingNode.NodeStart {
   private LogDirectories lock() {
     try {
       return LogDirectories.lock(
-          machine.disk(), NodeSettings.logDirectories(settings), NodeSettings.nodeId(settings));
+          machine.disk(), NodeIdentity.logDirectories(settings), NodeIdentity.nodeId(settings));
     } catch (LogDirectoryException e) {
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
     }

@@ -25,6 +25,7 @@ import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.Sources;
 import dev.ritsem.node.BoundEndpoint;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.StartObserver;
@@ -119,7 +120,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
             settings,
             new DynamicBrokerSettings(NodeSettings.catalogue().settings()),
             images,
-            NodeSettings.nodeId(settings));
+            NodeIdentity.nodeId(settings));
     this.akka = akka;
     this.sources = Sources.of(machine.clock(), new SecureRandom());
     this.disk = machine.disk();
@@ -137,7 +138,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
   public NodeRun run() {
     SocketServerSettings sockets = SocketServerSettings.of(settings).withPorts(ports);
     LogDirectories directories = lockDirectories();
-    observer.locked(NodeSettings.nodeId(settings), directories.paths());
+    observer.locked(NodeIdentity.nodeId(settings), directories.paths());
     EventLoops loops = EventLoops.of(settings);
     SocketServer server = null;
     ActorSystem<?> system;
@@ -183,7 +184,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       EventLoops loops,
       ActorSystem<?> system,
       NodeShutdown shutdown) {
-    BrokerId nodeId = NodeSettings.nodeId(settings);
+    BrokerId nodeId = NodeIdentity.nodeId(settings);
     try {
       shutdown.finished().whenComplete((done, failure) -> abort());
       SocketServer server = bound.get();
@@ -201,7 +202,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
 
   /** The parts of this node's actor system. */
   public NodeActorSystem.Parts parts() {
-    return new NodeActorSystem.Parts(NodeSettings.nodeId(settings), settings, akka, disk, sources);
+    return new NodeActorSystem.Parts(NodeIdentity.nodeId(settings), settings, akka, disk, sources);
   }
 
   public LogDirectories lockDirectories() {
@@ -210,7 +211,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     try {
       locked =
           LogDirectories.lock(
-              disk, NodeSettings.logDirectories(settings), NodeSettings.nodeId(settings));
+              disk, NodeIdentity.logDirectories(settings), NodeIdentity.nodeId(settings));
     } catch (LogDirectoryException | LogIoException e) {
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
     }

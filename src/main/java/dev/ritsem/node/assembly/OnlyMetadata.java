@@ -5,7 +5,7 @@ import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.FileFaults;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.akka.NodeActorSystem;
 import dev.ritsem.node.cluster.ClusterSettings;
@@ -32,7 +32,7 @@ final class OnlyMetadata {
    *     that is not there
    */
   void check(LogDirectories locked) {
-    BrokerId self = NodeSettings.nodeId(settings);
+    BrokerId self = NodeIdentity.nodeId(settings);
     if (!ClusterSettings.mayControl(settings, self)
         || ClusterSettings.voterCount(settings, self) > 1) {
       return;

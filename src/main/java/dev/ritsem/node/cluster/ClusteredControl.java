@@ -44,7 +44,7 @@ import dev.ritsem.model.Clock;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.WireException;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.StartObserver;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
@@ -419,7 +419,7 @@ public final class ClusteredControl implements NodeControl {
                 clusterId,
                 incarnation,
                 endpoints.stream().map(this::withHost).toList(),
-                parts.settings().optional(NodeSettings.BROKER_RACK).orElse(null),
+                parts.settings().optional(NodeIdentity.BROKER_RACK).orElse(null),
                 RegisteredLogDir.of(parts.directories().paths(), opened, parts.settings()),
                 parts.directories().previousBrokerEpoch(opened)))
         .thenApply(registration -> Done.getInstance());

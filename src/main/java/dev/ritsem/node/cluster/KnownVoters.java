@@ -5,7 +5,7 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings.Voter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ public final class KnownVoters {
   }
 
   private static Path file(Settings settings) {
-    return NodeSettings.logDirectories(settings).get(0).resolve(FILE);
+    return NodeIdentity.logDirectories(settings).get(0).resolve(FILE);
   }
 
   /** Whether the settings name the voters, or this node has found them. */
@@ -83,7 +83,7 @@ public final class KnownVoters {
   /** A node that controls by its settings still does when it is no voter any more. */
   private Map<Setting<?>, String> values(String voters) {
     Map<Setting<?>, String> values = new HashMap<>(Map.of(ClusterSettings.VOTERS, voters));
-    BrokerId self = NodeSettings.nodeId(settings);
+    BrokerId self = NodeIdentity.nodeId(settings);
     boolean listed =
         QuorumRoles.ownServer(settings).isPresent()
             || (toAsk.isEmpty()

@@ -32,7 +32,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.Sources;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.hosting.ReplicaHost;
 import dev.ritsem.replication.peer.PeerLinks;
@@ -186,8 +186,8 @@ public final class StandaloneControl implements NodeControl {
                 clusterId,
                 ids.nextUuid(),
                 endpoints,
-                settings.optional(NodeSettings.BROKER_RACK).orElse(null),
-                RegisteredLogDir.of(NodeSettings.logDirectories(settings), opened, settings)))
+                settings.optional(NodeIdentity.BROKER_RACK).orElse(null),
+                RegisteredLogDir.of(NodeIdentity.logDirectories(settings), opened, settings)))
         .thenApply(
             registration -> {
               brokerEpoch = registration.epoch();

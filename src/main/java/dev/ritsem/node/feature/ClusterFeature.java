@@ -3,7 +3,7 @@ package dev.ritsem.node.feature;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.model.TopicPartition;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.Replicas;
@@ -52,7 +52,7 @@ public final class ClusterFeature implements Feature {
             ApiKeys.DESCRIBE_LOG_DIRS,
             new DescribeLogDirsHandler(
                 node.machine().disk(),
-                NodeSettings.logDirectories(node.settings()),
+                NodeIdentity.logDirectories(node.settings()),
                 node.replicas()::isOffline,
                 path -> LogSettings.isCordoned(node.configuration().effective().get(), path),
                 partition -> openLog(node.replicas(), partition),

@@ -6,7 +6,7 @@ import dev.ritsem.http.HttpReply;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metrics.MetricName;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ public final class HealthFeature implements Feature {
   /** What only a restart repairs. */
   private static CompletionStage<List<String>> faults(NodeContext node) {
     List<String> failed =
-        failedDirectories(NodeSettings.logDirectories(node.settings()), node.replicas()::isOffline);
+        failedDirectories(NodeIdentity.logDirectories(node.settings()), node.replicas()::isOffline);
     return stoppedLoops(node)
         .thenApply(stopped -> Stream.concat(stopped.stream(), failed.stream()).toList());
   }
@@ -121,7 +121,7 @@ public final class HealthFeature implements Feature {
         state,
         !isBroker || node.cluster().lease().held(),
         isBroker && (self == null || self.fenced()),
-        NodeSettings.logDirectories(node.settings()),
+        NodeIdentity.logDirectories(node.settings()),
         node.replicas()::isOffline);
   }
 

@@ -10,7 +10,7 @@ import dev.ritsem.metadata.ControllerMetrics;
 import dev.ritsem.metrics.DiskTraffic;
 import dev.ritsem.metrics.JmxMetrics;
 import dev.ritsem.model.IdleThreads;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.replication.DiskSpaceMetrics;
 import dev.ritsem.replication.ReplicaMetrics;
 import dev.ritsem.server.MetricsReporters;
@@ -62,7 +62,7 @@ public final class MetricsFeature implements Feature {
                 node.cluster().brokers(), node.nodeId(), IdleThreads.of("ritsem-metrics", 1)),
             node.clock())
         .forEach(http::add);
-    List<Path> directories = NodeSettings.logDirectories(node.settings());
+    List<Path> directories = NodeIdentity.logDirectories(node.settings());
     node.metrics()
         .add(
             new ReplicaMetrics(

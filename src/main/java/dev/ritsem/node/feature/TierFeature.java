@@ -4,7 +4,7 @@ import akka.Done;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.config.SettingsException;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.server.Listener;
 import dev.ritsem.server.SocketServerSettings;
@@ -81,7 +81,7 @@ public final class TierFeature implements Feature {
             node.nodeId(),
             node.cluster().voters(),
             node.cluster().id(),
-            NodeSettings.logDirectories(settings).get(0).toString(),
+            NodeIdentity.logDirectories(settings).get(0).toString(),
             name -> listener(settings, name)),
         new TopicSegmentMetadata.Parts(
             node.cluster().brokers(),

@@ -9,7 +9,7 @@ import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.broker.Endpoint;
 import dev.ritsem.metadata.kraft.KraftTakeover.Finding;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.SystemResources;
 import dev.ritsem.node.akka.NodeActorSystem;
 import dev.ritsem.node.cluster.ClusterSettings;
@@ -68,8 +68,8 @@ public final class KafkaRelease {
   public KafkaRelease(SystemResources machine, Settings given) throws IOException {
     this.machine = machine;
     this.settings = new KnownVoters(machine.disk(), given).settings();
-    this.self = NodeSettings.nodeId(settings);
-    this.directories = NodeSettings.logDirectories(settings);
+    this.self = NodeIdentity.nodeId(settings);
+    this.directories = NodeIdentity.logDirectories(settings);
     this.disk = machine.disk();
     this.takeover = new KafkaTakeover(disk, settings);
   }

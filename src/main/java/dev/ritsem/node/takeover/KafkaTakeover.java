@@ -18,6 +18,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.cluster.FirstMetadata;
@@ -80,7 +81,7 @@ public final class KafkaTakeover {
   public KafkaTakeover(Disk disk, Settings settings) {
     this.disk = disk;
     this.settings = settings;
-    this.logDirectories = NodeSettings.logDirectories(settings);
+    this.logDirectories = NodeIdentity.logDirectories(settings);
     this.firstDirectory = logDirectories.get(0);
     String own = settings.get(NodeSettings.METADATA_LOG_DIR);
     this.metadataDirectory = own.isBlank() ? firstDirectory : Path.of(own);
@@ -112,7 +113,7 @@ public final class KafkaTakeover {
     KraftTakeover metadata = KraftTakeover.read(disk, directory, rules());
     TopicsImage topics = TopicsImage.of(metadata.image());
     boolean kafkas = hasKafkaRun(disk, directory.resolve(KraftTakeover.DIRECTORY));
-    BrokerId self = NodeSettings.nodeId(settings);
+    BrokerId self = NodeIdentity.nodeId(settings);
     return metadata
         .with(checkSize(metadata))
         .with(ReplicaCheck.check(disk, logDirectories, self, topics))
@@ -147,7 +148,7 @@ public final class KafkaTakeover {
    * @throws LogDirectoryException if the directories are those of another node
    */
   public String clusterId() {
-    return LogDirectories.clusterIdOf(disk, firstDirectory, NodeSettings.nodeId(settings))
+    return LogDirectories.clusterIdOf(disk, firstDirectory, NodeIdentity.nodeId(settings))
         .orElseThrow(
             () -> new LogDirectoryException(firstDirectory, "it has no meta.properties", null));
   }

@@ -6,7 +6,7 @@ import dev.ritsem.metadata.kraft.KraftTakeover.Finding;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.Sources;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.tier.TierSettings;
 import dev.ritsem.tier.storage.TierStorages;
@@ -56,7 +56,7 @@ final class TierCheck {
   private static @Nullable String failure(Settings settings, Sources sources) {
     try {
       Objects.requireNonNull(
-              TierStorages.open(settings, NodeSettings.nodeId(settings), sources), "it is enabled")
+              TierStorages.open(settings, NodeIdentity.nodeId(settings), sources), "it is enabled")
           .close();
       return null;
     } catch (SettingsException | IOException e) {

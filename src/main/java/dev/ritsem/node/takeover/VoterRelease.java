@@ -17,6 +17,7 @@ import dev.ritsem.metadata.kraft.KraftVoter;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.SystemResources;
 import dev.ritsem.node.akka.NodeActorSystem;
@@ -55,7 +56,7 @@ final class VoterRelease {
       SystemResources machine, Settings settings, LogDirectories locked, boolean released) {
     this.machine = machine;
     this.settings = settings;
-    this.self = NodeSettings.nodeId(settings);
+    this.self = NodeIdentity.nodeId(settings);
     this.locked = locked;
     this.released = released;
     this.disk = machine.disk();
@@ -173,7 +174,7 @@ final class VoterRelease {
     Settings alone =
         NodeSettings.of(
             Map.of(
-                NodeSettings.NODE_ID.name(),
+                NodeIdentity.NODE_ID.name(),
                 self.toString(),
                 LogSettings.LOG_DIRS.name(),
                 firstDirectory.toString()));

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.cli.ToolRun;
 import dev.ritsem.config.SettingsLoader;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.server.Listener;
 import dev.ritsem.server.SocketServerSettings;
@@ -186,7 +186,7 @@ class ContainerStartTest {
         .isNotEmpty()
         .extracting(Listener::securityProtocol)
         .containsOnly("SASL_SSL");
-    BrokerId self = NodeSettings.nodeId(loaded.settings());
+    BrokerId self = NodeIdentity.nodeId(loaded.settings());
     ClusterSettings cluster = ClusterSettings.of(loaded.settings(), self);
     assertThat(self.value()).isEqualTo(node);
     assertThat(cluster.voter()).isTrue();

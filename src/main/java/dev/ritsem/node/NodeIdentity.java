@@ -1,0 +1,78 @@
+package dev.ritsem.node;
+
+import dev.ritsem.config.Setting;
+import dev.ritsem.config.Settings;
+import dev.ritsem.config.SettingsException;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.log.directory.LogDirectories;
+import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.model.BrokerId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** The settings that say which node this is: its id, its rack and its log directories. */
+public final class NodeIdentity {
+  private static final int DEFAULT_NODE_ID = 1;
+
+  public static final Setting<Integer> NODE_ID =
+      Setting.ofInt("node.id")
+          .atLeast(0)
+          .documentation(
+              "The id of this node, unique in its cluster; 1 if neither it nor broker.id is set."
+                  + " The first start writes it to the data directories; it cannot change"
+                  + " afterwards.")
+          .build();
+
+  public static final Setting<Integer> BROKER_ID =
+      Setting.ofInt("broker.id")
+          .atLeast(-1)
+          .documentation(
+              "The former name of node.id; -1 for none. If both are set they must be equal.")
+          .build();
+
+  public static final Setting<String> BROKER_RACK =
+      Setting.ofString("broker.rack")
+          .documentation(
+              "The rack or zone of this node. The controller distributes the replicas of a"
+                  + " partition over racks.")
+          .build();
+
+  /** Earlier versions kept the data here if no directory was set. */
+  private static final Path FORMER_DIRECTORY = Path.of("./data");
+
+  private NodeIdentity() {}
+
+  /**
+   * The node's number: {@code node.id}, else {@code broker.id}, else 1.
+   *
+   * @throws SettingsException if both are given and differ
+   */
+  public static BrokerId nodeId(Settings settings) {
+    Optional<Integer> nodeId = settings.optional(NODE_ID);
+    Optional<Integer> brokerId = settings.optional(BROKER_ID).filter(id -> id >= 0);
+    if (nodeId.isPresent() && brokerId.isPresent() && !nodeId.equals(brokerId)) {
+      throw new SettingsException(
+          "node.id is %d (%s) and broker.id is %d (%s): give only one, or the same number to both"
+              .formatted(
+                  nodeId.get(),
+                  settings.source(NODE_ID).orElse(""),
+                  brokerId.get(),
+                  settings.source(BROKER_ID).orElse("")));
+    }
+    return new BrokerId(nodeId.or(() -> brokerId).orElse(DEFAULT_NODE_ID));
+  }
+
+  /**
+   * The log directories in their order: {@code log.dirs}, else {@code log.dir}. If neither is set,
+   * data of an earlier version are used where they are.
+   */
+  public static List<Path> logDirectories(Settings settings) {
+    if (!settings.isGiven(LogSettings.LOG_DIRS)
+        && !settings.isGiven(LogSettings.LOG_DIR)
+        && LogDirectories.isUsed(NioDisk.INSTANCE, FORMER_DIRECTORY)) {
+      return List.of(FORMER_DIRECTORY);
+    }
+    return LogSettings.directories(settings);
+  }
+}

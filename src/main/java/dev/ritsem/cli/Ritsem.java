@@ -48,7 +48,7 @@ import dev.ritsem.cli.tool.ProduceCommand;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.StandardOutput;
 import dev.ritsem.cli.tool.TopicsCommand;
-import dev.ritsem.cli.tool.TransactionsCommand;
+import dev.ritsem.cli.transaction.TransactionsCommand;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

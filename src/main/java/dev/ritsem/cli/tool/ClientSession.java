@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A command's connection to a cluster: streams can run in it, and responses be awaited. The actor
  * system is made with the first stream, because it takes longer than most commands.
  */
-final class ClientSession implements AutoCloseable {
+public final class ClientSession implements AutoCloseable {
   /** Longer than the client's own timeout, whose message has the reason. */
   private static final Duration REPORT_TIME = Duration.ofMillis(500);
 
@@ -50,7 +50,7 @@ final class ClientSession implements AutoCloseable {
    *
    * @throws ToolException at once if none does
    */
-  static ClientSession open(ConnectionOptions options) {
+  public static ClientSession open(ConnectionOptions options) {
     ToolLog.reduce();
     ClientSession session = new ClientSession(options);
     BootstrapCheck.run(options);
@@ -64,7 +64,7 @@ final class ClientSession implements AutoCloseable {
     return system;
   }
 
-  Admin admin() {
+  public Admin admin() {
     if (admin == null) {
       admin =
           Admin.createShortLived(
@@ -75,7 +75,7 @@ final class ClientSession implements AutoCloseable {
   }
 
   /** Sends a request of the admin client, and waits for the response. */
-  <T> T request(Function<Admin, CompletionStage<T>> request) {
+  public <T> T request(Function<Admin, CompletionStage<T>> request) {
     return await(request.apply(admin()));
   }
 

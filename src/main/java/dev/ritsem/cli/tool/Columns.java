@@ -13,7 +13,7 @@ import java.util.function.Function;
  *
  * @param <T> a line
  */
-final class Columns<T> {
+public final class Columns<T> {
   /** The text of Kafka's tools for a missing value, which JSON leaves out. */
   private static final String NONE = "None";
 
@@ -28,12 +28,12 @@ final class Columns<T> {
    * @param field in JSON
    * @param value times are in minutes in the table, and in ms in JSON
    */
-  Columns<T> with(String title, String field, Function<T, Object> value) {
+  public Columns<T> with(String title, String field, Function<T, Object> value) {
     columns.add(new Column<>(title, field, value));
     return this;
   }
 
-  void print(Collection<T> lines, boolean json, PrintWriter out) {
+  public void print(Collection<T> lines, boolean json, PrintWriter out) {
     if (json) {
       JsonOutput.print(out, lines.stream().map(this::json).toList());
       return;

@@ -76,7 +76,7 @@ public final class ConnectionOptions {
   }
 
   /** Whether the command line names a cluster here. */
-  boolean isGiven() {
+  public boolean isGiven() {
     return servers != null || config != null;
   }
 

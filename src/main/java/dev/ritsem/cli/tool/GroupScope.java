@@ -18,8 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Option;
 
 /** Which groups and partitions a command is about. */
-final class GroupScope {
-  static final Comparator<TopicPartition> BY_NAME =
+public final class GroupScope {
+  public static final Comparator<TopicPartition> BY_NAME =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
   @Option(names = "--group", paramLabel = "NAME", description = "The group. May be repeated.")

@@ -26,7 +26,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * The responses of several brokers to one command. A broker that stands still does not hide what
  * the others say: it is named, and the command ends with {@link ExitCode#FAILED}.
  */
-final class PartialResponses {
+public final class PartialResponses {
   /** How long the others may take once one broker has responded. */
   private static final long OTHERS_MS_MAX = 3_000;
 
@@ -44,7 +44,7 @@ final class PartialResponses {
   /** What is missing, as it was printed. */
   private final Set<String> missing = new HashSet<>();
 
-  PartialResponses(ClientSession session, PrintWriter err) {
+  public PartialResponses(ClientSession session, PrintWriter err) {
     this.session = session;
     this.err = err;
   }
@@ -57,7 +57,7 @@ final class PartialResponses {
    * @return those that have come
    * @throws RuntimeException the failure of one of them if there is nothing at all to show
    */
-  <K, T> Map<K, T> await(String what, Map<K, CompletionStage<T>> responses) {
+  public <K, T> Map<K, T> await(String what, Map<K, CompletionStage<T>> responses) {
     Map<K, CompletableFuture<T>> running = new TreeMap<>();
     responses.forEach(
         (key, response) -> {
@@ -119,7 +119,7 @@ final class PartialResponses {
   }
 
   /** Names what is missing in the output. */
-  void lack(String what, String reason) {
+  public void lack(String what, String reason) {
     String line = "Without %s: %s".formatted(what, reason);
     if (missing.add(line)) {
       err.println(line);
@@ -128,7 +128,7 @@ final class PartialResponses {
   }
 
   /** {@link ExitCode#OK} if nothing is missing. */
-  int exitCode() {
+  public int exitCode() {
     return missing.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 
@@ -139,7 +139,7 @@ final class PartialResponses {
    * @param what they have
    * @return whether all have one
    */
-  boolean checkLeaders(String topic, String what) {
+  public boolean checkLeaders(String topic, String what) {
     try {
       List<TopicPartition> leaderless =
           session.request(admin -> admin.describeTopics(List.of(topic))).stream()

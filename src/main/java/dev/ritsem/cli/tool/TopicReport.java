@@ -24,7 +24,7 @@ import org.apache.kafka.common.config.TopicConfig;
  *     requested
  * @param ends the offset that their next record will have
  */
-record TopicReport(
+public record TopicReport(
     TopicDescription topic,
     int minInSyncReplicas,
     List<ConfigEntry> overrides,
@@ -87,7 +87,7 @@ record TopicReport(
         : "\tStartOffset: %d\tEndOffset: %d".formatted(start, end);
   }
 
-  static Optional<Node> leader(TopicPartitionInfo partition) {
+  public static Optional<Node> leader(TopicPartitionInfo partition) {
     return Optional.ofNullable(partition.leader()).filter(node -> !node.isEmpty());
   }
 

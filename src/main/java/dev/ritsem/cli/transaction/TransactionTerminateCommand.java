@@ -1,5 +1,8 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.cli.transaction;
 
+import dev.ritsem.cli.tool.ClientSession;
+import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.ToolException;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import picocli.CommandLine.Command;

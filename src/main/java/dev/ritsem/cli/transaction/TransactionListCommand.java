@@ -1,5 +1,10 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.cli.transaction;
 
+import dev.ritsem.cli.tool.ClientSession;
+import dev.ritsem.cli.tool.Columns;
+import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.PartialResponses;
+import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.coordinator.CoordinatorTopic;
 import java.util.ArrayList;
 import java.util.List;

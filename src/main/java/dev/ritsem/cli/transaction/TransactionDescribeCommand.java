@@ -1,5 +1,11 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.cli.transaction;
 
+import dev.ritsem.cli.tool.ClientSession;
+import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.GroupScope;
+import dev.ritsem.cli.tool.JsonObject;
+import dev.ritsem.cli.tool.JsonOutput;
+import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.model.SystemClock;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,5 +1,9 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.cli.transaction;
 
+import dev.ritsem.cli.tool.ClientSession;
+import dev.ritsem.cli.tool.ConnectionOptions;
+import dev.ritsem.cli.tool.FormatOption;
+import dev.ritsem.cli.tool.RitsemCommand;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
 

@@ -1,5 +1,7 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.cli.transaction;
 
+import dev.ritsem.cli.tool.ConnectionOptions;
+import dev.ritsem.cli.tool.RitsemCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

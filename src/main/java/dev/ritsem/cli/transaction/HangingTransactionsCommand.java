@@ -1,5 +1,11 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.cli.transaction;
 
+import dev.ritsem.cli.tool.ClientSession;
+import dev.ritsem.cli.tool.Columns;
+import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.PartialResponses;
+import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.cli.tool.TopicReport;
 import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.model.SystemClock;
 import java.time.Duration;

@@ -1,5 +1,8 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.cli.transaction;
 
+import dev.ritsem.cli.tool.ClientSession;
+import dev.ritsem.cli.tool.Columns;
+import dev.ritsem.cli.tool.ExitCode;
 import java.util.List;
 import java.util.OptionalInt;
 import org.apache.kafka.clients.admin.ProducerState;

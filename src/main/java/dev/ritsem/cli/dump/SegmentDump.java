@@ -1,4 +1,4 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.cli.dump;
 
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.Compression;

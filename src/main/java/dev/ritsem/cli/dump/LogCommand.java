@@ -1,5 +1,6 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.cli.dump;
 
+import dev.ritsem.cli.tool.RitsemCommand;
 import picocli.CommandLine.Command;
 
 /** Commands that read the files of a log, without a node. */

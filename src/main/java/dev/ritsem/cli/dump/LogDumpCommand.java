@@ -1,5 +1,8 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.cli.dump;
 
+import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.ToolException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

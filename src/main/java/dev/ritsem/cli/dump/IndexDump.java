@@ -1,4 +1,4 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.cli.dump;
 
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;

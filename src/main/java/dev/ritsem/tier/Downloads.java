@@ -2,6 +2,7 @@ package dev.ritsem.tier;
 
 import dev.ritsem.metrics.Histogram;
 import dev.ritsem.model.Clock;
+import dev.ritsem.tier.config.TierSettings;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;

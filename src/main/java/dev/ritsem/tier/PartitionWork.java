@@ -7,6 +7,7 @@ import dev.ritsem.model.Sources;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Role;
+import dev.ritsem.tier.config.TierSettings;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -7,6 +7,7 @@ import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.Sources;
 import dev.ritsem.tier.TierMetrics.Event;
+import dev.ritsem.tier.config.TierSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

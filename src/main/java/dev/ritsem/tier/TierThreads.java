@@ -1,6 +1,7 @@
 package dev.ritsem.tier;
 
 import dev.ritsem.config.Settings;
+import dev.ritsem.tier.config.TierSettings;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;

@@ -15,6 +15,7 @@ import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.Role;
+import dev.ritsem.tier.config.TierSettings;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashSet;

@@ -7,6 +7,7 @@ import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.tier.config.TierSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;

@@ -8,6 +8,7 @@ import dev.ritsem.log.Log;
 import dev.ritsem.model.Sources;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.testing.Seeds;
+import dev.ritsem.tier.config.TierSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -14,6 +14,7 @@ import dev.ritsem.record.BatchValidator;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.Origin;
 import dev.ritsem.testing.Seeds;
+import dev.ritsem.tier.config.TierSettings;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;

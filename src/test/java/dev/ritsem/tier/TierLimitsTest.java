@@ -9,6 +9,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.tier.config.TierSettings;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

@@ -22,6 +22,7 @@ import dev.ritsem.record.Origin;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
+import dev.ritsem.tier.config.TierSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

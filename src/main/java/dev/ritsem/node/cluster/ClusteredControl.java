@@ -62,7 +62,7 @@ import dev.ritsem.server.peer.InterBrokerClient;
 import dev.ritsem.server.peer.PeerAddresses;
 import dev.ritsem.server.peer.PeerSettings;
 import dev.ritsem.server.peer.PeerUpgrade;
-import dev.ritsem.tier.TierSettings;
+import dev.ritsem.tier.config.TierSettings;
 import dev.ritsem.transport.Dialler;
 import dev.ritsem.transport.EventLoops;
 import dev.ritsem.transport.TransportOptions;

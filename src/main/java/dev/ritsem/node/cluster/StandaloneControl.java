@@ -38,7 +38,7 @@ import dev.ritsem.replication.hosting.ReplicaHost;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.server.SocketServer;
-import dev.ritsem.tier.TierSettings;
+import dev.ritsem.tier.config.TierSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

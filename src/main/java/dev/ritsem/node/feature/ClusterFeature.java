@@ -18,7 +18,7 @@ import dev.ritsem.server.handler.topic.AlterReplicaLogDirsHandler;
 import dev.ritsem.server.handler.topic.DescribeLogDirsHandler;
 import dev.ritsem.server.handler.topic.ElectLeadersHandler;
 import dev.ritsem.server.handler.topic.ListPartitionReassignmentsHandler;
-import dev.ritsem.tier.TierSettings;
+import dev.ritsem.tier.config.TierSettings;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.Sources;
 import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
-import dev.ritsem.tier.TierSettings;
+import dev.ritsem.tier.config.TierSettings;
 import dev.ritsem.tier.storage.TierStorages;
 import java.io.IOException;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.ritsem.node.takeover;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.server.SocketServerSettings;
-import dev.ritsem.tier.TierSettings;
+import dev.ritsem.tier.config.TierSettings;
 import dev.ritsem.tier.storage.S3Settings;
 import dev.ritsem.tier.storage.SegmentStorage;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.ritsem.tier.metadata;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.tier.TierSettings;
+import dev.ritsem.tier.config.TierSettings;
 import dev.ritsem.tier.storage.KafkaPlugin;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package dev.ritsem.tier.storage;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
-import dev.ritsem.tier.TierSettings;
+import dev.ritsem.tier.config.TierSettings;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.SystemClock;
-import dev.ritsem.tier.TierSettings;
+import dev.ritsem.tier.config.TierSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -5,7 +5,7 @@ import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Sources;
 import dev.ritsem.routing.Backoff;
-import dev.ritsem.tier.TierSettings;
+import dev.ritsem.tier.config.TierSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -1,4 +1,4 @@
-package dev.ritsem.tier;
+package dev.ritsem.tier.config;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;

@@ -1,4 +1,4 @@
-package dev.ritsem.tier;
+package dev.ritsem.tier.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -2,9 +2,9 @@ package dev.ritsem.node.feature;
 
 import akka.Done;
 import dev.ritsem.coordinator.group.GroupConfigs;
+import dev.ritsem.server.delivery.DeadLetterTopics;
 import dev.ritsem.server.delivery.DelayedDelivery;
 import dev.ritsem.server.delivery.FailedDeliveryExaminer;
-import dev.ritsem.server.share.DeadLetterTopics;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

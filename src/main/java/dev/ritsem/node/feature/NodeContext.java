@@ -22,7 +22,7 @@ import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.server.ClientConnection;
-import dev.ritsem.server.ReconfigurablePlugins;
+import dev.ritsem.server.plugin.ReconfigurablePlugins;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -18,7 +18,6 @@ import dev.ritsem.record.Compression;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordHeader;
 import dev.ritsem.routing.BrokerClient;
-import dev.ritsem.server.share.DeadLetterTopics;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.server.ReconfigurablePlugins;
+import dev.ritsem.server.plugin.ReconfigurablePlugins;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;

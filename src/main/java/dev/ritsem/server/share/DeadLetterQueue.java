@@ -13,6 +13,7 @@ import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordIterator;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionRead;
+import dev.ritsem.server.delivery.DeadLetterTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -25,7 +25,6 @@ import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.MemoryRecordsSlice;
 import dev.ritsem.record.RecordHeader;
 import dev.ritsem.record.RecordIterator;
-import dev.ritsem.server.share.DeadLetterTopics;
 import dev.ritsem.testing.ManualClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package dev.ritsem.server;
+package dev.ritsem.server.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

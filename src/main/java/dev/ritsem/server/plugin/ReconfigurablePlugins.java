@@ -1,4 +1,4 @@
-package dev.ritsem.server;
+package dev.ritsem.server.plugin;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;

@@ -1,4 +1,4 @@
-package dev.ritsem.server.share;
+package dev.ritsem.server.delivery;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;

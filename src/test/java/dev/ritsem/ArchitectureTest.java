@@ -1,7 +1,6 @@
 package dev.ritsem;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.dependOnClassesThat;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -411,13 +410,20 @@ class ArchitectureTest {
   static final ArchRule subjects_of_the_metadata_form_no_cycle =
       slices().matching("dev.ritsem.metadata.(*)..").should().beFreeOfCycles();
 
+  /**
+   * The three exceptions have their entry points in one package with the types that their parts
+   * share.
+   */
   @ArchTest
-  static void parts_of_the_log_and_of_replication_form_no_cycle(JavaClasses all) {
+  static void the_parts_of_a_package_form_no_cycle(JavaClasses all) {
     slices()
         .matching("dev.ritsem.(**)")
         .should()
         .beFreeOfCycles()
-        .check(all.that(resideInAnyPackage(inside("log"), inside("replication"))));
+        .check(
+            all.that(
+                resideOutsideOfPackages(
+                    inside("client"), inside("node"), inside("coordinator.group"))));
   }
 
   /** Their types are public for {@code replication.hosting} only. */

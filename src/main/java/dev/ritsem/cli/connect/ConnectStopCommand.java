@@ -1,8 +1,8 @@
 package dev.ritsem.cli.connect;
 
-import dev.ritsem.cli.process.ProcessEnd;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.ProcessEnd;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connect.ConnectRest;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.ritsem.cli.connect;
 
-import dev.ritsem.cli.process.ProcessEnd;
-import dev.ritsem.cli.process.RecordedProcess;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.ProcessEnd;
+import dev.ritsem.cli.tool.RecordedProcess;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connect.ConnectDirectory;
 import java.io.IOException;

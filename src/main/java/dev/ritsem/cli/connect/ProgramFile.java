@@ -1,6 +1,6 @@
 package dev.ritsem.cli.connect;
 
-import dev.ritsem.cli.process.RecordedProcess;
+import dev.ritsem.cli.tool.RecordedProcess;
 import dev.ritsem.connect.ConnectDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

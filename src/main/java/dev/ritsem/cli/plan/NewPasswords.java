@@ -1,6 +1,6 @@
 package dev.ritsem.cli.plan;
 
-import dev.ritsem.cli.secure.SecureFiles;
+import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.plan.PasswordSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package dev.ritsem.cli.process;
 
+import dev.ritsem.cli.tool.StartedNodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

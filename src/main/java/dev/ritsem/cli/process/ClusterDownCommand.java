@@ -1,6 +1,7 @@
 package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.RitsemCommand;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.insight.HealthReport;
 import dev.ritsem.cli.tool.ConnectionOptions;
+import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.Health;
 import java.util.Collection;

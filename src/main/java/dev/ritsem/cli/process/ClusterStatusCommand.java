@@ -5,6 +5,7 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.FormatOption;
 import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.JsonOutput;
+import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.insight.Health;
 import java.io.PrintWriter;

@@ -1,9 +1,10 @@
 package dev.ritsem.cli.process;
 
-import dev.ritsem.cli.secure.SecureFiles;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
+import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;
 import java.io.IOException;

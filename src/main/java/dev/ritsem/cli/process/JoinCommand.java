@@ -1,10 +1,12 @@
 package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.insight.ClusterNodes;
-import dev.ritsem.cli.secure.SecureFiles;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.SecureFiles;
+import dev.ritsem.cli.tool.StartedNodes;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.insight.CommonSettings;
@@ -91,7 +93,8 @@ public final class JoinCommand extends RitsemCommand {
     ClusterNodes cluster =
         ClusterNodes.read(ConnectionOptions.of(command, server, clientSettings, timeoutSeconds));
     int unused = Collections.max(cluster.ids()) + 1;
-    Path directory = data == null ? StartedNodes.DATA.resolve("node-" + unused) : data;
+    Path directory =
+        data == null ? StartedNodes.DATA.resolve(PidFile.NODE_DIRECTORY_PREFIX + unused) : data;
     JoinSettingsFile file = new JoinSettingsFile(directory);
     int id = file.releaseIfLeft(cluster.clusterId(), cluster.ids()).orElse(unused);
     String host = host(cluster);

@@ -2,6 +2,7 @@ package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
+import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.directory.LogDirectories.Owner;

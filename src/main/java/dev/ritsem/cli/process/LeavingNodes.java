@@ -1,6 +1,8 @@
 package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.insight.LeaveCommand;
+import dev.ritsem.cli.tool.PidFile;
+import dev.ritsem.cli.tool.StartedNodes;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.directory.LogDirectories.Owner;

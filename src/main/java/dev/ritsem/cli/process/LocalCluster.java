@@ -1,6 +1,7 @@
 package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.ToolException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,7 +31,6 @@ record LocalCluster(
   static final int NODES_MAX = 9;
 
   private static final String HOST = "localhost";
-  private static final String DIRECTORY_PREFIX = "node-";
   private static final int FACTOR_MAX = 3;
   private static final int VOTERS_MAX = 5;
 
@@ -47,13 +47,7 @@ record LocalCluster(
 
   /** The data directory of a node. */
   Path directory(int node) {
-    return data.resolve(DIRECTORY_PREFIX + node);
-  }
-
-  /** Whether it is the data directory of a node of a cluster, and not one of a single node. */
-  static boolean isDirectoryOfNode(Path data, Path directory) {
-    return !directory.equals(data)
-        && directory.getFileName().toString().startsWith(DIRECTORY_PREFIX);
+    return data.resolve(PidFile.NODE_DIRECTORY_PREFIX + node);
   }
 
   /** The numbers of its nodes, without those that have left. */

@@ -1,5 +1,7 @@
 package dev.ritsem.cli.process;
 
+import dev.ritsem.cli.tool.PidFile;
+import dev.ritsem.cli.tool.StartedNodes;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.node.BoundEndpoint;
 import dev.ritsem.node.RitsemNode;

@@ -2,6 +2,8 @@ package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.PidFile;
+import dev.ritsem.cli.tool.ProcessEnd;
 import dev.ritsem.cli.tool.ToolException;
 import java.io.PrintWriter;
 import java.time.Duration;

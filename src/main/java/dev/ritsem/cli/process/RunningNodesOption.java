@@ -1,5 +1,7 @@
 package dev.ritsem.cli.process;
 
+import dev.ritsem.cli.tool.PidFile;
+import dev.ritsem.cli.tool.StartedNodes;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

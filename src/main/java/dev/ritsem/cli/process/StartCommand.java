@@ -1,7 +1,7 @@
 package dev.ritsem.cli.process;
 
-import dev.ritsem.cli.secure.SecureFiles;
 import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.SecureFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.ritsem.cli.process;
 
-import dev.ritsem.cli.secure.SecureFiles;
+import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsLoader;

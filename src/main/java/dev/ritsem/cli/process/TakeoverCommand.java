@@ -3,6 +3,7 @@ package dev.ritsem.cli.process;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
+import dev.ritsem.cli.tool.ProcessEnd;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;

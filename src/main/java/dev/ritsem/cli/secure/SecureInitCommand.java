@@ -3,6 +3,7 @@ package dev.ritsem.cli.secure;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.cli.tool.ToolException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package dev.ritsem.cli.secure;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.security.TlsKeys;
 import java.nio.file.Path;

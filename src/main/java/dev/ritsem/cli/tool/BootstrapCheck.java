@@ -1,6 +1,5 @@
 package dev.ritsem.cli.tool;
 
-import dev.ritsem.cli.secure.SecureFiles;
 import dev.ritsem.transport.BrokerAddress;
 import java.io.IOException;
 import java.io.PrintWriter;

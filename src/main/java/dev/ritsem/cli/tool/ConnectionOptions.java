@@ -1,6 +1,5 @@
 package dev.ritsem.cli.tool;
 
-import dev.ritsem.cli.process.StartedNodes;
 import dev.ritsem.client.AdminKeys;
 import dev.ritsem.client.ConnectionKeys;
 import dev.ritsem.client.ProducerKeys;

@@ -2,6 +2,7 @@ package dev.ritsem.cli.process;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.cli.tool.PidFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -3,6 +3,7 @@ package dev.ritsem.cli.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.node.cluster.NodeAddresses;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package dev.ritsem.cli.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.model.BrokerId;
 import java.nio.file.Path;
 import java.util.List;

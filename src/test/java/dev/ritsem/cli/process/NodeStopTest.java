@@ -3,6 +3,8 @@ package dev.ritsem.cli.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.cli.tool.PidFile;
+import dev.ritsem.cli.tool.ProcessEnd;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.ritsem.cli.process;
 
+import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.testkit.RitsemCluster;
 import java.io.IOException;

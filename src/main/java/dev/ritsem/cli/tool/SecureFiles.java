@@ -1,8 +1,5 @@
-package dev.ritsem.cli.secure;
+package dev.ritsem.cli.tool;
 
-import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.Launcher;
-import dev.ritsem.cli.tool.ToolException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -56,7 +53,7 @@ public record SecureFiles(Path directory) {
   }
 
   /** The authority's private key, which signs the certificates of nodes. */
-  Path authorityKey() {
+  public Path authorityKey() {
     return directory.resolve("ca-key.pem");
   }
 
@@ -76,17 +73,17 @@ public record SecureFiles(Path directory) {
   }
 
   /** The same for librdkafka, such as kcat and the clients for Python, Go and .NET. */
-  Path librdkafkaSettings() {
+  public Path librdkafkaSettings() {
     return directory.resolve("admin.librdkafka.properties");
   }
 
   /** Of a node on another machine. */
-  SecureFiles node(String host) {
+  public SecureFiles node(String host) {
     return new SecureFiles(directory.resolve(NODES).resolve(host));
   }
 
   /** These, and those of the nodes on other machines. */
-  List<SecureFiles> nodes() {
+  public List<SecureFiles> nodes() {
     Path others = directory.resolve(NODES);
     if (!Files.isDirectory(others)) {
       return List.of(this);
@@ -121,7 +118,7 @@ public record SecureFiles(Path directory) {
   }
 
   /** Writes the node's key as a whole, because a running node may read it at any time. */
-  void replaceNodeKey(String pem) throws IOException {
+  public void replaceNodeKey(String pem) throws IOException {
     writeWhole(nodeKey(), pem);
   }
 
@@ -141,7 +138,7 @@ public record SecureFiles(Path directory) {
   }
 
   /** Writes a new file with default permissions; an existing one is an error. */
-  static void writePublic(Path file, String text) {
+  public static void writePublic(Path file, String text) {
     try {
       Files.writeString(file, text, StandardOpenOption.CREATE_NEW);
     } catch (IOException e) {

@@ -1,7 +1,5 @@
-package dev.ritsem.cli.process;
+package dev.ritsem.cli.tool;
 
-import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.ToolException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StartedNodes {
   /** Where the commands look for data directories when they are given none. */
-  static final Path DATA = Path.of("data");
+  public static final Path DATA = Path.of("data");
 
   /** The directory of the launcher script's own files; set by the script. */
   private static final String CACHE = "ritsem.cache";
@@ -47,7 +45,7 @@ public final class StartedNodes {
   }
 
   /** Records this process as a node until {@link #remove}. */
-  void add(Path dataDirectory) {
+  public void add(Path dataDirectory) {
     if (records == null || !Files.isWritable(records.getParent())) {
       // Then the node is found through its data directory alone.
       return;
@@ -62,7 +60,7 @@ public final class StartedNodes {
     }
   }
 
-  void remove() {
+  public void remove() {
     if (records == null) {
       return;
     }
@@ -78,7 +76,7 @@ public final class StartedNodes {
   }
 
   /** The nodes that run and were started from this working directory, by data directory. */
-  List<PidFile.Entry> fromHere() {
+  public List<PidFile.Entry> fromHere() {
     return recorded(true);
   }
 

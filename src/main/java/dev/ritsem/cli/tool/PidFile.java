@@ -1,4 +1,4 @@
-package dev.ritsem.cli.process;
+package dev.ritsem.cli.tool;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  * {@code key=value} lines. A killed node leaves it behind, so it counts only while a process with
  * this pid and start time exists.
  */
-final class PidFile {
-  static final String NAME = "ritsem.pid";
+public final class PidFile {
+  /** The name of the data directory of a node of a cluster, before its id. */
+  public static final String NODE_DIRECTORY_PREFIX = "node-";
+
+  public static final String NAME = "ritsem.pid";
 
   private static final Pattern ANY_INTERFACE =
       Pattern.compile("^(0\\.0\\.0\\.0|\\[(0:0:0:0:0:0:0:0|::)]):");
@@ -39,7 +42,7 @@ final class PidFile {
    * @param clientSettings what clients on this machine need to reach the node; null for nothing
    * @param directory the log directory that has the file
    */
-  record Entry(
+  public record Entry(
       long pid,
       Instant startedAt,
       int nodeId,
@@ -49,21 +52,21 @@ final class PidFile {
       String waitingFor,
       @Nullable Path clientSettings,
       Path directory) {
-    Entry {
+    public Entry {
       endpoints = List.copyOf(endpoints);
     }
 
-    boolean serves() {
+    public boolean serves() {
       return !endpoints.isEmpty();
     }
 
     /** Where the first listener can be reached from this machine; empty if none is open yet. */
-    Optional<String> address() {
+    public Optional<String> address() {
       return addresses().stream().findFirst();
     }
 
     /** Where all listeners can be reached from this machine. */
-    List<String> addresses() {
+    public List<String> addresses() {
       return endpoints.stream()
           .map(endpoint -> endpoint.substring(endpoint.indexOf("://") + 3))
           .filter(address -> !address.isEmpty())
@@ -71,18 +74,18 @@ final class PidFile {
           .toList();
     }
 
-    boolean runs() {
+    public boolean runs() {
       return process().isPresent();
     }
 
     /** The process, if it still is the one that wrote the file. */
-    Optional<ProcessHandle> process() {
+    public Optional<ProcessHandle> process() {
       return new RecordedProcess(pid, startedAt).running();
     }
   }
 
   /** Writes the file of a node that serves. */
-  static void write(
+  public static void write(
       Path directory,
       int nodeId,
       String clusterId,
@@ -93,7 +96,7 @@ final class PidFile {
   }
 
   /** Writes the file of a node that starts. */
-  static void writeStarting(Path directory, int nodeId, String waitingFor) {
+  public static void writeStarting(Path directory, int nodeId, String waitingFor) {
     write(directory, nodeId, "", List.of(), "", waitingFor, null);
   }
 
@@ -127,7 +130,7 @@ final class PidFile {
     }
   }
 
-  static void remove(Path directory) {
+  public static void remove(Path directory) {
     try {
       Files.deleteIfExists(directory.resolve(NAME));
     } catch (IOException e) {
@@ -136,7 +139,7 @@ final class PidFile {
   }
 
   /** The entry of a directory; empty if there is none, or none that can be read. */
-  static Optional<Entry> read(Path directory) {
+  public static Optional<Entry> read(Path directory) {
     try {
       List<String> lines = Files.readAllLines(directory.resolve(NAME));
       Map<String, String> values = new HashMap<>();
@@ -168,12 +171,12 @@ final class PidFile {
    * The nodes below a data directory: its own, and those of its direct subdirectories (data/node-1
    * and so on), by number.
    */
-  static List<Entry> find(Path data) {
+  public static List<Entry> find(Path data) {
     return directories(data).stream().map(PidFile::read).flatMap(Optional::stream).toList();
   }
 
   /** Where nodes may have their data: this directory, and those in it. */
-  static List<Path> directories(Path data) {
+  public static List<Path> directories(Path data) {
     List<Path> directories = new ArrayList<>(List.of(data));
     if (Files.isDirectory(data)) {
       try (Stream<Path> children = Files.list(data)) {
@@ -186,9 +189,13 @@ final class PidFile {
   }
 
   /** The nodes of the local cluster with this data directory, by number. */
-  static List<Entry> findCluster(Path data) {
-    return find(data).stream()
-        .filter(node -> LocalCluster.isDirectoryOfNode(data, node.directory()))
-        .toList();
+  public static List<Entry> findCluster(Path data) {
+    return find(data).stream().filter(node -> isDirectoryOfNode(data, node.directory())).toList();
+  }
+
+  /** Whether it is the data directory of a node of a cluster, and not one of a single node. */
+  private static boolean isDirectoryOfNode(Path data, Path directory) {
+    return !directory.equals(data)
+        && directory.getFileName().toString().startsWith(NODE_DIRECTORY_PREFIX);
   }
 }

@@ -1,4 +1,4 @@
-package dev.ritsem.cli.process;
+package dev.ritsem.cli.tool;
 
 import java.time.Duration;
 import java.time.Instant;

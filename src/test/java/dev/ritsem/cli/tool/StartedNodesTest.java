@@ -1,10 +1,9 @@
-package dev.ritsem.cli.process;
+package dev.ritsem.cli.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.cli.process.StartedNodes.Cluster;
-import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.cli.tool.StartedNodes.Cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

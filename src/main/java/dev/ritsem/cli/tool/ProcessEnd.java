@@ -1,4 +1,4 @@
-package dev.ritsem.cli.process;
+package dev.ritsem.cli.tool;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +16,7 @@ public final class ProcessEnd {
 
   private ProcessEnd() {}
 
-  static boolean isRunning(ProcessHandle process) {
+  public static boolean isRunning(ProcessHandle process) {
     return process.isAlive() && !hasEnded(process.pid());
   }
 
@@ -36,7 +36,7 @@ public final class ProcessEnd {
   }
 
   /** Completes when a condition holds that nothing reports. */
-  static CompletableFuture<Void> when(BooleanSupplier condition) {
+  public static CompletableFuture<Void> when(BooleanSupplier condition) {
     CompletableFuture<Void> now = CompletableFuture.completedFuture(null);
     return condition.getAsBoolean()
         ? now

@@ -89,10 +89,6 @@ public final class ConnectRest {
     return all;
   }
 
-  public ConnectorStatus connector(String name) throws IOException, InterruptedException {
-    return ConnectorStatus.of(call("GET", path(name, "/status"), null));
-  }
-
   /** The settings of a connector; null if there is no such connector. */
   public @Nullable Map<String, String> config(String name)
       throws IOException, InterruptedException {

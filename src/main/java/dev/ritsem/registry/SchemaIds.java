@@ -2,7 +2,6 @@ package dev.ritsem.registry;
 
 import dev.ritsem.metadata.image.PersistentMap;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -98,10 +97,5 @@ record SchemaIds(
             last,
             byId.put(known.id(), new Registered(known.id(), known.guid(), known.content(), left)),
             byGuid);
-  }
-
-  List<Place> places(int id) {
-    Registered known = byId.get(id);
-    return known == null ? List.of() : List.copyOf(known.places().values());
   }
 }

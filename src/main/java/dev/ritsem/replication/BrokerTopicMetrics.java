@@ -109,12 +109,6 @@ public final class BrokerTopicMetrics {
     }
   }
 
-  /** The mean of the last five minutes, per second. */
-  public double fiveMinuteRate(Event event) {
-    Counts known = counts;
-    return known == null ? 0 : meter(event).fiveMinuteRate();
-  }
-
   /** Whether there was any event. As in Kafka, a topic without one has no metrics. */
   boolean isUsed() {
     return counts != null;

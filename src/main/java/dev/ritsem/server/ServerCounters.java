@@ -11,7 +11,6 @@ public final class ServerCounters {
   private final LongAdder unsupported = new LongAdder();
   private final LongAdder closedFaulty = new LongAdder();
   private final LongAdder closedIdle = new LongAdder();
-  private final LongAdder refused = new LongAdder();
   private final Map<SocketMetrics.Place, ConnectionCounters> connections =
       new ConcurrentHashMap<>();
 
@@ -35,10 +34,6 @@ public final class ServerCounters {
 
   void closedIdle() {
     closedIdle.increment();
-  }
-
-  void refused() {
-    refused.increment();
   }
 
   /** Frames that were no requests. */

@@ -390,7 +390,6 @@ public final class SocketServer {
     }
     InetAddress client = channel.remoteAddress().getAddress();
     if (!connectionCount.enter(client, listener.name(), isOfBrokers(listener))) {
-      parts.counters().refused();
       parts.log().info("Refusing a connection of %s: too many connections".formatted(client));
       close(channel);
       return;

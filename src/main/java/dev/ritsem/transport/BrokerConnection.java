@@ -299,10 +299,10 @@ public final class BrokerConnection {
     if (state != State.OPENING) {
       return;
     }
-    long pauseMs = pause.onFailure("no connection to " + address + ": " + reason);
+    pause.onFailure("no connection to " + address + ": " + reason);
     state = State.IDLE;
     closeSocket();
-    events.accept(new ConnectionEvent.ConnectFailed(address, reason, pauseMs));
+    events.accept(new ConnectionEvent.ConnectFailed(address, reason));
     calls.failAll(connectFailure());
   }
 

@@ -21,8 +21,6 @@ public sealed interface ConnectionEvent {
    * An attempt to connect failed.
    *
    * @param reason why, for people
-   * @param retryAfterMs how long the next attempt waits at least
    */
-  record ConnectFailed(BrokerAddress broker, String reason, long retryAfterMs)
-      implements ConnectionEvent {}
+  record ConnectFailed(BrokerAddress broker, String reason) implements ConnectionEvent {}
 }

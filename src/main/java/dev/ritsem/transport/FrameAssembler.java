@@ -87,11 +87,6 @@ public final class FrameAssembler {
 
   private int lengthPrefixBytes;
 
-  /** An assembler whose frames do not count as requests. */
-  public FrameAssembler(int frameBytesMax, Receiver receiver) {
-    this(frameBytesMax, ConnectionMemory.unlimited(), receiver);
-  }
-
   public FrameAssembler(int frameBytesMax, ConnectionMemory memory, Receiver receiver) {
     this.frameBytesMax = frameBytesMax;
     this.memory = memory;

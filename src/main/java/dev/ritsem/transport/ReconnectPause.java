@@ -32,8 +32,8 @@ final class ReconnectPause {
     return lastFailure;
   }
 
-  /** A connect failed. Gives the pause in ms. */
-  long onFailure(String reason) {
+  /** A connect failed. */
+  void onFailure(String reason) {
     lastFailure = reason;
     failures++;
     double grown =
@@ -41,7 +41,6 @@ final class ReconnectPause {
     double bounded = Math.min(grown, (double) options.reconnectBackoffMaxMs());
     long pauseMs = Math.round(bounded * (1 + JITTER * (2 * random.nextDouble() - 1)));
     notBeforeNanos = options.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
-    return pauseMs;
   }
 
   void onSuccess() {

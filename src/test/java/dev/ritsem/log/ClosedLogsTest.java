@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.directory.LogDirectory;
+import dev.ritsem.log.directory.TestLogDirectories;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
@@ -39,7 +40,7 @@ class ClosedLogsTest {
           .with(TopicSettings.RETENTION_MS, 60_000L);
 
   private LogDirectory start() {
-    return LogDirectory.openAll(disk, List.of(DATA), new BrokerId(3), ids, clock).get(0);
+    return TestLogDirectories.openAll(disk, List.of(DATA), new BrokerId(3), ids, clock).get(0);
   }
 
   private Log open(LogDirectory directory) {

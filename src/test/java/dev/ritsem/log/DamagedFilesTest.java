@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.directory.LogDirectory;
+import dev.ritsem.log.directory.TestLogDirectories;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.model.TopicId;
@@ -95,7 +96,8 @@ class DamagedFilesTest {
   }
 
   private LogDirectory open(SimulatedDisk disk) {
-    return LogDirectory.openAll(disk, List.of(DATA), NODE, IdSource.from(Seeds.random(1)), clock)
+    return TestLogDirectories.openAll(
+            disk, List.of(DATA), NODE, IdSource.from(Seeds.random(1)), clock)
         .get(0);
   }
 

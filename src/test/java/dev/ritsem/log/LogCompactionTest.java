@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.directory.LogDirectory;
+import dev.ritsem.log.directory.TestLogDirectories;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
@@ -35,7 +36,7 @@ class LogCompactionTest {
   private final SimulatedDisk disk = new SimulatedDisk();
   private final ManualClock clock = new ManualClock(NOW_MS);
   private final LogDirectory data =
-      LogDirectory.openAll(
+      TestLogDirectories.openAll(
               disk, List.of(DATA), new BrokerId(1), IdSource.from(Seeds.random(1)), clock)
           .get(0);
   private LogConfig config =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.directory.LogDirectory;
+import dev.ritsem.log.directory.TestLogDirectories;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogIoException;
@@ -79,7 +80,7 @@ class LogMoveTest {
   }
 
   private List<LogDirectory> directories(Disk on, Path... paths) {
-    return LogDirectory.openAll(
+    return TestLogDirectories.openAll(
         on, List.of(paths), new BrokerId(1), IdSource.from(Seeds.random(1)), clock);
   }
 
@@ -239,7 +240,7 @@ class LogMoveTest {
   /** The same directory, with a disk that ends the process. */
   private LogDirectory directoryOn(Disk mortal, LogDirectory real) {
     real.close();
-    return LogDirectory.openAll(
+    return TestLogDirectories.openAll(
             mortal, List.of(real.path()), new BrokerId(1), IdSource.from(Seeds.random(1)), clock)
         .get(0);
   }

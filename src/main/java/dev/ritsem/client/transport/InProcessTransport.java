@@ -102,7 +102,7 @@ final class InProcessTransport implements Transport {
     tell(
         connected.compareAndSet(true, false)
             ? new ConnectionEvent.Disconnected(local.address(), reason)
-            : new ConnectionEvent.ConnectFailed(local.address(), reason, 0));
+            : new ConnectionEvent.ConnectFailed(local.address(), reason));
   }
 
   private void tell(ConnectionEvent event) {

@@ -16,9 +16,7 @@ import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.IndependentOperations;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
-import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
-import dev.ritsem.model.IdSource;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
@@ -138,25 +136,6 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     this.strays = new StrayPartitions(disk, path, clock);
     findPendingDeletions();
     forgetDeleted();
-  }
-
-  /**
-   * Opens the directories of a node. New ones are formatted; the others must belong to this node
-   * and its cluster.
-   *
-   * @param paths at least one
-   * @throws LogDirectoryException if one cannot be used
-   */
-  public static List<LogDirectory> openAll(
-      Disk disk, List<Path> paths, BrokerId nodeId, IdSource ids, Clock clock) {
-    LogDirectories locked = LogDirectories.lock(disk, paths, nodeId);
-    try {
-      return locked.open(
-          locked.clusterId().orElseGet(() -> ids.nextTopicId().toString()), ids, clock);
-    } catch (RuntimeException e) {
-      locked.close();
-      throw e;
-    }
   }
 
   @Override

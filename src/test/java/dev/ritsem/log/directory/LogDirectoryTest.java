@@ -40,7 +40,7 @@ class LogDirectoryTest {
   private final IdSource ids = IdSource.from(Seeds.random(1));
 
   private LogDirectory open() {
-    return LogDirectory.openAll(disk, List.of(DATA), NODE, ids, clock).get(0);
+    return TestLogDirectories.openAll(disk, List.of(DATA), NODE, ids, clock).get(0);
   }
 
   private Log log(LogDirectory directory) {
@@ -74,14 +74,16 @@ class LogDirectoryTest {
   void refusesTheDirectoryOfAnotherNodeOrCluster() {
     open().close();
 
-    assertThatThrownBy(() -> LogDirectory.openAll(disk, List.of(DATA), new BrokerId(4), ids, clock))
+    assertThatThrownBy(
+            () -> TestLogDirectories.openAll(disk, List.of(DATA), new BrokerId(4), ids, clock))
         .isInstanceOf(LogDirectoryException.class)
         .hasMessageContaining("node 3")
         .hasMessageContaining("node.id is 4");
 
     Path other = Path.of("/other");
-    LogDirectory.openAll(disk, List.of(other), NODE, ids, clock).get(0).close();
-    assertThatThrownBy(() -> LogDirectory.openAll(disk, List.of(DATA, other), NODE, ids, clock))
+    TestLogDirectories.openAll(disk, List.of(other), NODE, ids, clock).get(0).close();
+    assertThatThrownBy(
+            () -> TestLogDirectories.openAll(disk, List.of(DATA, other), NODE, ids, clock))
         .isInstanceOf(LogDirectoryException.class)
         .hasMessageContaining("cluster");
     open().close();
@@ -108,7 +110,7 @@ class LogDirectoryTest {
     first.close();
 
     List<LogDirectory> both =
-        LogDirectory.openAll(disk, List.of(Path.of("/new"), DATA), NODE, ids, clock);
+        TestLogDirectories.openAll(disk, List.of(Path.of("/new"), DATA), NODE, ids, clock);
     assertThat(both).extracting(LogDirectory::clusterId).containsOnly(first.clusterId());
     assertThat(both.get(0).directoryId()).isNotEqualTo(both.get(1).directoryId());
   }
@@ -145,13 +147,13 @@ class LogDirectoryTest {
   @Test
   void locksOutASecondProcess(@TempDir Path real) {
     LogDirectory held =
-        LogDirectory.openAll(NioDisk.INSTANCE, List.of(real), NODE, ids, clock).get(0);
+        TestLogDirectories.openAll(NioDisk.INSTANCE, List.of(real), NODE, ids, clock).get(0);
     assertThatThrownBy(
-            () -> LogDirectory.openAll(NioDisk.INSTANCE, List.of(real), NODE, ids, clock))
+            () -> TestLogDirectories.openAll(NioDisk.INSTANCE, List.of(real), NODE, ids, clock))
         .isInstanceOf(LogDirectoryException.class)
         .hasMessageContaining("in use");
     held.close();
-    LogDirectory.openAll(NioDisk.INSTANCE, List.of(real), NODE, ids, clock).get(0).close();
+    TestLogDirectories.openAll(NioDisk.INSTANCE, List.of(real), NODE, ids, clock).get(0).close();
   }
 
   /** Two channels to one file: Linux drops the process's lock when either is closed. */
@@ -247,7 +249,7 @@ class LogDirectoryTest {
   }
 
   private LogDirectory open(Path path) {
-    return LogDirectory.openAll(NioDisk.INSTANCE, List.of(path), NODE, ids, clock).get(0);
+    return TestLogDirectories.openAll(NioDisk.INSTANCE, List.of(path), NODE, ids, clock).get(0);
   }
 
   private void assertRefused(Path path, String... words) {
@@ -391,7 +393,7 @@ class LogDirectoryTest {
   void aPartitionWithALongTopicNameCanBeDeletedRepeatedly(@TempDir Path real) {
     TopicIdPartition longest = new TopicIdPartition(new TopicId(1, 2), "l".repeat(249), 99_999);
     LogDirectory directory =
-        LogDirectory.openAll(NioDisk.INSTANCE, List.of(real), NODE, ids, clock).get(0);
+        TestLogDirectories.openAll(NioDisk.INSTANCE, List.of(real), NODE, ids, clock).get(0);
     for (int life = 0; life < 2; life++) {
       directory.delete(
           Log.open(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.directory.LogDirectory;
+import dev.ritsem.log.directory.TestLogDirectories;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.replication.hosting.DirectoryProbes.Fault;
@@ -53,7 +54,7 @@ class DirectoryProbesTest {
     SimulatedDisk disk = new SimulatedDisk();
     ManualClock clock = new ManualClock(0);
     LogDirectory opened =
-        LogDirectory.openAll(
+        TestLogDirectories.openAll(
                 disk,
                 List.of(Path.of("/data")),
                 new BrokerId(1),

@@ -10,6 +10,7 @@ import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.log.directory.PartitionDirectory;
+import dev.ritsem.log.directory.TestLogDirectories;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.image.ClusterEvent.ClusterFormatted;
 import dev.ritsem.metadata.image.ClusterImage;
@@ -239,7 +240,7 @@ class ReplicaDirectoryTest {
   }
 
   private List<LogDirectory> openAll(List<Path> paths) {
-    return LogDirectory.openAll(disk, paths, SELF, IdSource.from(Seeds.random(1)), clock);
+    return TestLogDirectories.openAll(disk, paths, SELF, IdSource.from(Seeds.random(1)), clock);
   }
 
   private static void closeAll(List<LogDirectory> directories) {
@@ -375,7 +376,7 @@ class ReplicaDirectoryTest {
   }
 
   private LogDirectory directory(SimulatedDisk disk, String path) {
-    return LogDirectory.openAll(
+    return TestLogDirectories.openAll(
             disk, List.of(Path.of(path)), SELF, IdSource.from(Seeds.random(1)), clock)
         .get(0);
   }

@@ -11,6 +11,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.directory.LogDirectory;
+import dev.ritsem.log.directory.TestLogDirectories;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.controller.Controller;
@@ -136,7 +137,8 @@ final class ReplicationTestNode implements AutoCloseable {
     this.image = image;
     this.system = start(member.akka(), disk, home, clock);
     directories =
-        LogDirectory.openAll(disk, logDirs, member.id(), IdSource.from(Seeds.random(1)), clock);
+        TestLogDirectories.openAll(
+            disk, logDirs, member.id(), IdSource.from(Seeds.random(1)), clock);
     if (image.version() > 0) {
       images.publish(image);
     }

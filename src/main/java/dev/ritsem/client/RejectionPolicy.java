@@ -10,7 +10,7 @@ public interface RejectionPolicy {
   /** Decides about one record. Called on the thread of the stream; must not block. */
   Decision decide(RejectedRecord rejection);
 
-  /** The fate of the record and its stream. */
+  /** What happens to the record and its stream. */
   sealed interface Decision {}
 
   /** The stream fails with the cause of the rejection. */

@@ -47,7 +47,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** How long body and response may take, until the client has received all. */
   private static final long RESPONSE_MS_MAX = 60_000;
 
-  /** The rest of a body that nobody wants is read up to here, so that the client sees why. */
+  /** The rest of a body that no handler wants is read up to here, so that the client sees why. */
   private static final int UNWANTED_BYTES_MAX = 1 << 20;
 
   /** Pages of other nodes may find out whether this one responds. No page can read the response. */
@@ -84,7 +84,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Whether a request is being answered. */
   private boolean busy;
 
-  /** Takes the parts of the body; null while nobody wants them. */
+  /** Takes the parts of the body; null while no handler wants them. */
   private @Nullable HttpBody body;
 
   /** Takes the parts of the body instead, while the response goes on; null if there is none. */

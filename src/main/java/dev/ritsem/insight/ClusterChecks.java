@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Looks for what will cause trouble: settings, disks, clocks, ports and versions. */
+/** Looks for what will cause faults: settings, disks, clocks, ports and versions. */
 public final class ClusterChecks {
   /** Shares of a disk that are full, in percent. */
   private static final int FULL = 95;

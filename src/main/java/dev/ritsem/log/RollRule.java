@@ -38,7 +38,7 @@ final class RollRule {
         : nowMs - active.createdMs();
   }
 
-  /** The jitter differs from segment to segment but not from one look to the next. */
+  /** The jitter differs from segment to segment but not from one check to the next. */
   private static long ageMaxMs(Segment active, LogConfig config) {
     long ageMaxMs = config.maxSegmentMs();
     long jitterMaxMs = Math.min(config.segmentJitterMs(), ageMaxMs);

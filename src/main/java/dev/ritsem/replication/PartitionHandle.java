@@ -342,7 +342,7 @@ public final class PartitionHandle implements Partition {
     if (resting != null) {
       return resting.tellOwner(request);
     }
-    // It may have started since the first look.
+    // It may have started since the first check.
     to = to == null ? owner : to;
     if (to != null) {
       to.tell(request);

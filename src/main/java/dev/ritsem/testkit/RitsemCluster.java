@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Nodes in this JVM for a test, their data in a temporary directory, and what a test needs to use
- * and to trouble them. Any client can be pointed at {@link #bootstrapServers}; streams of this JVM
+ * and to inject faults. Any client can be pointed at {@link #bootstrapServers}; streams of this JVM
  * may skip the sockets with {@link #inProcess}.
  *
  * <p>Its methods block, for at most a minute or two, and are called by one thread at a time. After
@@ -189,7 +189,7 @@ public final class RitsemCluster implements AutoCloseable {
     return own;
   }
 
-  // ---- To trouble it
+  // ---- Faults
 
   /** The number of the node that leads a partition. Waits while there is none. */
   public int leader(String topic, int partition) {

@@ -82,7 +82,7 @@ final class DeletedTieredTopics {
   }
 
   /** Starts the searches that are due. */
-  void look(Iterable<? extends Partition> replicas) {
+  void check(Iterable<? extends Partition> replicas) {
     boolean deleted = wereDeleted();
     Set<TopicIdPartition> led = new HashSet<>();
     for (Partition partition : replicas) {

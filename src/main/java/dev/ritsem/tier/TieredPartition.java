@@ -151,7 +151,7 @@ final class TieredPartition {
         .orElse("the metadata of its remote segments is being read");
   }
 
-  /** Without those of later tiered epochs, of which a node that is cut off has not heard. */
+  /** Without those of later tiered epochs, which a node that is cut off does not know. */
   private List<RemoteLogSegmentMetadata> known() throws RemoteStorageException {
     List<RemoteLogSegmentMetadata> known = new ArrayList<>();
     Iterator<RemoteLogSegmentMetadata> all = metadata.listRemoteLogSegments(name);

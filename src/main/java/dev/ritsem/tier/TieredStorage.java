@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class TieredStorage {
   private static final Logger logger = LoggerFactory.getLogger(TieredStorage.class);
 
-  private static final long LOOK_MS = 500;
+  private static final long CHECK_INTERVAL_MS = 500;
 
   /** The part of the heap's size that downloaded records may take, outside of the heap. */
   private static final int PART_OF_HEAP = 8;
@@ -162,7 +162,9 @@ public final class TieredStorage {
   /** Begins; the storage and the metadata are configured. */
   public void start() {
     ScheduledExecutorService timer = threads.timer();
-    var unused = timer.scheduleWithFixedDelay(this::lookSafely, 0, LOOK_MS, TimeUnit.MILLISECONDS);
+    var unused =
+        timer.scheduleWithFixedDelay(
+            this::checkSafely, 0, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
   /** Ends all work; uploads are interrupted, and repeated by the next leader. Blocks briefly. */
@@ -183,16 +185,17 @@ public final class TieredStorage {
 
   // An exception would end the timer.
   @SuppressWarnings("IllegalCatch")
-  private void lookSafely() {
+  private void checkSafely() {
     try {
-      look();
+      check();
     } catch (RuntimeException e) {
-      logger.error("Looking for segments to copy failed; trying again in {} ms", LOOK_MS, e);
+      logger.error(
+          "Looking for segments to copy failed; trying again in {} ms", CHECK_INTERVAL_MS, e);
     }
   }
 
   /** On the timer's thread. */
-  private void look() {
+  private void check() {
     threads.adapt();
     indexes.removeUnused(setting(TierSettings.INDEX_CACHE_TTL_MS));
     streams.closeUnused();
@@ -222,7 +225,7 @@ public final class TieredStorage {
       parts.metadata().onPartitionLeadershipChanges(leaders, followers);
     }
     endWithout(present);
-    deletedTopics.look(parts.replicas().all());
+    deletedTopics.check(parts.replicas().all());
     work.values().forEach(PartitionWork::runDue);
   }
 

@@ -237,8 +237,8 @@ public final class BrokerConnection {
             });
   }
 
-  private void onVersions(Socket opened, short asked, ApiVersionsResponseData offered) {
-    if (offered.errorCode() == ErrorCode.UNSUPPORTED_VERSION.code() && asked > 0) {
+  private void onVersions(Socket opened, short requested, ApiVersionsResponseData offered) {
+    if (offered.errorCode() == ErrorCode.UNSUPPORTED_VERSION.code() && requested > 0) {
       // An older broker; it names the versions that it serves, or serves the first.
       var own = offered.apiKeys().find(ApiKeys.API_VERSIONS.id);
       negotiate(opened, own == null ? 0 : own.maxVersion());

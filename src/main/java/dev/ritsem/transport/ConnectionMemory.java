@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * those that wait for earlier ones are a claim of a {@link SharedBudget}: without room the
  * connection is closed. Requests are in the owner's share of the {@link RequestMemory}: without
  * room the connection has to wait. Those of a client that has yet to authenticate belong to the
- * claim too, so that it waits for nobody and nobody waits for it.
+ * claim too, so that it neither waits for other clients nor delays them.
  *
  * <p>Used on the connection's event loop only.
  */

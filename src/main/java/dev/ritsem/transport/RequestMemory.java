@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestMemory {
   /** A connection that stopped reading. */
   public interface Paused {
-    /** There may be memory again: look, on your own loop. */
+    /** There may be memory again; the connection checks that on its own loop. */
     void resume();
   }
 

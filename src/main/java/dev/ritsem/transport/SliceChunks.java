@@ -52,7 +52,7 @@ public final class SliceChunks extends ChunkedWriteHandler {
 
     @Override
     @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // Nobody calls it but Netty.
+    @SuppressWarnings("InlineMeSuggester") // Only Netty calls it.
     public ByteBuf readChunk(ChannelHandlerContext context) throws IOException {
       return readChunk(context.alloc());
     }

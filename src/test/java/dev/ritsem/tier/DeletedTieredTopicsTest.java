@@ -115,16 +115,16 @@ class DeletedTieredTopicsTest {
                 update(deleted, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED)));
     List<LeaderOfLog> replicas = List.of(new LeaderOfLog(log));
 
-    topics.look(replicas);
+    topics.check(replicas);
     assertThat(asked).as("its leaders have time").isEmpty();
     clock.advanceMs(WAIT_MS);
-    topics.look(replicas);
+    topics.check(replicas);
 
     assertThat(asked).containsExactly(TIERED, new TopicId(1, 2));
     assertThat(remote.known()).containsOnlyKeys(tiered.remoteLogSegmentId());
     asked.clear();
     clock.advanceMs(WAIT_MS);
-    topics.look(replicas);
+    topics.check(replicas);
     assertThat(asked).as("without deletions there is nothing to find").isEmpty();
     log.abandon();
   }

@@ -135,7 +135,7 @@ class InterruptedTieringTest extends TieredPartitionInMemory {
     for (int hour = 0; hour < 30; hour++) {
       Log metadata =
           MetadataLog.with(directory.resolve("metadata-" + hour), clock, remote.records());
-      topics.look(List.of(new LeaderOfLog(metadata)));
+      topics.check(List.of(new LeaderOfLog(metadata)));
       metadata.abandon();
       remote.endLateCopies();
       clock.advanceMs(Duration.ofHours(1).toMillis());

@@ -51,9 +51,9 @@ class TieredAgainTest extends TieredPartitionInMemory {
         new DeletedTieredTopics(
             new ImagePublisher(), controller, transfer(3), Runnable::run, clock, () -> WAIT_MS);
     Log metadata = MetadataLog.with(directory.resolve("metadata"), clock, remote.records());
-    topics.look(List.of(new LeaderOfLog(metadata)));
+    topics.check(List.of(new LeaderOfLog(metadata)));
     clock.advanceMs(WAIT_MS);
-    topics.look(List.of(new LeaderOfLog(metadata)));
+    topics.check(List.of(new LeaderOfLog(metadata)));
     metadata.abandon();
   }
 

@@ -8,7 +8,7 @@ import dev.ritsem.model.SystemClock;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** Looks for what will cause trouble. */
+/** Looks for what will cause faults. */
 @Command(
     name = "doctor",
     description = "Check settings, disks, clocks, ports and versions of all nodes.",

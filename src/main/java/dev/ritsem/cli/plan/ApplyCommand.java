@@ -54,7 +54,7 @@ public final class ApplyCommand extends FilesCommand {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /** Brokers hear of changes one after the other. */
-  private static final int LOOKS_MAX = 100;
+  private static final int CHECKS_MAX = 100;
 
   private static final Set<String> YES = Set.of("y", "yes");
 
@@ -145,7 +145,7 @@ public final class ApplyCommand extends FilesCommand {
   /** Waits until the brokers show the changes; returns those that they do not show. */
   private List<String> remaining(ClusterServices services, WantedCluster wanted) {
     List<Change> left = compare(services, wanted).changes();
-    for (int look = 0; look < LOOKS_MAX && !left.isEmpty(); look++) {
+    for (int check = 0; check < CHECKS_MAX && !left.isEmpty(); check++) {
       AnnouncedWait.pause(PAUSE);
       left = compare(services, wanted).changes();
     }

@@ -55,7 +55,7 @@ import picocli.CommandLine.Option;
 public final class ConsumeCommand extends RitsemCommand {
   private static final String LAST_COMMIT_TIMEOUT_MS = "2000";
 
-  /** Streams have no such setting, because they commit what they are told to. */
+  /** Streams have no such setting, because they commit only what their program chooses. */
   private static final String AUTO_COMMIT = "enable.auto.commit";
 
   private final Console console;

@@ -17,7 +17,7 @@ public final class ExitCode {
 
   /**
    * A node could not start: a port or data directory is in use, a disk is broken. Or it has ended
-   * although nobody stopped it.
+   * although it was not stopped.
    */
   public static final int NODE = 4;
 

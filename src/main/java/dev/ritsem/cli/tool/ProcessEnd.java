@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The end of a process that is no child of this one. The operating system lists it until its parent
- * has noticed the end, and in a container often nobody does.
+ * has noticed the end, and in a container often no process does.
  */
 public final class ProcessEnd {
   private static final long POLL_MS = 50;

@@ -68,7 +68,7 @@ final class StreamNotice {
 
   private void watch(
       BooleanSupplier waits, java.util.function.Consumer<List<TopicPartitionInfo>> examine) {
-    Runnable look =
+    Runnable check =
         () -> {
           if (waits.getAsBoolean()) {
             var unused =
@@ -83,7 +83,7 @@ final class StreamNotice {
         session
             .system()
             .scheduler()
-            .scheduleWithFixedDelay(INTERVAL, INTERVAL, look, session.system().executionContext());
+            .scheduleWithFixedDelay(INTERVAL, INTERVAL, check, session.system().executionContext());
   }
 
   private List<TopicPartitionInfo> partitions(List<TopicDescription> topics) {

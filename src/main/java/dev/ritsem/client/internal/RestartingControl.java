@@ -207,7 +207,7 @@ public final class RestartingControl implements Control {
 
   /** Repeats a command if its source failed before it answered. */
   private <T> CompletionStage<T> askNext(
-      Control asked, Function<Control, CompletionStage<T>> question, Throwable failure) {
+      Control requested, Function<Control, CompletionStage<T>> question, Throwable failure) {
     boolean over;
     synchronized (this) {
       over = stopped;
@@ -216,7 +216,7 @@ public final class RestartingControl implements Control {
     if (over || !(cause instanceof SourceEndedException)) {
       return CompletableFuture.failedFuture(cause);
     }
-    detach(asked);
+    detach(requested);
     return ask(question);
   }
 }

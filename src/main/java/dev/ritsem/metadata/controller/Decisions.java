@@ -37,7 +37,7 @@ public final class Decisions {
   }
 
   public <R, Q extends ControllerRequest<R>> void on(Class<Q> request, Decision<Q, R> decision) {
-    on(request, (image, asked, policies) -> decision.decide(image, asked));
+    on(request, (image, requested, policies) -> decision.decide(image, requested));
   }
 
   public <R, Q extends ControllerRequest<R>> void on(

@@ -305,7 +305,7 @@ final class WriterCore {
     preVoting.sentMs = nowMs;
     // Earlier pre-votes are outdated.
     preVoting.granted.clear();
-    asked().forEach(voter -> out.send(voter, new PreVoteRequest(self, highestEpoch + 1)));
+    requested().forEach(voter -> out.send(voter, new PreVoteRequest(self, highestEpoch + 1)));
   }
 
   private void onPreVoteResponse(PreVoteResponse response, long nowMs) {
@@ -320,10 +320,10 @@ final class WriterCore {
   }
 
   /** A writer that is no voter uses the log of its own node, too. */
-  private Collection<BrokerId> asked() {
-    Set<BrokerId> asked = new LinkedHashSet<>(voters);
-    asked.add(self.node());
-    return asked;
+  private Collection<BrokerId> requested() {
+    Set<BrokerId> requested = new LinkedHashSet<>(voters);
+    requested.add(self.node());
+    return requested;
   }
 
   private void startElection(long nowMs) {
@@ -335,7 +335,7 @@ final class WriterCore {
 
   private void requestVotes(Voting voting, long nowMs) {
     voting.sentMs = nowMs;
-    for (BrokerId voter : asked()) {
+    for (BrokerId voter : requested()) {
       if (!voting.round.hasVoted(voter)) {
         out.send(voter, new VoteRequest(self, voting.epoch));
       }

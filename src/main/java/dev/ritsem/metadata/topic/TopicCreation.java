@@ -114,7 +114,7 @@ final class TopicCreation {
   }
 
   /** As in Kafka, the configs of a new topic are checked like later changes, too. */
-  private static List<PolicyCheck> policyChecks(NewTopic asked, TopicImage created) {
+  private static List<PolicyCheck> policyChecks(NewTopic requested, TopicImage created) {
     List<PolicyCheck> checks = new ArrayList<>();
     if (!created.configs().isEmpty()) {
       checks.add(
@@ -130,7 +130,7 @@ final class TopicCreation {
             created.name(),
             created.partitions().size(),
             created.replicationFactor(),
-            asked.assignments().isEmpty()
+            requested.assignments().isEmpty()
                 ? List.of()
                 : created.partitions().stream()
                     .map(one -> one.replicas().stream().map(BrokerId::value).toList())

@@ -31,7 +31,7 @@ public final class NodeAkkaConfig {
                   stdout-loglevel = OFF
                   log-dead-letters = off
                   scheduler.implementation = "dev.ritsem.node.akka.TicklessScheduler"
-                  # Else remoting would end first when the process is told to stop.
+                  # Else remoting would end first when the process gets the signal to stop.
                   jvm-shutdown-hooks = off
                   coordinated-shutdown {
                     run-by-jvm-shutdown-hook = off

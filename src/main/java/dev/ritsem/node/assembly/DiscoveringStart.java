@@ -106,9 +106,9 @@ public final class DiscoveringStart implements RestartingNode.NodeStart {
     }
   }
 
-  private List<ClusterSettings.Voter> ask(
+  private List<ClusterSettings.VoterAddress> ask(
       ActorSystem<Void> system, ClusterSettings cluster, NodeActorSystem.Parts parts) {
-    CompletableFuture<List<ClusterSettings.Voter>> found =
+    CompletableFuture<List<ClusterSettings.VoterAddress>> found =
         VoterDiscovery.start(
                 system, cluster, voters.toAsk(), parts.sources().ids().nextUuid().toString())
             .toCompletableFuture();

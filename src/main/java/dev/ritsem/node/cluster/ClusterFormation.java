@@ -84,7 +84,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
       boolean vote,
       long sentMs,
       @Nullable String refusal,
-      @Stored(value = "voters", omittedIfEmpty = true) List<ClusterSettings.Voter> voters)
+      @Stored(value = "voters", omittedIfEmpty = true) List<ClusterSettings.VoterAddress> voters)
       implements Message {
     Answer {
       voters = List.copyOf(voters);
@@ -114,7 +114,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
    */
   public record Parts(
       ClusterSettings settings,
-      Supplier<List<ClusterSettings.Voter>> voters,
+      Supplier<List<ClusterSettings.VoterAddress>> voters,
       KafkaMetadataEnd kafka,
       String incarnation,
       Supplier<Optional<String>> clusterId,
@@ -130,7 +130,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   private long greetMs;
   private long reportMs;
   private long repeatMs;
-  private List<ClusterSettings.Voter> reported = List.of();
+  private List<ClusterSettings.VoterAddress> reported = List.of();
 
   /**
    * Whether the cluster state has shown this node as a member. The SelfUp event can arrive earlier
@@ -249,7 +249,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
             core.requestsVotes(nowMs(), view, clusterId()),
             nowMs(),
             getContext().getSelf().narrow());
-    for (ClusterSettings.Voter voter : parts.voters().get()) {
+    for (ClusterSettings.VoterAddress voter : parts.voters().get()) {
       if (!voter.id().equals(parts.settings().self())
           && !view.contains(voter.id(), voter.address())) {
         actorAt(getContext().getSystem(), voter.address())
@@ -295,7 +295,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     return this;
   }
 
-  private void report(List<ClusterSettings.Voter> missing) {
+  private void report(List<ClusterSettings.VoterAddress> missing) {
     boolean news = !missing.equals(reported);
     if (missing.isEmpty() || nowMs() < (news ? reportMs : repeatMs)) {
       return;
@@ -303,7 +303,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     reported = missing;
     reportMs = nowMs() + FIRST_REPORT_MS;
     repeatMs = nowMs() + NEXT_REPORT_MS;
-    List<BrokerId> ids = missing.stream().map(ClusterSettings.Voter::id).toList();
+    List<BrokerId> ids = missing.stream().map(ClusterSettings.VoterAddress::id).toList();
     logger.info(
         "Waiting for {} ({}): a cluster needs {} of its {} voters",
         MissingNodes.named(ids),
@@ -313,7 +313,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     parts.waitingFor().accept(ids);
   }
 
-  private static String named(ClusterSettings.Voter voter) {
+  private static String named(ClusterSettings.VoterAddress voter) {
     return "node %s at %s".formatted(voter.id(), voter.address());
   }
 

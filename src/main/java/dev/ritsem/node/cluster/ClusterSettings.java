@@ -32,7 +32,7 @@ public record ClusterSettings(
     BrokerId self,
     NodeAddress address,
     NodeAddress bindAddress,
-    List<Voter> voters,
+    List<VoterAddress> voters,
     boolean controls,
     @Nullable Integer heartbeatPort) {
   public static final Setting<String> ADDRESS =
@@ -86,7 +86,8 @@ public record ClusterSettings(
   }
 
   /** The settings of a broker, which controls if it is among the voters. */
-  ClusterSettings(BrokerId self, NodeAddress address, NodeAddress bindAddress, List<Voter> voters) {
+  ClusterSettings(
+      BrokerId self, NodeAddress address, NodeAddress bindAddress, List<VoterAddress> voters) {
     this(
         self,
         address,
@@ -96,10 +97,10 @@ public record ClusterSettings(
         null);
   }
 
-  /** A metadata voter. */
-  public record Voter(BrokerId id, NodeAddress address) {
-    static Voter of(dev.ritsem.metadata.quorum.Voter voter) {
-      return new Voter(
+  /** A metadata voter, with the address of its node. */
+  public record VoterAddress(BrokerId id, NodeAddress address) {
+    static VoterAddress of(dev.ritsem.metadata.quorum.Voter voter) {
+      return new VoterAddress(
           voter.id(), NodeAddress.read(voter.host() + ":" + voter.port()).orElseThrow());
     }
   }
@@ -127,7 +128,7 @@ public record ClusterSettings(
    * @throws SettingsException if the settings contradict each other
    */
   public static boolean clustered(Settings settings, BrokerId self) {
-    List<Voter> voters = QuorumRoles.voters(settings, self);
+    List<VoterAddress> voters = QuorumRoles.voters(settings, self);
     if (voters.isEmpty() && settings.optional(ADDRESS).isPresent()) {
       throw new SettingsException(
           "%s is given (%s), but not %s, which says who keeps the cluster's metadata"
@@ -183,7 +184,7 @@ public record ClusterSettings(
     String listener =
         SocketServerSettings.controllerListener(settings).map(Listener::name).orElse("CONTROLLER");
     Map<BrokerId, Endpoint> endpoints = new TreeMap<>();
-    for (Voter voter : votersIn(image, QuorumRoles.voters(settings, self))) {
+    for (VoterAddress voter : votersIn(image, QuorumRoles.voters(settings, self))) {
       NodeAddress address = voter.address();
       endpoints.put(
           voter.id(), new Endpoint(listener, "PLAINTEXT", address.host(), address.port()));
@@ -197,9 +198,12 @@ public record ClusterSettings(
    * @throws SettingsException if they contradict each other
    */
   public static ClusterSettings of(Settings settings, BrokerId self) {
-    List<Voter> voters = QuorumRoles.voters(settings, self);
+    List<VoterAddress> voters = QuorumRoles.voters(settings, self);
     Optional<NodeAddress> listed =
-        voters.stream().filter(voter -> voter.id().equals(self)).map(Voter::address).findFirst();
+        voters.stream()
+            .filter(voter -> voter.id().equals(self))
+            .map(VoterAddress::address)
+            .findFirst();
     Optional<NodeAddress> given = settings.optional(ADDRESS).flatMap(NodeAddress::read);
     if (listed.isPresent() && given.isPresent() && !listed.equals(given)) {
       throw new SettingsException(
@@ -220,7 +224,7 @@ public record ClusterSettings(
             .orElseGet(
                 () ->
                     NodeAddresses.ofOther(
-                        settings, self, voters.stream().map(Voter::address).toList()));
+                        settings, self, voters.stream().map(VoterAddress::address).toList()));
     voters.stream()
         .filter(voter -> voter.address().equals(address) && !voter.id().equals(self))
         .findFirst()
@@ -296,7 +300,7 @@ public record ClusterSettings(
   }
 
   /** The same settings with other voters. */
-  ClusterSettings withVoters(List<Voter> named) {
+  ClusterSettings withVoters(List<VoterAddress> named) {
     return new ClusterSettings(self, address, bindAddress, named, controls, heartbeatPort);
   }
 
@@ -305,9 +309,9 @@ public record ClusterSettings(
    *
    * @param configured those in the settings, which are meant until others are named
    */
-  static List<Voter> votersIn(ClusterImage image, List<Voter> configured) {
+  static List<VoterAddress> votersIn(ClusterImage image, List<VoterAddress> configured) {
     List<dev.ritsem.metadata.quorum.Voter> named = image.get(VotersImage.PART).voters();
-    return named.isEmpty() ? configured : named.stream().map(Voter::of).toList();
+    return named.isEmpty() ? configured : named.stream().map(VoterAddress::of).toList();
   }
 
   /** Whether this node is a metadata voter. */

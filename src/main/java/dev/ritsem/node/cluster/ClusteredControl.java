@@ -169,7 +169,7 @@ public final class ClusteredControl implements NodeControl {
             blockingIo,
             parts.loops().allocator());
     ClusterTimings timings = ClusterTimings.of(parts.settings());
-    this.voters = cluster.voters().stream().map(ClusterSettings.Voter::id).toList();
+    this.voters = cluster.voters().stream().map(ClusterSettings.VoterAddress::id).toList();
     this.heartbeats =
         new HeartbeatConnections(
             system,

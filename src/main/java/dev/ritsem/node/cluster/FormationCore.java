@@ -1,7 +1,7 @@
 package dev.ritsem.node.cluster;
 
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.node.cluster.ClusterSettings.Voter;
+import dev.ritsem.node.cluster.ClusterSettings.VoterAddress;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -70,7 +70,7 @@ final class FormationCore {
   }
 
   /** The voters are these now. */
-  void votersAre(List<Voter> voters) {
+  void votersAre(List<VoterAddress> voters) {
     if (!voters.equals(settings.voters())) {
       settings = settings.withVoters(voters);
     }
@@ -83,7 +83,7 @@ final class FormationCore {
   record Stay() implements Decision {}
 
   /** Wait for these missing voters or, if there are none, for a response. */
-  record Wait(List<Voter> missing) implements Decision {}
+  record Wait(List<VoterAddress> missing) implements Decision {}
 
   /** Join the cluster of this member. */
   record Join(BrokerId id, NodeAddress member) implements Decision {}

@@ -6,7 +6,7 @@ import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.node.NodeIdentity;
-import dev.ritsem.node.cluster.ClusterSettings.Voter;
+import dev.ritsem.node.cluster.ClusterSettings.VoterAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -106,7 +106,7 @@ public final class KnownVoters {
   }
 
   /** Keeps the voters for the next start. */
-  public void write(List<Voter> voters) throws IOException {
+  public void write(List<VoterAddress> voters) throws IOException {
     String basis = areFound(settings) ? read().basis().orElse("") : basis();
     String text =
         voters.stream()

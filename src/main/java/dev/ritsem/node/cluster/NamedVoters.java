@@ -58,7 +58,7 @@ final class NamedVoters implements AutoCloseable {
         return;
       }
       try {
-        file.write(next.stream().map(ClusterSettings.Voter::of).toList());
+        file.write(next.stream().map(ClusterSettings.VoterAddress::of).toList());
         written = next;
       } catch (IOException e) {
         logger.warn(

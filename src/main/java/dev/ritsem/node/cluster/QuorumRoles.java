@@ -4,7 +4,7 @@ import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.node.cluster.ClusterSettings.Voter;
+import dev.ritsem.node.cluster.ClusterSettings.VoterAddress;
 import dev.ritsem.server.Listener;
 import dev.ritsem.server.SocketServerSettings;
 import java.net.InetAddress;
@@ -69,9 +69,9 @@ final class QuorumRoles {
    * @throws SettingsException if the settings contradict each other or require an unsupported role
    *     or quorum
    */
-  static List<Voter> voters(Settings settings, BrokerId self) {
+  static List<VoterAddress> voters(Settings settings, BrokerId self) {
     List<String> roles = settings.get(PROCESS_ROLES);
-    List<Voter> listed = settings.get(VOTERS).stream().map(QuorumRoles::voter).toList();
+    List<VoterAddress> listed = settings.get(VOTERS).stream().map(QuorumRoles::voter).toList();
     if (listed.isEmpty()) {
       return ofBootstrapServers(settings, self, roles);
     }
@@ -94,12 +94,12 @@ final class QuorumRoles {
     return listed;
   }
 
-  private static List<Voter> ofBootstrapServers(
+  private static List<VoterAddress> ofBootstrapServers(
       Settings settings, BrokerId self, List<String> roles) {
     List<NodeAddress> servers = servers(settings);
     Optional<NodeAddress> own = ownServer(settings);
     if (own.isPresent() && servers.size() == 1) {
-      return List.of(new Voter(self, own.get()));
+      return List.of(new VoterAddress(self, own.get()));
     }
     if (!servers.isEmpty()) {
       throw new SettingsException(
@@ -193,10 +193,10 @@ final class QuorumRoles {
     return settings.source(setting).map(source -> " (" + source + ")").orElse("");
   }
 
-  private static void checkDistinct(List<Voter> voters) {
+  private static void checkDistinct(List<VoterAddress> voters) {
     Set<BrokerId> ids = new HashSet<>();
     Set<NodeAddress> addresses = new HashSet<>();
-    for (Voter voter : voters) {
+    for (VoterAddress voter : voters) {
       if (!ids.add(voter.id()) || !addresses.add(voter.address())) {
         throw new SettingsException(
             "%s names node %s or address %s twice".formatted(VOTERS, voter.id(), voter.address()));
@@ -212,9 +212,9 @@ final class QuorumRoles {
         && NodeAddress.read(text.substring(at + 1)).isPresent();
   }
 
-  private static Voter voter(String text) {
+  private static VoterAddress voter(String text) {
     int at = text.indexOf('@');
-    return new Voter(
+    return new VoterAddress(
         new BrokerId(Integer.parseInt(text.substring(0, at))),
         NodeAddress.read(text.substring(at + 1)).orElseThrow());
   }

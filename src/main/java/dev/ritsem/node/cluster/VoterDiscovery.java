@@ -12,7 +12,7 @@ import dev.ritsem.node.cluster.ClusterFormation.Answer;
 import dev.ritsem.node.cluster.ClusterFormation.Command;
 import dev.ritsem.node.cluster.ClusterFormation.Greeting;
 import dev.ritsem.node.cluster.ClusterFormation.Tick;
-import dev.ritsem.node.cluster.ClusterSettings.Voter;
+import dev.ritsem.node.cluster.ClusterSettings.VoterAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class VoterDiscovery extends AbstractBehavior<Command> {
   private final List<NodeAddress> servers;
   private final Set<NodeAddress> spellings;
   private final VoterDiscoveryCore core;
-  private final CompletableFuture<List<Voter>> found;
+  private final CompletableFuture<List<VoterAddress>> found;
   private int ticks;
 
   private VoterDiscovery(
@@ -51,12 +51,12 @@ public final class VoterDiscovery extends AbstractBehavior<Command> {
       TimerScheduler<Command> timers,
       NodeAnnouncement self,
       List<NodeAddress> servers,
-      CompletableFuture<List<Voter>> found) {
+      CompletableFuture<List<VoterAddress>> found) {
     super(context);
     this.self = self;
     this.servers = servers;
     this.spellings = spellings(servers);
-    this.core = new VoterDiscoveryCore(new Voter(self.id(), self.address()), servers);
+    this.core = new VoterDiscoveryCore(new VoterAddress(self.id(), self.address()), servers);
     this.found = found;
     timers.startTimerWithFixedDelay(new Tick(), Duration.ZERO, INTERVAL);
   }
@@ -68,7 +68,7 @@ public final class VoterDiscovery extends AbstractBehavior<Command> {
    * @param incarnation random id of this start of the node
    * @return fails with {@link ClusterRefusedException} if the cluster rejects the node
    */
-  public static CompletionStage<List<Voter>> start(
+  public static CompletionStage<List<VoterAddress>> start(
       ActorSystem<?> system,
       ClusterSettings settings,
       List<NodeAddress> servers,
@@ -76,7 +76,7 @@ public final class VoterDiscovery extends AbstractBehavior<Command> {
     NodeAnnouncement self =
         new NodeAnnouncement(
             settings.self(), incarnation, settings.address(), null, false, 0, 0, 0);
-    CompletableFuture<List<Voter>> found = new CompletableFuture<>();
+    CompletableFuture<List<VoterAddress>> found = new CompletableFuture<>();
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->

@@ -1,6 +1,6 @@
 package dev.ritsem.node.cluster;
 
-import dev.ritsem.node.cluster.ClusterSettings.Voter;
+import dev.ritsem.node.cluster.ClusterSettings.VoterAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +15,14 @@ import java.util.Optional;
 final class VoterDiscoveryCore {
   private final List<NodeAddress> servers;
   private final boolean isServer;
-  private final Map<NodeAddress, Voter> found = new HashMap<>();
-  private List<Voter> reported = List.of();
+  private final Map<NodeAddress, VoterAddress> found = new HashMap<>();
+  private List<VoterAddress> reported = List.of();
 
   /**
    * @param self this node
    * @param servers where to ask first
    */
-  VoterDiscoveryCore(Voter self, List<NodeAddress> servers) {
+  VoterDiscoveryCore(VoterAddress self, List<NodeAddress> servers) {
     this.servers = List.copyOf(servers);
     this.isServer = servers.contains(self.address());
     found.put(self.address(), self);
@@ -33,8 +33,8 @@ final class VoterDiscoveryCore {
    *
    * @param voters that it knows; empty if it looks for them, too
    */
-  void onAnswer(NodeAnnouncement from, List<Voter> voters) {
-    found.put(from.address(), new Voter(from.id(), from.address()));
+  void onAnswer(NodeAnnouncement from, List<VoterAddress> voters) {
+    found.put(from.address(), new VoterAddress(from.id(), from.address()));
     // A member of a cluster knows better than a node whose settings may be older.
     if (!voters.isEmpty() && (reported.isEmpty() || from.member())) {
       reported = List.copyOf(voters);
@@ -47,7 +47,7 @@ final class VoterDiscoveryCore {
   }
 
   /** The voters, when they are known. */
-  Optional<List<Voter>> voters() {
+  Optional<List<VoterAddress>> voters() {
     if (!reported.isEmpty()) {
       return Optional.of(reported);
     }

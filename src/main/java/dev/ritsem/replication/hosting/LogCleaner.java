@@ -50,9 +50,9 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   /** From {@link LogDirectoryMaintenance}: end all compactions, complete, then stop. */
   record Stop(CompletableFuture<Done> done) implements Command {}
 
-  private record LookDue() implements Command {}
+  private record ScanDue() implements Command {}
 
-  private record Looked(List<Found> found, @Nullable Throwable fault) implements Command {}
+  private record Scanned(List<Found> found, @Nullable Throwable fault) implements Command {}
 
   private record Ended(Run run, @Nullable LogCompaction done, @Nullable Throwable fault)
       implements Command {}
@@ -83,7 +83,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   /** Running compactions, by partition name: a deleted topic and its successor share a path. */
   private final Map<TopicPartition, Run> runs = new HashMap<>();
 
-  private boolean looking;
+  private boolean scanning;
   private @Nullable CompletableFuture<Done> stopped;
 
   private LogCleaner(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
@@ -97,7 +97,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
             parts.blockingIo(),
             parts.clock(),
             () -> parts.settings().get().get(CleanerSettings.IO_MAX_BYTES_PER_SECOND));
-    lookLater();
+    scheduleScan();
   }
 
   /** An exception in this actor is a broken invariant, so it is not restarted. */
@@ -109,8 +109,8 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(LookDue.class, message -> onLookDue())
-        .onMessage(Looked.class, this::onLooked)
+        .onMessage(ScanDue.class, message -> onScanDue())
+        .onMessage(Scanned.class, this::onScanned)
         .onMessage(Ended.class, this::onEnded)
         .onMessage(Checkpointed.class, this::onCheckpointed)
         .onMessage(Stop.class, this::onStop)
@@ -119,27 +119,27 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   // Which logs.
 
-  private Behavior<Command> onLookDue() {
+  private Behavior<Command> onScanDue() {
     settings = parts.settings().get();
-    if (looking || stopped != null) {
+    if (scanning || stopped != null) {
       return this;
     }
     if (runs.size() >= runsMax()) {
       // Not all compactions look for the next log when they end.
-      lookLater();
+      scheduleScan();
     } else {
-      looking = true;
+      scanning = true;
       Set<TopicPartition> underWay = Set.copyOf(runs.keySet());
       getContext()
           .pipeToSelf(
-              CompletableFuture.supplyAsync(() -> look(underWay), parts.blockingIo()),
-              (found, fault) -> new Looked(found == null ? List.of() : found, fault));
+              CompletableFuture.supplyAsync(() -> scan(underWay), parts.blockingIo()),
+              (found, fault) -> new Scanned(found == null ? List.of() : found, fault));
     }
     return this;
   }
 
   /** On the blocking-I/O dispatcher. */
-  private List<Found> look(Set<TopicPartition> underWay) {
+  private List<Found> scan(Set<TopicPartition> underWay) {
     List<Found> found = new ArrayList<>();
     for (PartitionHandle partition : parts.registry().all()) {
       Log log = partition.status().log();
@@ -147,14 +147,14 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
           && log.config().compacts()
           && !partition.isUncleanable()
           && !underWay.contains(partition.id().topicPartition())) {
-        lookAt(partition, log).ifPresent(found::add);
+        examine(partition, log).ifPresent(found::add);
       }
     }
     found.sort(Comparator.comparing(Found::target));
     return found;
   }
 
-  private static Optional<Found> lookAt(PartitionHandle partition, Log log) {
+  private static Optional<Found> examine(PartitionHandle partition, Log log) {
     try {
       CleanableLog target = log.cleaning().candidate(partition.home().cleanedUpTo(log));
       return target.isWorthCleaning()
@@ -167,24 +167,24 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     }
   }
 
-  private Behavior<Command> onLooked(Looked looked) {
-    looking = false;
-    if (looked.fault() != null) {
-      logger.warn("Cannot look for logs to compact; trying again later", looked.fault());
+  private Behavior<Command> onScanned(Scanned scanned) {
+    scanning = false;
+    if (scanned.fault() != null) {
+      logger.warn("Cannot look for logs to compact; trying again later", scanned.fault());
     }
-    for (Found found : looked.found()) {
+    for (Found found : scanned.found()) {
       if (runs.size() < runsMax() && stopped == null) {
         begin(found);
       }
     }
-    lookLater();
+    scheduleScan();
     return stopIfDone();
   }
 
-  private void lookLater() {
+  private void scheduleScan() {
     if (settings.get(CleanerSettings.ENABLE) && stopped == null) {
       long backoffMs = Math.max(1, settings.get(CleanerSettings.BACKOFF_MS));
-      timers.startSingleTimer(new LookDue(), Duration.ofMillis(backoffMs));
+      timers.startSingleTimer(new ScanDue(), Duration.ofMillis(backoffMs));
     }
   }
 
@@ -226,7 +226,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   private Behavior<Command> onCheckpointed(Checkpointed checkpointed) {
     if (checkpointed.fault() == null) {
-      getContext().getSelf().tell(new LookDue());
+      getContext().getSelf().tell(new ScanDue());
     }
     return end(checkpointed.run(), checkpointed.fault());
   }
@@ -272,7 +272,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   }
 
   private Behavior<Command> stopIfDone() {
-    if (stopped == null || looking || !runs.isEmpty()) {
+    if (stopped == null || scanning || !runs.isEmpty()) {
       return this;
     }
     stopped.complete(Done.getInstance());

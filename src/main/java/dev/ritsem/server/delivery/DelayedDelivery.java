@@ -29,7 +29,7 @@ public final class DelayedDelivery {
   /** The name of a delay topic is that of its target with this ending. */
   static final String ENDING = ".delayed";
 
-  private static final long LOOK_MS = 1_000;
+  private static final long CHECK_INTERVAL_MS = 1_000;
   private static final long RETRY_MS = 1_000;
 
   private final Replicas replicas;
@@ -42,7 +42,7 @@ public final class DelayedDelivery {
   private final Set<Key> running = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /** The topics that {@link #delayTopics} were found in. Used by one look after the other. */
+  /** The topics that {@link #delayTopics} were found in. Used by one check after the other. */
   private volatile @Nullable TopicsImage searched;
 
   private volatile List<TopicImage> delayTopics = List.of();
@@ -85,19 +85,19 @@ public final class DelayedDelivery {
   }
 
   public void start() {
-    scheduler.accept(LOOK_MS, this::look);
+    scheduler.accept(CHECK_INTERVAL_MS, this::check);
   }
 
   public void close() {
     closed = true;
   }
 
-  private void look() {
+  private void check() {
     if (closed) {
       return;
     }
-    delayTopics().forEach(this::look);
-    scheduler.accept(LOOK_MS, this::look);
+    delayTopics().forEach(this::check);
+    scheduler.accept(CHECK_INTERVAL_MS, this::check);
   }
 
   // An image never changes.
@@ -111,7 +111,7 @@ public final class DelayedDelivery {
     return delayTopics;
   }
 
-  private void look(TopicImage delayed) {
+  private void check(TopicImage delayed) {
     String name = delayed.name().substring(0, delayed.name().length() - ENDING.length());
     TopicImage topic = TopicsImage.of(images.current()).find(name);
     int partitions = topic == null ? 0 : topic.partitions().size();

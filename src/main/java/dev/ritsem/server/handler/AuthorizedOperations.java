@@ -49,16 +49,16 @@ public final class AuthorizedOperations {
 
   private AuthorizedOperations() {}
 
-  public static int onTopic(RequestAccess access, String name, boolean asked) {
-    return asked ? bits(access.allowed(OF_TOPIC, ResourceType.TOPIC, name)) : NOT_ASKED;
+  public static int onTopic(RequestAccess access, String name, boolean requested) {
+    return requested ? bits(access.allowed(OF_TOPIC, ResourceType.TOPIC, name)) : NOT_ASKED;
   }
 
-  public static int onGroup(RequestAccess access, String id, boolean asked) {
-    return asked ? bits(access.allowed(OF_GROUP, ResourceType.GROUP, id)) : NOT_ASKED;
+  public static int onGroup(RequestAccess access, String id, boolean requested) {
+    return requested ? bits(access.allowed(OF_GROUP, ResourceType.GROUP, id)) : NOT_ASKED;
   }
 
-  public static int onCluster(RequestAccess access, boolean asked) {
-    if (!asked) {
+  public static int onCluster(RequestAccess access, boolean requested) {
+    if (!requested) {
       return NOT_ASKED;
     }
     return access.allowsOnCluster(AclOperation.DESCRIBE)

@@ -37,7 +37,7 @@ public final class ColdReads {
   }
 
   /** Adds a partition of the request if reading it may block. */
-  public void look(@Nullable Partition partition, long offset, int maxBytes) {
+  public void addIfCold(@Nullable Partition partition, long offset, int maxBytes) {
     LogView view = partition == null ? null : partition.view().log();
     if (view == null) {
       return;

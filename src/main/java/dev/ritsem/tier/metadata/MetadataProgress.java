@@ -27,8 +27,8 @@ final class MetadataProgress {
 
   private static final long UNKNOWN = -1;
 
-  /** The cursors of a lane are in the same requests. */
-  enum Lane {
+  /** The cursors that are in one phase are in the same requests. */
+  enum Phase {
     /** At the end; waits for new records. */
     CURRENT,
     /** Reads what is there already. */
@@ -71,7 +71,7 @@ final class MetadataProgress {
   }
 
   private final Map<TopicIdPartition, TrackedPartition> tracked = new HashMap<>();
-  private final Map<Lane, Map<Integer, Cursor>> lanes = new EnumMap<>(Lane.class);
+  private final Map<Phase, Map<Integer, Cursor>> phases = new EnumMap<>(Phase.class);
 
   /** Null before the topic exists. */
   private @Nullable TopicId topic;
@@ -79,13 +79,13 @@ final class MetadataProgress {
   private int partitions;
 
   MetadataProgress() {
-    for (Lane lane : Lane.values()) {
-      lanes.put(lane, new TreeMap<>());
+    for (Phase phase : Phase.values()) {
+      phases.put(phase, new TreeMap<>());
     }
   }
 
-  private Map<Integer, Cursor> lane(Lane lane) {
-    return lanes.getOrDefault(lane, Map.of());
+  private Map<Integer, Cursor> phase(Phase phase) {
+    return phases.getOrDefault(phase, Map.of());
   }
 
   /**
@@ -100,7 +100,7 @@ final class MetadataProgress {
     boolean replaced = topic != null && !id.equals(topic);
     topic = id;
     partitions = count;
-    lanes.values().forEach(Map::clear);
+    phases.values().forEach(Map::clear);
     tracked.values().forEach(TrackedPartition::restart);
     place(tracked.values());
     return replaced;
@@ -136,7 +136,7 @@ final class MetadataProgress {
   /** Starts at the beginning; an older cursor that is behind gives its members to the new one. */
   private void begin(int partition, Collection<TrackedPartition> members) {
     Cursor cursor = new Cursor(partition);
-    Cursor older = lane(Lane.BEHIND).put(partition, cursor);
+    Cursor older = phase(Phase.BEHIND).put(partition, cursor);
     if (older != null) {
       cursor.members.putAll(older.members);
     }
@@ -154,7 +154,7 @@ final class MetadataProgress {
       TrackedPartition stopped = tracked.remove(id);
       if (stopped != null) {
         left.addAll(stopped.stop());
-        lanes.values().forEach(lane -> lane.values().removeIf(cursor -> isLast(cursor, id)));
+        phases.values().forEach(phase -> phase.values().removeIf(cursor -> isLast(cursor, id)));
       }
     }
     return left;
@@ -164,9 +164,9 @@ final class MetadataProgress {
     return cursor.members.remove(id) != null && cursor.members.isEmpty();
   }
 
-  /** All cursors of a lane. */
-  synchronized List<Position> positions(Lane lane) {
-    return lane(lane).values().stream()
+  /** All cursors of a phase. */
+  synchronized List<Position> positions(Phase phase) {
+    return phase(phase).values().stream()
         .map(
             one ->
                 new Position(
@@ -174,10 +174,10 @@ final class MetadataProgress {
         .toList();
   }
 
-  private @Nullable Lane laneOf(Cursor cursor) {
-    for (Lane lane : Lane.values()) {
-      if (cursor.equals(lane(lane).get(cursor.partition))) {
-        return lane;
+  private @Nullable Phase laneOf(Cursor cursor) {
+    for (Phase phase : Phase.values()) {
+      if (cursor.equals(phase(phase).get(cursor.partition))) {
+        return phase;
       }
     }
     return null;
@@ -185,7 +185,7 @@ final class MetadataProgress {
 
   /** Notes where a partition starts and ends. */
   synchronized void located(Cursor cursor, long start, long end) {
-    if (laneOf(cursor) == Lane.BEHIND) {
+    if (laneOf(cursor) == Phase.BEHIND) {
       cursor.next = start;
       cursor.end = end;
       succeeded(cursor);
@@ -202,8 +202,8 @@ final class MetadataProgress {
    */
   synchronized List<CompletableFuture<Void>> read(
       Cursor cursor, long from, List<OffsetMetadata> records, long next, int epoch) {
-    Lane lane = laneOf(cursor);
-    if (lane == null || cursor.next != from) {
+    Phase phase = laneOf(cursor);
+    if (phase == null || cursor.next != from) {
       return List.of();
     }
     for (OffsetMetadata one : records) {
@@ -216,7 +216,7 @@ final class MetadataProgress {
     cursor.members.values().forEach(member -> visible.addAll(member.readTo(next)));
     cursor.next = next;
     cursor.lastEpoch = epoch;
-    if (lane == Lane.BEHIND) {
+    if (phase == Phase.BEHIND) {
       catchUp(cursor);
     }
     return visible;
@@ -224,14 +224,14 @@ final class MetadataProgress {
 
   /** Moves a cursor to the others at the end of their partitions, if it has come so far. */
   private void catchUp(Cursor cursor) {
-    Cursor current = lane(Lane.CURRENT).get(cursor.partition);
+    Cursor current = phase(Phase.CURRENT).get(cursor.partition);
     if (cursor.next < cursor.end || (current != null && cursor.next < current.next)) {
       return;
     }
-    lane(Lane.BEHIND).remove(cursor.partition);
+    phase(Phase.BEHIND).remove(cursor.partition);
     cursor.members.values().forEach(TrackedPartition::markReady);
     if (current == null) {
-      lane(Lane.CURRENT).put(cursor.partition, cursor);
+      phase(Phase.CURRENT).put(cursor.partition, cursor);
     } else {
       current.members.putAll(cursor.members);
     }
@@ -256,12 +256,12 @@ final class MetadataProgress {
 
   /** Begins again for the members of a cursor whose records are gone, or were replaced. */
   synchronized void restart(Cursor cursor, String problem, long notBeforeNanos) {
-    Lane lane = laneOf(cursor);
-    if (lane != null) {
-      lane(lane).remove(cursor.partition);
+    Phase phase = laneOf(cursor);
+    if (phase != null) {
+      phase(phase).remove(cursor.partition);
       cursor.members.values().forEach(TrackedPartition::restart);
       begin(cursor.partition, cursor.members.values());
-      Cursor begun = lane(Lane.BEHIND).get(cursor.partition);
+      Cursor begun = phase(Phase.BEHIND).get(cursor.partition);
       if (begun != null) {
         begun.failures = cursor.failures;
         failed(begun, problem, notBeforeNanos);
@@ -296,10 +296,10 @@ final class MetadataProgress {
    * @return empty if it waits for nothing, or for the topic
    */
   synchronized Optional<String> waitsFor(TopicIdPartition id) {
-    for (Lane lane : Lane.values()) {
-      for (Cursor cursor : lane(lane).values()) {
+    for (Phase phase : Phase.values()) {
+      for (Cursor cursor : phase(phase).values()) {
         if (cursor.members.containsKey(id)) {
-          String problem = problem(lane, cursor);
+          String problem = problem(phase, cursor);
           return problem == null
               ? Optional.empty()
               : Optional.of(
@@ -317,16 +317,16 @@ final class MetadataProgress {
     return Optional.empty();
   }
 
-  private static @Nullable String problem(Lane lane, Cursor cursor) {
-    return cursor.problem == null && lane == Lane.BEHIND ? READING : cursor.problem;
+  private static @Nullable String problem(Phase phase, Cursor cursor) {
+    return cursor.problem == null && phase == Phase.BEHIND ? READING : cursor.problem;
   }
 
   /** What the partitions of the topic wait for, with their numbers. */
   synchronized Map<String, List<Integer>> problems() {
     Map<String, List<Integer>> problems = new TreeMap<>();
-    for (Lane lane : Lane.values()) {
-      for (Cursor cursor : lane(lane).values()) {
-        String problem = problem(lane, cursor);
+    for (Phase phase : Phase.values()) {
+      for (Cursor cursor : phase(phase).values()) {
+        String problem = problem(phase, cursor);
         if (problem != null) {
           problems.computeIfAbsent(problem, first -> new ArrayList<>()).add(cursor.partition);
         }

@@ -10,7 +10,7 @@ import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.routing.Backoff;
 import dev.ritsem.routing.BrokerClient;
-import dev.ritsem.tier.metadata.MetadataProgress.Lane;
+import dev.ritsem.tier.metadata.MetadataProgress.Phase;
 import dev.ritsem.tier.metadata.MetadataProgress.Position;
 import dev.ritsem.tier.metadata.MetadataRequests.Fetched;
 import java.util.EnumMap;
@@ -32,15 +32,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the metadata topic from the leaders of its partitions. Each leader gets one request at a
- * time per lane, for all partitions that are needed from it, and responds when there are new
+ * time per phase, for all partitions that are needed from it, and responds when there are new
  * records. Thread-safe; does not block.
  */
 final class MetadataReader {
   private final MetadataTopic topic;
   private final MetadataProgress progress;
 
-  /** Connections per lane, because a request that waits delays those behind it. */
-  private final Map<Lane, BrokerClient> brokers = new EnumMap<>(Lane.class);
+  /** Connections per phase, because a request that waits delays those behind it. */
+  private final Map<Phase, BrokerClient> brokers = new EnumMap<>(Phase.class);
 
   private final Clock clock;
   private final Backoff pauses;
@@ -50,8 +50,8 @@ final class MetadataReader {
   private final Set<Loop> running = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /** The requests of a lane to one leader, one after the other. */
-  private record Loop(Lane lane, BrokerId leader) {}
+  /** The requests of a phase to one leader, one after the other. */
+  private record Loop(Phase phase, BrokerId leader) {}
 
   /**
    * @param timer runs a task on the executor after some ms
@@ -67,8 +67,8 @@ final class MetadataReader {
       Executor executor) {
     this.topic = topic;
     this.progress = progress;
-    for (Lane lane : Lane.values()) {
-      this.brokers.put(lane, brokers.withOwnConnections());
+    for (Phase phase : Phase.values()) {
+      this.brokers.put(phase, brokers.withOwnConnections());
     }
     this.clock = clock;
     this.pauses = pauses;
@@ -86,13 +86,13 @@ final class MetadataReader {
     if (closed || image == null) {
       return;
     }
-    for (Lane lane : Lane.values()) {
-      for (Position position : progress.positions(lane)) {
+    for (Phase phase : Phase.values()) {
+      for (Position position : progress.positions(phase)) {
         BrokerId leader = image.leader(position.partition());
         if (leader == null) {
           progress.failed(position.cursor(), "has no leader", clock.nanoTime());
-        } else if (running.add(new Loop(lane, leader))) {
-          executor.execute(() -> step(new Loop(lane, leader)));
+        } else if (running.add(new Loop(phase, leader))) {
+          executor.execute(() -> step(new Loop(phase, leader)));
         }
       }
     }
@@ -103,7 +103,7 @@ final class MetadataReader {
     List<Position> all =
         closed || image == null
             ? List.of()
-            : progress.positions(loop.lane()).stream()
+            : progress.positions(loop.phase()).stream()
                 .filter(one -> loop.leader().equals(image.leader(one.partition())))
                 .toList();
     if (image == null || all.isEmpty()) {
@@ -125,7 +125,7 @@ final class MetadataReader {
                 String reason = "cannot be read: " + CompletionCause.of(failure);
                 due.forEach(one -> failed(one, reason));
               }
-              wake(); // positions may have changed their lane
+              wake(); // positions may have changed their phase
               step(loop);
             },
             executor);
@@ -156,9 +156,9 @@ final class MetadataReader {
   }
 
   private CompletionStage<ApiMessage> send(Loop loop, ApiKeys api, ApiMessage request) {
-    BrokerClient connected = brokers.get(loop.lane());
+    BrokerClient connected = brokers.get(loop.phase());
     return connected == null
-        ? CompletableFuture.failedFuture(new IllegalStateException("no lane " + loop.lane()))
+        ? CompletableFuture.failedFuture(new IllegalStateException("no phase " + loop.phase()))
         : connected.send(loop.leader(), api, request);
   }
 

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells a metadata plug-in which partitions this node needs, on a thread of its own, and again
- * after a failure. Of each partition only the newest state is kept and told. Thread-safe; does not
- * block.
+ * after a failure. Of each partition only the newest state is kept and delivered. Thread-safe; does
+ * not block.
  */
 final class PartitionNotices {
   private static final Logger log = LoggerFactory.getLogger(PartitionNotices.class);
@@ -36,7 +36,7 @@ final class PartitionNotices {
   private final Notice notice;
   private final long againMs;
   private final ScheduledExecutorService thread = IdleThreads.timers("ritsem-tier-partitions");
-  private final Map<TopicIdPartition, State> untold = new HashMap<>();
+  private final Map<TopicIdPartition, State> pending = new HashMap<>();
   private boolean scheduled;
 
   /**
@@ -48,17 +48,17 @@ final class PartitionNotices {
   }
 
   synchronized void add(Collection<TopicIdPartition> partitions, State state) {
-    partitions.forEach(partition -> untold.put(partition, state));
+    partitions.forEach(partition -> pending.put(partition, state));
     schedule(0);
   }
 
   /** Whether the plug-in knows the present state of a partition. */
-  synchronized boolean isTold(TopicIdPartition partition) {
-    return !untold.containsKey(partition);
+  synchronized boolean isDelivered(TopicIdPartition partition) {
+    return !pending.containsKey(partition);
   }
 
   private synchronized void schedule(long delayMs) {
-    if (!scheduled && !untold.isEmpty() && !thread.isShutdown()) {
+    if (!scheduled && !pending.isEmpty() && !thread.isShutdown()) {
       scheduled = true;
       var unused = thread.schedule(this::tell, delayMs, TimeUnit.MILLISECONDS);
     }
@@ -66,11 +66,11 @@ final class PartitionNotices {
 
   private synchronized Map<TopicIdPartition, State> begin() {
     scheduled = false;
-    return Map.copyOf(untold);
+    return Map.copyOf(pending);
   }
 
-  private synchronized void told(Map<TopicIdPartition, State> partitions) {
-    partitions.forEach(untold::remove);
+  private synchronized void delivered(Map<TopicIdPartition, State> partitions) {
+    partitions.forEach(pending::remove);
   }
 
   private void tell() {
@@ -83,7 +83,7 @@ final class PartitionNotices {
                   Collectors.groupingBy(
                       Map.Entry::getValue,
                       Collectors.mapping(Map.Entry::getKey, Collectors.toSet()))));
-      told(now);
+      delivered(now);
     } catch (RemoteStorageException e) {
       log.error(
           "The class of remote.log.metadata.manager.class.name does not know of {} changed"

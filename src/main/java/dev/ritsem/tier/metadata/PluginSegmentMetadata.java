@@ -164,7 +164,7 @@ final class PluginSegmentMetadata implements RemoteLogMetadataManager {
 
   @Override
   public boolean isReady(TopicIdPartition partition) {
-    return notices.isTold(partition)
+    return notices.isDelivered(partition)
         && callWithoutError("isReady", limit, metadata -> metadata.isReady(partition));
   }
 

@@ -36,13 +36,13 @@ class ClusterFormationTest {
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private final Queue<List<BrokerId>> missing = new ConcurrentLinkedQueue<>();
-  private List<ClusterSettings.Voter> voters = List.of();
+  private List<ClusterSettings.VoterAddress> voters = List.of();
 
   @BeforeEach
   void chooseAddresses() throws IOException {
-    List<ClusterSettings.Voter> chosen = new ArrayList<>();
+    List<ClusterSettings.VoterAddress> chosen = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
-      chosen.add(new ClusterSettings.Voter(new BrokerId(id), freeAddress()));
+      chosen.add(new ClusterSettings.VoterAddress(new BrokerId(id), freeAddress()));
     }
     voters = chosen;
   }

@@ -113,7 +113,7 @@ class ClusterSettingsTest {
 
     assertThat(ClusterSettings.clustered(settings(combined), ONE)).isTrue();
     assertThat(ClusterSettings.of(settings(combined), ONE).voters())
-        .containsExactly(new ClusterSettings.Voter(ONE, new NodeAddress("localhost", 9093)));
+        .containsExactly(new ClusterSettings.VoterAddress(ONE, new NodeAddress("localhost", 9093)));
     assertRefused(
         with(combined, "controller.quorum.bootstrap.servers", "a:9093,b:9093,c:9093"),
         "this node does not know their numbers yet",

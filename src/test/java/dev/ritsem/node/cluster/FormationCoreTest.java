@@ -178,9 +178,9 @@ class FormationCoreTest {
   }
 
   private static ClusterSettings settings(int id, int voters) {
-    List<ClusterSettings.Voter> all = new ArrayList<>();
+    List<ClusterSettings.VoterAddress> all = new ArrayList<>();
     for (int voter = 1; voter <= voters; voter++) {
-      all.add(new ClusterSettings.Voter(new BrokerId(voter), address(voter)));
+      all.add(new ClusterSettings.VoterAddress(new BrokerId(voter), address(voter)));
     }
     return new ClusterSettings(new BrokerId(id), address(id), address(id), all);
   }

@@ -3,7 +3,7 @@ package dev.ritsem.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.node.cluster.ClusterSettings.Voter;
+import dev.ritsem.node.cluster.ClusterSettings.VoterAddress;
 import dev.ritsem.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ class VoterDiscoveryCoreTest {
     core.onAnswer(looking(1), List.of());
     assertThat(core.voters()).isEmpty();
 
-    List<Voter> all = List.of(voter(1), voter(2), voter(3));
+    List<VoterAddress> all = List.of(voter(1), voter(2), voter(3));
     core.onAnswer(looking(1), all);
     assertThat(core.voters()).contains(all);
   }
@@ -53,7 +53,7 @@ class VoterDiscoveryCoreTest {
         200,
         seed -> {
           Random random = Seeds.random(seed);
-          List<Voter> voters = List.of(voter(1), voter(2), voter(3));
+          List<VoterAddress> voters = List.of(voter(1), voter(2), voter(3));
           List<VoterDiscoveryCore> nodes = new ArrayList<>();
           for (int id = 1; id <= 5; id++) {
             // The last two are brokers, and know some addresses only.
@@ -87,8 +87,8 @@ class VoterDiscoveryCoreTest {
     return new NodeAnnouncement(new BrokerId(id), "x", address(id), "cluster", true, 3, 0, 0);
   }
 
-  private static Voter voter(int id) {
-    return new Voter(new BrokerId(id), address(id));
+  private static VoterAddress voter(int id) {
+    return new VoterAddress(new BrokerId(id), address(id));
   }
 
   private static NodeAddress address(int id) {

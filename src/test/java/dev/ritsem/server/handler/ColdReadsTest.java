@@ -29,8 +29,8 @@ class ColdReadsTest {
 
   @Test
   void readsFromThePageCacheContinueImmediately() {
-    reads.look(partition(false, () -> done.add("read ahead")), 5, 100);
-    reads.look(null, 5, 100);
+    reads.addIfCold(partition(false, () -> done.add("read ahead")), 5, 100);
+    reads.addIfCold(null, 5, 100);
 
     reads.then(() -> done.add("next"));
 
@@ -40,7 +40,7 @@ class ColdReadsTest {
 
   @Test
   void othersAreReadAheadOnAnotherThreadAndContinueOnTheEventLoop() {
-    reads.look(partition(true, () -> done.add("read ahead")), 5, 100);
+    reads.addIfCold(partition(true, () -> done.add("read ahead")), 5, 100);
 
     reads.then(() -> done.add("next"));
     assertThat(done).isEmpty();
@@ -53,7 +53,7 @@ class ColdReadsTest {
 
   @Test
   void aDiskErrorDoesNotPreventTheRead() {
-    reads.look(
+    reads.addIfCold(
         partition(
             true,
             () -> {
@@ -84,7 +84,7 @@ class ColdReadsTest {
                   case "opening" -> null;
                   default -> remote;
                 });
-    reads.look(partition(log), 5, 100);
+    reads.addIfCold(partition(log), 5, 100);
 
     reads.then(() -> done.add("next"));
     assertThat(loop).isEmpty();

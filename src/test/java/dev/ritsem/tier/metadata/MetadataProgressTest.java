@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.model.TopicId;
 import dev.ritsem.testing.Seeds;
-import dev.ritsem.tier.metadata.MetadataProgress.Lane;
+import dev.ritsem.tier.metadata.MetadataProgress.Phase;
 import dev.ritsem.tier.metadata.MetadataProgress.Position;
 import java.util.List;
 import java.util.Map;
@@ -20,15 +20,15 @@ class MetadataProgressTest {
   private final MetadataProgress progress = new MetadataProgress();
   private final RemoteLogSegmentMetadata segment = new RandomSegments(Seeds.random(1)).started();
 
-  private Position position(Lane lane) {
-    assertThat(progress.positions(lane)).hasSize(1);
-    return progress.positions(lane).get(0);
+  private Position position(Phase phase) {
+    assertThat(progress.positions(phase)).hasSize(1);
+    return progress.positions(phase).get(0);
   }
 
   private void readOneRecord() {
     progress.assign(Set.of(ORDERS));
     progress.setTopic(new TopicId(1, 1), 1);
-    Position start = position(Lane.BEHIND);
+    Position start = position(Phase.BEHIND);
     assertThat(start.isKnown()).isFalse();
     progress.located(start.cursor(), 0, 1);
     assertThat(progress.segments(ORDERS)).isEmpty();
@@ -43,19 +43,19 @@ class MetadataProgressTest {
 
     assertThat(progress.segments(ORDERS).orElseThrow().all()).containsExactly(segment);
     assertThat(progress.waitsFor(ORDERS)).isEmpty();
-    assertThat(position(Lane.CURRENT).next()).isEqualTo(1);
-    assertThat(progress.positions(Lane.BEHIND)).isEmpty();
+    assertThat(position(Phase.CURRENT).next()).isEqualTo(1);
+    assertThat(progress.positions(Phase.BEHIND)).isEmpty();
   }
 
   @Test
   void recordsOfAnEarlierPositionAreIgnored() {
     readOneRecord();
-    Position current = position(Lane.CURRENT);
+    Position current = position(Phase.CURRENT);
 
     progress.read(current.cursor(), 0, List.of(), 1, 0);
     progress.read(current.cursor(), 5, List.of(), 9, 0);
 
-    assertThat(position(Lane.CURRENT).next()).isEqualTo(1);
+    assertThat(position(Phase.CURRENT).next()).isEqualTo(1);
   }
 
   @Test
@@ -66,18 +66,18 @@ class MetadataProgressTest {
     assertThat(progress.segments(ORDERS)).isPresent();
     assertThat(progress.setTopic(new TopicId(2, 2), 1)).isTrue();
     assertThat(progress.segments(ORDERS)).isEmpty();
-    assertThat(position(Lane.BEHIND).isKnown()).isFalse();
+    assertThat(position(Phase.BEHIND).isKnown()).isFalse();
   }
 
   @Test
   void lostRecordsLeadToANewBeginning() {
     readOneRecord();
 
-    progress.restart(position(Lane.CURRENT).cursor(), "has lost records", 7);
+    progress.restart(position(Phase.CURRENT).cursor(), "has lost records", 7);
 
     assertThat(progress.segments(ORDERS)).isEmpty();
-    assertThat(progress.positions(Lane.CURRENT)).isEmpty();
-    assertThat(position(Lane.BEHIND).notBeforeNanos()).isEqualTo(7);
+    assertThat(progress.positions(Phase.CURRENT)).isEmpty();
+    assertThat(position(Phase.BEHIND).notBeforeNanos()).isEqualTo(7);
     assertThat(progress.problems()).isEqualTo(Map.of("has lost records", List.of(0)));
   }
 
@@ -88,10 +88,10 @@ class MetadataProgressTest {
     CompletableFuture<Void> second = progress.whenRead(ORDERS, 1);
     CompletableFuture<Void> third = progress.whenRead(ORDERS, 2);
 
-    assertThat(progress.read(position(Lane.CURRENT).cursor(), 1, List.of(), 2, 0))
+    assertThat(progress.read(position(Phase.CURRENT).cursor(), 1, List.of(), 2, 0))
         .containsExactly(second);
     assertThat(progress.stop(Set.of(ORDERS))).containsExactly(third);
     assertThat(progress.whenRead(ORDERS, 3)).isCompleted();
-    assertThat(progress.positions(Lane.CURRENT)).isEmpty();
+    assertThat(progress.positions(Phase.CURRENT)).isEmpty();
   }
 }

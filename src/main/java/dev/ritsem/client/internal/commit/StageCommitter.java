@@ -65,9 +65,9 @@ public final class StageCommitter implements OffsetCommitter {
   @Override
   public CompletionStage<Optional<GroupMemberIdentity>> memberOf(
       Set<AssignedPartition> partitions, int outdated) {
-    Set<AssignedPartition> asked = Set.copyOf(partitions);
+    Set<AssignedPartition> requested = Set.copyOf(partitions);
     return stage.ask(
-        (core, answer) -> answer.complete(core.memberOf(asked, outdated, clock.nowMs())));
+        (core, answer) -> answer.complete(core.memberOf(requested, outdated, clock.nowMs())));
   }
 
   @Override

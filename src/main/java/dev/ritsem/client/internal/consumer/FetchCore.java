@@ -266,7 +266,7 @@ public final class FetchCore implements ClientCore {
 
   private void lookUp(
       BrokerAddress leader, List<PartitionReader> asked, Consumer<OutgoingRequest> out) {
-    asked.forEach(reader -> reader.asked(true));
+    asked.forEach(reader -> reader.requested(true));
     out.accept(requests.listOffsets(leader, asked, metadata.current()));
   }
 
@@ -274,7 +274,7 @@ public final class FetchCore implements ClientCore {
       BrokerAddress leader, List<PartitionReader> asked, Consumer<OutgoingRequest> out) {
     FetchCredit.Grant grant = credit.take(leader, metadata.current().brokers().size());
     if (grant != null) {
-      asked.forEach(reader -> reader.asked(true));
+      asked.forEach(reader -> reader.requested(true));
       // Those that were served longest ago come first: a response has room for some only.
       asked.sort(Comparator.comparingLong(PartitionReader::servedAt));
       out.accept(requests.fetch(leader, grant, asked, readers.all().size(), metadata.current()));
@@ -303,9 +303,9 @@ public final class FetchCore implements ClientCore {
       metadata.onResponse(request, response, nowMs);
     } else if (response instanceof FetchResponseData fetched) {
       release(request);
-      responses.onFetched(requests.asked(request), fetched, nowMs);
+      responses.onFetched(requests.requested(request), fetched, nowMs);
     } else {
-      responses.onListed(requests.asked(request), (ListOffsetsResponseData) response, nowMs);
+      responses.onListed(requests.requested(request), (ListOffsetsResponseData) response, nowMs);
     }
     failure = failure == null ? responses.failure() : failure;
   }
@@ -324,7 +324,7 @@ public final class FetchCore implements ClientCore {
     if (request.purpose() != ConnectionPurpose.REQUESTS) {
       release(request);
     }
-    requests.asked(request).values().forEach(reader -> responses.tryLater(reader, nowMs));
+    requests.requested(request).values().forEach(reader -> responses.tryLater(reader, nowMs));
   }
 
   private void release(OutgoingRequest request) {

@@ -36,16 +36,16 @@ final class FetchRequests {
     this.credit = credit;
   }
 
-  private record Asked(Map<TopicPartition, PartitionReader> readers, int maxBytes) {}
+  private record Requested(Map<TopicPartition, PartitionReader> readers, int maxBytes) {}
 
   /** The partitions of a request. */
-  Map<TopicPartition, PartitionReader> asked(OutgoingRequest request) {
-    return ((Asked) request.context()).readers();
+  Map<TopicPartition, PartitionReader> requested(OutgoingRequest request) {
+    return ((Requested) request.context()).readers();
   }
 
   /** The bytes that a fetch requested. */
   int maxBytes(OutgoingRequest request) {
-    return ((Asked) request.context()).maxBytes();
+    return ((Requested) request.context()).maxBytes();
   }
 
   OutgoingRequest listOffsets(
@@ -75,7 +75,7 @@ final class FetchRequests {
         ConnectionPurpose.REQUESTS,
         ApiKeys.LIST_OFFSETS,
         request,
-        new Asked(byName(readers), 0));
+        new Requested(byName(readers), 0));
   }
 
   /**
@@ -117,7 +117,7 @@ final class FetchRequests {
         grant.purpose(),
         ApiKeys.FETCH,
         request,
-        new Asked(byName(readers), grant.maxBytes()));
+        new Requested(byName(readers), grant.maxBytes()));
   }
 
   private byte isolationLevel() {

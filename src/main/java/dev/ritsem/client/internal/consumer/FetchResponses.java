@@ -101,7 +101,7 @@ final class FetchResponses {
 
   /** Retries after a pause. */
   void tryLater(PartitionReader reader, long nowMs) {
-    reader.asked(false);
+    reader.requested(false);
     reader.failed(nowMs + backoff.pauseMs(reader.failures() + 1));
   }
 
@@ -130,7 +130,7 @@ final class FetchResponses {
 
   private void onListed(PartitionReader reader, ErrorCode error, long offset, long nowMs) {
     if (error == ErrorCode.NONE) {
-      reader.asked(false);
+      reader.requested(false);
       if (offset >= 0) {
         reader.onFound(offset);
       } else {
@@ -174,7 +174,7 @@ final class FetchResponses {
             reader -> {
               if (error == ErrorCode.NONE) {
                 // A full response may lack some partitions.
-                reader.asked(false);
+                reader.requested(false);
               } else {
                 tryLater(reader, nowMs);
               }
@@ -193,13 +193,13 @@ final class FetchResponses {
   private void onFetched(PartitionReader reader, PartitionData data, long nowMs) {
     ErrorCode error = ErrorCode.of(data.errorCode());
     if (error == ErrorCode.NONE) {
-      reader.asked(false);
+      reader.requested(false);
       boolean stable = limits.readCommitted() && data.lastStableOffset() >= 0;
       reader.onHighWatermark(stable ? data.lastStableOffset() : data.highWatermark());
       take(reader, data);
       perhapsAtEnd.add(reader);
     } else if (error == ErrorCode.OFFSET_OUT_OF_RANGE && reader.bufferedBytes() == 0) {
-      reader.asked(false);
+      reader.requested(false);
       reset(reader);
     } else if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
       // What was fetched before is delivered first.

@@ -29,7 +29,7 @@ final class PartitionReader implements PartitionAssignment {
   private long highWatermark = UNKNOWN;
   private final Queue<FetchedRecords> fetched = new ArrayDeque<>();
   private long bufferedBytes;
-  private boolean asked;
+  private boolean requested;
   private boolean dropped;
   private boolean paused;
   private boolean dismissed;
@@ -38,7 +38,7 @@ final class PartitionReader implements PartitionAssignment {
   private long servedAt;
 
   /** The last end that was returned; {@link #UNKNOWN} if none was. */
-  private long toldEnd = UNKNOWN;
+  private long reportedEnd = UNKNOWN;
 
   private int failures;
   private long retryAtMs;
@@ -194,10 +194,12 @@ final class PartitionReader implements PartitionAssignment {
    * The end of the partition, if all records before it are delivered and it is not reported yet.
    */
   OptionalLong takeEnd() {
-    if (highWatermark == UNKNOWN || deliveredPosition < highWatermark || toldEnd == highWatermark) {
+    if (highWatermark == UNKNOWN
+        || deliveredPosition < highWatermark
+        || reportedEnd == highWatermark) {
       return OptionalLong.empty();
     }
-    toldEnd = highWatermark;
+    reportedEnd = highWatermark;
     return OptionalLong.of(highWatermark);
   }
 
@@ -207,11 +209,11 @@ final class PartitionReader implements PartitionAssignment {
 
   /** Whether a request for this partition is in flight. */
   boolean isAsked() {
-    return asked;
+    return requested;
   }
 
-  void asked(boolean value) {
-    asked = value;
+  void requested(boolean value) {
+    requested = value;
   }
 
   /** Ends the reader; later responses are ignored. */

@@ -28,7 +28,7 @@ final class ReaderTable {
   private final Set<String> knownTopics = new HashSet<>();
 
   /** Whether the topics were matched against the pattern. */
-  private boolean everHeard;
+  private boolean hadMetadata;
 
   private final Set<TopicPartition> paused = new HashSet<>();
 
@@ -119,13 +119,13 @@ final class ReaderTable {
   }
 
   private void adopt(Pattern pattern) {
-    boolean first = !everHeard;
+    boolean first = !hadMetadata;
     for (TopicMetadata topic : metadata.current().topics()) {
       if (topic.isUsable() && !topic.internal() && pattern.matches(topic.name())) {
         adopt(topic, first ? plan.topicStart() : Position.earliest());
       }
     }
-    everHeard |= metadata.current().isKnown();
+    hadMetadata |= metadata.current().isKnown();
   }
 
   private void adopt(TopicMetadata topic) {
@@ -152,7 +152,7 @@ final class ReaderTable {
   }
 
   private boolean everyReader(Predicate<PartitionReader> condition) {
-    boolean known = plan.pattern().isEmpty() || everHeard;
+    boolean known = plan.pattern().isEmpty() || hadMetadata;
     return known
         && knownTopics.containsAll(plan.topics())
         && readers.values().stream().allMatch(condition);

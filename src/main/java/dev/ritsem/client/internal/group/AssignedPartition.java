@@ -43,14 +43,14 @@ public final class AssignedPartition implements PartitionAssignment {
   private final TransactionHold hold = new TransactionHold();
   private long handedOut;
   private boolean awaitsTransaction;
-  private boolean transactionTold;
+  private boolean transactionReported;
   private Phase phase;
   private long committed = NONE;
   private long drainUntilMs = Long.MAX_VALUE;
   private long blockedAt = NONE;
   private long blockedSinceMs;
   private long startNotBeforeMs;
-  private boolean asked;
+  private boolean requested;
   private boolean dismissed;
   private boolean announced;
   private boolean releaseReported;
@@ -219,8 +219,8 @@ public final class AssignedPartition implements PartitionAssignment {
 
   /** Whether only a transaction keeps it from being revoked; true once. */
   boolean takeAwaitsTransaction() {
-    boolean first = awaitsTransaction && !transactionTold;
-    transactionTold |= first;
+    boolean first = awaitsTransaction && !transactionReported;
+    transactionReported |= first;
     return first;
   }
 
@@ -256,11 +256,11 @@ public final class AssignedPartition implements PartitionAssignment {
 
   /** Whether a request for its committed offset is in flight. */
   boolean isAsked() {
-    return asked;
+    return requested;
   }
 
-  void asked(boolean value) {
-    asked = value;
+  void requested(boolean value) {
+    requested = value;
   }
 
   /** Notes an offset that the coordinator has stored. */

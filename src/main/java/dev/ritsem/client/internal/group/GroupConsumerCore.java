@@ -397,10 +397,10 @@ public final class GroupConsumerCore implements SourceCore {
           null);
     } else if (call instanceof GroupCall.Heartbeat) {
       onHeartbeat(request.broker(), (ConsumerGroupHeartbeatResponseData) response, nowMs);
-    } else if (call instanceof GroupCall.FetchOffsets asked) {
-      startReading(request.broker(), asked, (OffsetFetchResponseData) response, nowMs);
-    } else if (call instanceof GroupCall.CommitOffsets asked) {
-      ErrorCode error = commits.onResponse(asked, (OffsetCommitResponseData) response, nowMs);
+    } else if (call instanceof GroupCall.FetchOffsets requested) {
+      startReading(request.broker(), requested, (OffsetFetchResponseData) response, nowMs);
+    } else if (call instanceof GroupCall.CommitOffsets requested) {
+      ErrorCode error = commits.onResponse(requested, (OffsetCommitResponseData) response, nowMs);
       onOffsetsError(error, request.broker(), "committing offsets", nowMs);
     }
     commits.settle();
@@ -424,11 +424,11 @@ public final class GroupConsumerCore implements SourceCore {
 
   private void startReading(
       BrokerAddress broker,
-      GroupCall.FetchOffsets asked,
+      GroupCall.FetchOffsets requested,
       OffsetFetchResponseData response,
       long nowMs) {
     try {
-      ErrorCode error = starts.onResponse(asked, response, nowMs);
+      ErrorCode error = starts.onResponse(requested, response, nowMs);
       onOffsetsError(error, broker, "looking committed offsets up", nowMs);
     } catch (NoOffsetForPartitionException e) {
       fail(e);
@@ -477,8 +477,8 @@ public final class GroupConsumerCore implements SourceCore {
       lookup.onFailure(nowMs);
     } else if (call instanceof GroupCall.Heartbeat && membership != null) {
       membership.onFailure(nowMs);
-    } else if (call instanceof GroupCall.FetchOffsets asked) {
-      starts.onFailure(asked, nowMs);
+    } else if (call instanceof GroupCall.FetchOffsets requested) {
+      starts.onFailure(requested, nowMs);
     } else if (call instanceof GroupCall.CommitOffsets) {
       commits.onFailure(nowMs);
     }

@@ -132,20 +132,20 @@ final class OffsetCommits {
   ErrorCode onResponse(
       GroupCall.CommitOffsets call, OffsetCommitResponseData response, long nowMs) {
     out = false;
-    Map<String, AssignedPartition> asked = new HashMap<>();
+    Map<String, AssignedPartition> requested = new HashMap<>();
     call.offsets()
         .keySet()
         .forEach(
             partition -> {
-              asked.put(key(partition.topicId.toString(), partition), partition);
-              asked.put(key(partition.partition().topic(), partition), partition);
+              requested.put(key(partition.topicId.toString(), partition), partition);
+              requested.put(key(partition.partition().topic(), partition), partition);
             });
     ErrorCode worst = ErrorCode.NONE;
     for (var topic : response.topics()) {
       String name = topic.name().isEmpty() ? topic.topicId().toString() : topic.name();
       for (OffsetCommitResponsePartition result : topic.partitions()) {
         ErrorCode error = ErrorCode.of(result.errorCode());
-        AssignedPartition partition = asked.get(name + "/" + result.partitionIndex());
+        AssignedPartition partition = requested.get(name + "/" + result.partitionIndex());
         if (error == ErrorCode.NONE && partition != null) {
           partition.committed(call.offsets().getOrDefault(partition, 0L));
         } else if (worst == ErrorCode.NONE || worst.retriable()) {

@@ -55,7 +55,7 @@ final class StartOffsets {
     if (asking.isEmpty()) {
       return;
     }
-    asking.forEach(partition -> partition.asked(true));
+    asking.forEach(partition -> partition.requested(true));
     out.accept(
         new OutgoingRequest(
             coordinator,
@@ -79,7 +79,7 @@ final class StartOffsets {
    * @return the error of the group as a whole, or NONE
    */
   ErrorCode onResponse(GroupCall.FetchOffsets call, OffsetFetchResponseData response, long nowMs) {
-    call.partitions().forEach(partition -> partition.asked(false));
+    call.partitions().forEach(partition -> partition.requested(false));
     for (OffsetFetchResponseGroup group : response.groups()) {
       ErrorCode error = ErrorCode.of(group.errorCode());
       if (error != ErrorCode.NONE) {
@@ -143,7 +143,7 @@ final class StartOffsets {
   }
 
   void onFailure(GroupCall.FetchOffsets call, long nowMs) {
-    call.partitions().forEach(partition -> partition.asked(false));
+    call.partitions().forEach(partition -> partition.requested(false));
     failures++;
     retryAtMs = nowMs + backoff.pauseMs(failures);
     wakeAtMs = retryAtMs;

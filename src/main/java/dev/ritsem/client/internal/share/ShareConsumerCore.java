@@ -42,7 +42,7 @@ public final class ShareConsumerCore implements ClientCore {
   /** Longest wait of a fetch while the stream works on records, because it delays their results. */
   private static final int WORKING_WAIT_MS = 100;
 
-  private static final AcknowledgementListener NOBODY = outcome -> {};
+  private static final AcknowledgementListener NO_LISTENER = outcome -> {};
 
   private final ShareConsumerLimits limits;
   private final MetadataCore metadata;
@@ -147,7 +147,7 @@ public final class ShareConsumerCore implements ClientCore {
 
   private void releaseReady(long nowMs) {
     for (AcquiredRecord record : ready) {
-      acknowledge(record.held(), PendingAcknowledgement.RELEASE, NOBODY, nowMs);
+      acknowledge(record.held(), PendingAcknowledgement.RELEASE, NO_LISTENER, nowMs);
     }
     ready.clear();
     releaseAtMs = Long.MAX_VALUE;

@@ -72,7 +72,7 @@ public final class TransactionalProducerCore implements ClientCore {
   private long changeBeforeMs;
 
   /** Whether one of the transaction's requests is in flight. */
-  private boolean asked;
+  private boolean requested;
 
   /** Whether EndTxn was sent with a commit; an abort is impossible then. */
   private boolean commitSent;
@@ -202,7 +202,7 @@ public final class TransactionalProducerCore implements ClientCore {
     lookup.poll(nowMs, out);
     groups.poll(nowMs, out);
     BrokerAddress coordinator = lookup.coordinator();
-    if (coordinator != null && !asked && nowMs >= retryAtMs) {
+    if (coordinator != null && !requested && nowMs >= retryAtMs) {
       askNext(coordinator, nowMs, out);
     }
   }
@@ -310,7 +310,7 @@ public final class TransactionalProducerCore implements ClientCore {
   }
 
   private void ask(OutgoingRequest request, Consumer<OutgoingRequest> out) {
-    asked = true;
+    requested = true;
     out.accept(request);
   }
 
@@ -333,7 +333,7 @@ public final class TransactionalProducerCore implements ClientCore {
             .min()
             .getAsLong();
     // What could have gone out by now waits for something else, not for time.
-    return !asked && retryAtMs > polledMs ? Math.min(wake, retryAtMs) : wake;
+    return !requested && retryAtMs > polledMs ? Math.min(wake, retryAtMs) : wake;
   }
 
   @Override
@@ -345,10 +345,10 @@ public final class TransactionalProducerCore implements ClientCore {
     producer.metadata().onBrokerResponded(nowMs);
     if (call instanceof TransactionCall.FindCoordinator) {
       onFound(lookup, response, call.what(), nowMs);
-    } else if (call instanceof TransactionCall.FindGroupCoordinator asked) {
-      onFound(groups.of(asked.groupId()), response, call.what(), nowMs);
+    } else if (call instanceof TransactionCall.FindGroupCoordinator requested) {
+      onFound(groups.of(requested.groupId()), response, call.what(), nowMs);
     } else {
-      asked = false;
+      requested = false;
       if (state != State.ENDED) {
         onTransactionResponse(request, call, response, nowMs);
       }
@@ -487,7 +487,7 @@ public final class TransactionalProducerCore implements ClientCore {
       groups.of(group.groupId()).onFailure(nowMs);
       return;
     }
-    asked = false;
+    requested = false;
     pause(ErrorCode.NONE, nowMs);
     if (call instanceof TransactionCall.CommitOffsets committed) {
       groups.of(committed.offsets().groupId()).wrong(request.broker(), nowMs);

@@ -73,8 +73,8 @@ final class SyncGroupLogic {
         : ErrorCode.NONE;
   }
 
-  private static boolean differs(@Nullable String asked, @Nullable String actual) {
-    return asked != null && !asked.equals(actual);
+  private static boolean differs(@Nullable String requested, @Nullable String actual) {
+    return requested != null && !requested.equals(actual);
   }
 
   private static void refuse(

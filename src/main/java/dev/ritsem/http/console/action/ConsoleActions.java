@@ -155,7 +155,7 @@ public final class ConsoleActions {
   private CompletionStage<HttpReply> run(ConsoleAction action, HttpCall call) {
     CompletionStage<HttpCall> begun = CompletableFuture.completedFuture(call);
     return begun
-        .thenCompose(asked -> action.work().run(asked, cluster(asked.access())))
+        .thenCompose(requested -> action.work().run(requested, cluster(requested.access())))
         .handle(
             (outcome, failure) -> {
               if (failure == null) {

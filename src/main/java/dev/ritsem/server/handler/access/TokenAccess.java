@@ -32,7 +32,7 @@ final class TokenAccess {
     return refusal == ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED ? -1 : 0;
   }
 
-  /** Whether the client has not proved by itself who it is. ANONYMOUS is nobody's name. */
+  /** Whether the client has not proved by itself who it is. ANONYMOUS is no user's name. */
   static boolean isAnonymous(RequestContext context) {
     return context.principal().tokenAuthenticated()
         || context.securityProtocol() == SecurityProtocol.PLAINTEXT

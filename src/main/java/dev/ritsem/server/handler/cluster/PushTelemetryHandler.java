@@ -67,7 +67,7 @@ public final class PushTelemetryHandler implements RequestHandler<PushTelemetryR
               .formatted(instance, bytesMax));
     }
     if (subscription.metrics().isEmpty() || !request.metrics().hasRemaining()) {
-      // Nobody wants metrics of this client.
+      // No subscription wants metrics of this client.
       reply.send(new PushTelemetryResponseData());
       return;
     }

@@ -39,11 +39,12 @@ public final class AlterConfigsHandlers {
   /** Changes single configs (KIP-339). Versions 0 and 1. */
   public RequestHandler<IncrementalAlterConfigsRequestData> incremental() {
     return (request, context, reply) -> {
-      List<Change> asked = request.resources().stream().map(AlterConfigsHandlers::change).toList();
+      List<Change> requested =
+          request.resources().stream().map(AlterConfigsHandlers::change).toList();
       ResponseSender.sendWhenDone(
-          changes.alter(asked, request.validateOnly(), context.access()),
+          changes.alter(requested, request.validateOnly(), context.access()),
           AlterConfigsHandlers::incremental,
-          refusal -> incremental(ConfigChanges.refuseAll(asked, refusal)),
+          refusal -> incremental(ConfigChanges.refuseAll(requested, refusal)),
           reply);
     };
   }
@@ -84,11 +85,12 @@ public final class AlterConfigsHandlers {
    */
   public RequestHandler<AlterConfigsRequestData> replacing() {
     return (request, context, reply) -> {
-      List<Change> asked = request.resources().stream().map(AlterConfigsHandlers::change).toList();
+      List<Change> requested =
+          request.resources().stream().map(AlterConfigsHandlers::change).toList();
       ResponseSender.sendWhenDone(
-          changes.alter(asked, request.validateOnly(), context.access()),
+          changes.alter(requested, request.validateOnly(), context.access()),
           AlterConfigsHandlers::replacing,
-          refusal -> replacing(ConfigChanges.refuseAll(asked, refusal)),
+          refusal -> replacing(ConfigChanges.refuseAll(requested, refusal)),
           reply);
     };
   }

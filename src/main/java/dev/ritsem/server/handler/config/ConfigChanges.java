@@ -83,12 +83,12 @@ final class ConfigChanges {
         outcomes.put(change, known);
       }
     }
-    Controller asked = controller.onBehalfOf(access.client());
+    Controller requested = controller.onBehalfOf(access.client());
     CompletionStage<Map<Change, Outcome>> all = CompletableFuture.completedFuture(outcomes);
     for (Map.Entry<ConfigResource.Type, List<Change>> some : open.entrySet()) {
       all =
           all.thenCombine(
-              ask(asked, some.getKey(), some.getValue(), validateOnly),
+              ask(requested, some.getKey(), some.getValue(), validateOnly),
               (known, more) -> {
                 more.forEach(outcome -> known.put(outcome.change(), outcome));
                 return known;

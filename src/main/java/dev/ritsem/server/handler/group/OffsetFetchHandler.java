@@ -56,9 +56,9 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
   public void handle(OffsetFetchRequestData request, RequestContext context, Reply reply) {
     short version = context.version();
     boolean many = version >= FIRST_VERSION_WITH_GROUPS;
-    List<OffsetFetchRequestGroup> asked = many ? request.groups() : List.of(onlyGroup(request));
+    List<OffsetFetchRequestGroup> requested = many ? request.groups() : List.of(onlyGroup(request));
     NamedGroups.of(
-            asked.stream().map(OffsetFetchRequestGroup::groupId).toList(),
+            requested.stream().map(OffsetFetchRequestGroup::groupId).toList(),
             context.access(),
             AclOperation.DESCRIBE,
             ResourceType.GROUP)
@@ -67,10 +67,10 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
             all ->
                 many
                     ? new OffsetFetchResponseData().setGroups(all)
-                    : answerForOne(asked.get(0), all.get(0), version),
+                    : answerForOne(requested.get(0), all.get(0), version),
             OffsetFetchHandler::refused,
             part -> {
-              OffsetFetchRequestGroup group = asked.get(part.place());
+              OffsetFetchRequestGroup group = requested.get(part.place());
               if (repeatsItself(group)) {
                 part.refuse(new Refusal(ErrorCode.INVALID_REQUEST, null));
               } else {
@@ -149,12 +149,12 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
     }
 
     private @Nullable List<FetchOffsets.Topic> topics(ClusterImage image) {
-      List<OffsetFetchRequestTopics> asked = group.topics();
-      if (asked == null) {
+      List<OffsetFetchRequestTopics> requested = group.topics();
+      if (requested == null) {
         return null;
       }
-      List<FetchOffsets.Topic> topics = new ArrayList<>(asked.size());
-      for (OffsetFetchRequestTopics topic : asked) {
+      List<FetchOffsets.Topic> topics = new ArrayList<>(requested.size());
+      for (OffsetFetchRequestTopics topic : requested) {
         TopicId id = byId ? WireIds.topicId(topic.topicId()) : TopicId.ZERO;
         TopicImage found = byId ? TopicsImage.of(image).find(id) : null;
         String name = found == null ? topic.name() : found.name();
@@ -227,14 +227,14 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
   }
 
   private static OffsetFetchResponseData answerForOne(
-      OffsetFetchRequestGroup asked, OffsetFetchResponseGroup group, short version) {
+      OffsetFetchRequestGroup requested, OffsetFetchResponseGroup group, short version) {
     if (version >= FIRST_VERSION_WITH_GROUP_ERROR) {
       return new OffsetFetchResponseData()
           .setErrorCode(group.errorCode())
           .setTopics(group.topics().stream().map(OffsetFetchHandler::topic).toList());
     }
     ErrorCode error = ErrorCode.of(group.errorCode());
-    List<OffsetFetchRequestTopics> topics = asked.topics();
+    List<OffsetFetchRequestTopics> topics = requested.topics();
     List<OffsetFetchResponseTopics> answers =
         error == ErrorCode.NONE || topics == null
             ? group.topics()

@@ -99,7 +99,7 @@ public final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCom
               .verificationGuard(
                   request.producerId(), request.producerEpoch(), RecordBatch.NO_SEQUENCE, adds);
     } catch (WireException refused) {
-      reply.send(commit.refused(toldToClients(refused.error(), commit.version)));
+      reply.send(commit.refused(errorForClients(refused.error(), commit.version)));
       return;
     }
     if (guard == null) {
@@ -143,7 +143,7 @@ public final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCom
             CoordinatorReply.to(
                 reply,
                 commit::answered,
-                refusal -> commit.refused(toldToClients(refusal.error(), commit.version)))));
+                refusal -> commit.refused(errorForClients(refusal.error(), commit.version)))));
   }
 
   /** Translates a verification error for clients of the group coordinator. */
@@ -158,12 +158,12 @@ public final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCom
           NOT_COORDINATOR,
           COORDINATOR_NOT_AVAILABLE,
           COORDINATOR_LOAD_IN_PROGRESS ->
-          toldToClients(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, version);
+          errorForClients(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, version);
       default -> verdict;
     };
   }
 
-  private static ErrorCode toldToClients(ErrorCode error, short version) {
+  private static ErrorCode errorForClients(ErrorCode error, short version) {
     return switch (error) {
       case COORDINATOR_LOAD_IN_PROGRESS ->
           version >= FIRST_VERSION_WITH_LOADING ? error : ErrorCode.COORDINATOR_NOT_AVAILABLE;

@@ -126,7 +126,7 @@ final class FetchOperation implements Runnable {
 
   void start() {
     for (FetchedPartition wanted : fetch.partitions()) {
-      coldReads.look(partitionOf(wanted.key()), wanted.fetchOffset(), wanted.maxBytes());
+      coldReads.addIfCold(partitionOf(wanted.key()), wanted.fetchOffset(), wanted.maxBytes());
     }
     coldReads.then(this::begin);
   }

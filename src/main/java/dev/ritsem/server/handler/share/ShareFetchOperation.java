@@ -121,7 +121,7 @@ final class ShareFetchOperation {
       for (SharePartitionKey key : session.partitions()) {
         SharePartition share = parts.shares().find(key);
         if (share != null) {
-          coldReads.look(share.partition(), share.nextFetchOffset(), maxBytes);
+          coldReads.addIfCold(share.partition(), share.nextFetchOffset(), maxBytes);
         }
       }
       coldReads.then(this::begin);

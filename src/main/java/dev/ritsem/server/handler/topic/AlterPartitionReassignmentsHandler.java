@@ -61,10 +61,10 @@ public final class AlterPartitionReassignmentsHandler
       AlterPartitionReassignmentsRequestData request, PartitionsByTopic named) {
     List<NewReassignment> wanted = new ArrayList<>();
     for (ReassignableTopic topic : request.topics()) {
-      for (ReassignablePartition asked : topic.partitions()) {
-        TopicPartition partition = named.add(topic.name(), asked.partitionIndex());
+      for (ReassignablePartition requested : topic.partitions()) {
+        TopicPartition partition = named.add(topic.name(), requested.partitionIndex());
         if (partition != null) {
-          wanted.add(new NewReassignment(partition, asked.replicas()));
+          wanted.add(new NewReassignment(partition, requested.replicas()));
         }
       }
     }

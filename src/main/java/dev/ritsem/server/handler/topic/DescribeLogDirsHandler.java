@@ -112,13 +112,13 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
     if (request.topics() == null) {
       return known;
     }
-    Set<TopicPartition> asked = new HashSet<>();
+    Set<TopicPartition> requested = new HashSet<>();
     for (DescribableLogDirTopic topic : request.topics()) {
       topic.partitions().stream()
           .filter(number -> number >= 0)
-          .forEach(number -> asked.add(new TopicPartition(topic.topic(), number)));
+          .forEach(number -> requested.add(new TopicPartition(topic.topic(), number)));
     }
-    return known.and(asked::contains);
+    return known.and(requested::contains);
   }
 
   private DescribeLogDirsResult describe(

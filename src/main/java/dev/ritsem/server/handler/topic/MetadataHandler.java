@@ -64,7 +64,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                   + " defaults of the cluster.")
           .build();
 
-  private static final int NOBODY = -1;
+  private static final int NO_BROKER = -1;
   private static final short FIRST_VERSION_WITH_NULL_FOR_ALL = 1;
   private static final short FIRST_VERSION_WITH_TOPIC_IDS = 12;
   private static final short FIRST_VERSION_WITH_LISTENER_NOT_FOUND = 6;
@@ -219,7 +219,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
             .setClusterId(image.isFormatted() ? image.clusterId() : null)
             .setControllerId(
                 controllerId == null || !BrokersImage.of(image).isActive(controllerId)
-                    ? NOBODY
+                    ? NO_BROKER
                     : controllerId.value())
             .setClusterAuthorizedOperations(
                 AuthorizedOperations.onCluster(
@@ -334,7 +334,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     return new MetadataResponsePartition()
         .setPartitionIndex(index)
         .setErrorCode(error.code())
-        .setLeaderId(leader == null || error != ErrorCode.NONE ? NOBODY : leader.value())
+        .setLeaderId(leader == null || error != ErrorCode.NONE ? NO_BROKER : leader.value())
         .setLeaderEpoch(partition.leaderEpoch())
         .setReplicaNodes(numbers(partition.replicas()))
         .setIsrNodes(numbers(partition.isr()))

@@ -55,14 +55,14 @@ public final class AddPartitionsToTxnHandler
   }
 
   /** A transaction in a request of any version. */
-  private record Asked(
+  private record Requested(
       String transactionalId,
       long producerId,
       short producerEpoch,
       boolean verifyOnly,
       Iterable<AddPartitionsToTxnTopic> topics) {
-    static Asked of(AddPartitionsToTxnTransaction transaction) {
-      return new Asked(
+    static Requested of(AddPartitionsToTxnTransaction transaction) {
+      return new Requested(
           transaction.transactionalId(),
           transaction.producerId(),
           transaction.producerEpoch(),
@@ -99,16 +99,16 @@ public final class AddPartitionsToTxnHandler
     } else {
       context.access().requireOnCluster(AclOperation.CLUSTER_ACTION);
     }
-    List<Asked> all =
+    List<Requested> all =
         version < FIRST_VERSION_OF_BROKERS
             ? List.of(
-                new Asked(
+                new Requested(
                     request.v3AndBelowTransactionalId(),
                     request.v3AndBelowProducerId(),
                     request.v3AndBelowProducerEpoch(),
                     /* verifyOnly= */ false,
                     request.v3AndBelowTopics()))
-            : request.transactions().stream().map(Asked::of).toList();
+            : request.transactions().stream().map(Requested::of).toList();
     ResponseParts<AddPartitionsToTxnResult> results =
         ResponseParts.of(all.size(), done -> response(done, version), reply);
     for (int place = 0; place < all.size(); place++) {
@@ -117,21 +117,22 @@ public final class AddPartitionsToTxnHandler
   }
 
   private void add(
-      Asked asked,
+      Requested requested,
       int place,
       ResponseParts<AddPartitionsToTxnResult> results,
       RequestContext context) {
     short version = context.version();
-    Set<String> refused = version < FIRST_VERSION_OF_BROKERS ? refused(asked, context) : Set.of();
-    Set<TopicPartition> partitions = asked.partitions();
-    Set<TopicPartition> missing = missing(asked, images.current());
+    Set<String> refused =
+        version < FIRST_VERSION_OF_BROKERS ? refused(requested, context) : Set.of();
+    Set<TopicPartition> partitions = requested.partitions();
+    Set<TopicPartition> missing = missing(requested, images.current());
     if (partitions.size() > PARTITIONS_MAX) {
-      results.put(place, result(asked, partition -> ErrorCode.INVALID_REQUEST));
-    } else if (!refused.isEmpty() || !missing.isEmpty() || namesImpossiblePartition(asked)) {
+      results.put(place, result(requested, partition -> ErrorCode.INVALID_REQUEST));
+    } else if (!refused.isEmpty() || !missing.isEmpty() || namesImpossiblePartition(requested)) {
       results.put(
           place,
           result(
-              asked,
+              requested,
               partition -> {
                 if (refused.contains(partition.topic())) {
                   return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
@@ -144,11 +145,11 @@ public final class AddPartitionsToTxnHandler
       boolean hasProducerFenced = version >= FIRST_VERSION_WITH_PRODUCER_FENCED;
       transactions.tell(
           new AddPartitions(
-              asked.transactionalId(),
-              asked.producerId(),
-              asked.producerEpoch(),
+              requested.transactionalId(),
+              requested.producerId(),
+              requested.producerEpoch(),
               partitions,
-              asked.verifyOnly(),
+              requested.verifyOnly(),
               version < FIRST_VERSION_OF_BROKERS
                   ? TransactionVersions.FIRST
                   : TransactionVersions.SECOND,
@@ -156,7 +157,7 @@ public final class AddPartitionsToTxnHandler
                   place,
                   answer ->
                       result(
-                          asked,
+                          requested,
                           partition ->
                               TransactionVersions.clientError(
                                   answer
@@ -165,7 +166,7 @@ public final class AddPartitionsToTxnHandler
                                   hasProducerFenced)),
                   refusal ->
                       result(
-                          asked,
+                          requested,
                           partition ->
                               TransactionVersions.clientError(
                                   refusal.error(), hasProducerFenced)))));
@@ -173,9 +174,9 @@ public final class AddPartitionsToTxnHandler
   }
 
   /** The topics that a client may not write to; internal ones belong to coordinators. */
-  private static Set<String> refused(Asked asked, RequestContext context) {
+  private static Set<String> refused(Requested requested, RequestContext context) {
     Set<String> refused = new HashSet<>();
-    for (AddPartitionsToTxnTopic topic : asked.topics()) {
+    for (AddPartitionsToTxnTopic topic : requested.topics()) {
       if (TopicImage.isInternal(topic.name())
           || !context.access().allows(AclOperation.WRITE, ResourceType.TOPIC, topic.name())) {
         refused.add(topic.name());
@@ -184,8 +185,8 @@ public final class AddPartitionsToTxnHandler
     return refused;
   }
 
-  private static boolean namesImpossiblePartition(Asked asked) {
-    for (AddPartitionsToTxnTopic topic : asked.topics()) {
+  private static boolean namesImpossiblePartition(Requested requested) {
+    for (AddPartitionsToTxnTopic topic : requested.topics()) {
       if (topic.partitions().stream().anyMatch(partition -> partition < 0)) {
         return true;
       }
@@ -193,9 +194,9 @@ public final class AddPartitionsToTxnHandler
     return false;
   }
 
-  private static Set<TopicPartition> missing(Asked asked, ClusterImage image) {
+  private static Set<TopicPartition> missing(Requested requested, ClusterImage image) {
     Set<TopicPartition> missing = new HashSet<>();
-    for (TopicPartition partition : asked.partitions()) {
+    for (TopicPartition partition : requested.partitions()) {
       TopicImage topic = TopicsImage.of(image).find(partition.topic());
       if (topic == null || topic.partition(partition.partition()) == null) {
         missing.add(partition);
@@ -205,9 +206,9 @@ public final class AddPartitionsToTxnHandler
   }
 
   private static AddPartitionsToTxnResult result(
-      Asked asked, Function<TopicPartition, ErrorCode> errors) {
+      Requested requested, Function<TopicPartition, ErrorCode> errors) {
     AddPartitionsToTxnTopicResultCollection topics = new AddPartitionsToTxnTopicResultCollection();
-    for (AddPartitionsToTxnTopic topic : asked.topics()) {
+    for (AddPartitionsToTxnTopic topic : requested.topics()) {
       AddPartitionsToTxnPartitionResultCollection partitions =
           new AddPartitionsToTxnPartitionResultCollection(
               KeyedResults.capacity(topic.partitions().size()));
@@ -227,7 +228,7 @@ public final class AddPartitionsToTxnHandler
               .setResultsByPartition(partitions));
     }
     return new AddPartitionsToTxnResult()
-        .setTransactionalId(asked.transactionalId())
+        .setTransactionalId(requested.transactionalId())
         .setTopicResults(topics);
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.node.akka;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.liveness.BrokerSession;
 import dev.ritsem.metadata.MetadataSerializer;
 import dev.ritsem.replication.ReplicaEventSerializer;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
@@ -50,6 +51,7 @@ public final class NodeAkkaConfig {
                 }
                 """))
         .withFallback(ActorDispatchers.config(eventLoops, blockingIoThreads))
+        .withFallback(ActorDispatchers.aside(BrokerSession.DISPATCHER))
         .withFallback(MetadataSerializer.config())
         .withFallback(ReplicaEventSerializer.config())
         .withFallback(ConfigFactory.parseResources("ritsem-akka.conf").resolve());
@@ -66,6 +68,7 @@ public final class NodeAkkaConfig {
             "akka.coordinated-shutdown.phases.service-unbind.timeout = 120 s")
         .withFallback(application)
         .withFallback(ActorDispatchers.config(eventLoops, blockingIoThreads))
+        .withFallback(ActorDispatchers.aside(BrokerSession.DISPATCHER))
         .withFallback(MetadataSerializer.config())
         .withFallback(ReplicaEventSerializer.config())
         .withFallback(ConfigFactory.parseResources("ritsem-akka.conf"))

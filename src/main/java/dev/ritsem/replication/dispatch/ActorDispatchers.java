@@ -3,7 +3,6 @@ package dev.ritsem.replication.dispatch;
 import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.ritsem.liveness.BrokerSession;
 import dev.ritsem.model.TopicIdPartition;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +13,7 @@ import java.util.Map;
  * <ul>
  *   <li>{@code ritsem.event-loop-0} … {@code -N-1}: one per event loop. Nothing that runs there may
  *       block.
- *   <li>{@link BrokerSession#DISPATCHER}: the loop that has no partitions.
+ *   <li>one on the loop that has no partitions: {@link #aside}.
  *   <li>{@code ritsem.blocking-io}: a fixed pool for what may: fsync, opening and recovering logs,
  *       cold reads, deleting files.
  * </ul>
@@ -44,11 +43,17 @@ public final class ActorDispatchers {
     for (int i = 0; i < eventLoops; i++) {
       putLoop(values, EVENT_LOOP_PREFIX + i, i);
     }
-    putLoop(values, BrokerSession.DISPATCHER, EventLoopDispatcherConfigurator.ASIDE);
     values.put(BLOCKING_IO + ".type", "Dispatcher");
     values.put(BLOCKING_IO + ".executor", "thread-pool-executor");
     values.put(BLOCKING_IO + ".thread-pool-executor.fixed-pool-size", blockingIoThreads);
     values.put(BLOCKING_IO + ".throughput", 1);
+    return ConfigFactory.parseMap(values, "dispatchers of this node");
+  }
+
+  /** The configuration of a dispatcher with this id on the loop that has no partitions. */
+  public static Config aside(String id) {
+    Map<String, Object> values = new HashMap<>();
+    putLoop(values, id, EventLoopDispatcherConfigurator.ASIDE);
     return ConfigFactory.parseMap(values, "dispatchers of this node");
   }
 

@@ -35,6 +35,22 @@ class ToolsTest {
   }
 
   @Test
+  void aTopicIsCreatedOnTheBrokersThatAreNamed() {
+    client("topics", "--create", "--topic", "placed", "--replica-assignment", "1,1");
+
+    assertThat(client("topics", "--describe", "--topic", "placed").out())
+        .contains("PartitionCount: 2");
+    assertThat(
+            client("topics", "--create", "--topic", "elsewhere", "--replica-assignment", "7")
+                .exitCode())
+        .isEqualTo(ExitCode.FAILED);
+    assertThat(
+            client("topics", "--create", "--topic", "elsewhere", "--replica-assignment", "1:")
+                .err())
+        .contains("'1:' in place of broker ids");
+  }
+
+  @Test
   void aTopicIsCreatedDescribedExtendedAndDeleted() {
     assertThat(
             client("topics", "--create", "--topic", "life", "--config", "retention.ms=5000").out())

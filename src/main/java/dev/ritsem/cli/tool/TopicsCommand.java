@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -59,6 +60,8 @@ public final class TopicsCommand extends RitsemCommand {
 
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]+");
 
+  private static final Pattern BROKER_ID = Pattern.compile("\\d{1,9}");
+
   @ArgGroup(multiplicity = "1", exclusive = true)
   private Action action = new Action();
 
@@ -83,6 +86,13 @@ public final class TopicsCommand extends RitsemCommand {
       paramLabel = "N",
       description = "Number of replicas of each partition.")
   private @Nullable Short replicationFactor;
+
+  @Option(
+      names = "--replica-assignment",
+      paramLabel = "LIST",
+      description =
+          "With --create: the brokers of each partition, the preferred leader first. 1:2,2:3 are two partitions with two replicas.")
+  private @Nullable String assignment;
 
   @Option(
       names = "--config",
@@ -157,6 +167,9 @@ public final class TopicsCommand extends RitsemCommand {
 
   @Override
   public Integer call() {
+    if (assignment != null && !action.create) {
+      throw new ToolException(ExitCode.USAGE, "--replica-assignment needs --create");
+    }
     try (ClientSession session = ClientSession.open(connection)) {
       if (action.create) {
         create(session);
@@ -177,8 +190,10 @@ public final class TopicsCommand extends RitsemCommand {
 
   private void create(ClientSession session) {
     NewTopic wanted =
-        new NewTopic(
-            named(), Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor));
+        assignment == null
+            ? new NewTopic(
+                named(), Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor))
+            : new NewTopic(named(), assigned(assignment));
     wanted.configs(configs);
     try {
       session.request(admin -> admin.createTopic(wanted));
@@ -189,6 +204,26 @@ public final class TopicsCommand extends RitsemCommand {
       }
       out().printf("Topic %s exists already.%n", named());
     }
+  }
+
+  private Map<Integer, List<Integer>> assigned(String text) {
+    if (partitions != null || replicationFactor != null) {
+      throw new ToolException(
+          ExitCode.USAGE,
+          "--replica-assignment says how many partitions and replicas there are: leave out --partitions and --replication-factor");
+    }
+    Map<Integer, List<Integer>> replicas = new LinkedHashMap<>();
+    for (String partition : text.split(",", -1)) {
+      List<String> brokers = Stream.of(partition.split(":", -1)).map(String::strip).toList();
+      if (!brokers.stream().allMatch(BROKER_ID.asMatchPredicate())) {
+        throw new ToolException(
+            ExitCode.USAGE,
+            "--replica-assignment has '%s' in place of broker ids such as 1:2"
+                .formatted(partition));
+      }
+      replicas.put(replicas.size(), brokers.stream().map(Integer::valueOf).toList());
+    }
+    return replicas;
   }
 
   private void list(ClientSession session) {

@@ -102,7 +102,9 @@ class PartitionModelTest {
         case 13 -> loseFiles(broker);
         default -> {
           if (random.nextInt(4) == 0) {
-            commit(cluster.core.decide(cluster.image, new UnregisterBroker(id)));
+            ClusterImage before = cluster.image;
+            cluster.commit(cluster.core.decide(cluster.image, new UnregisterBroker(id)));
+            mayHaveLost(id, before);
           } else if (random.nextBoolean()) {
             commit(cluster.due(TopicControl.BALANCE_LEADERS));
           } else {
@@ -120,6 +122,10 @@ class PartitionModelTest {
         return;
       }
       cluster.commit(cluster.restarted(id.value(), RecordLoss.SOME));
+      mayHaveLost(id, before);
+    }
+
+    private void mayHaveLost(BrokerId id, ClusterImage before) {
       for (TopicPartition partition : partitions()) {
         PartitionRegistration known =
             Objects.requireNonNull(TopicsImage.of(before).partition(partition));

@@ -21,9 +21,25 @@ final class RemoteBatches {
   private final long[] firstOffsets;
   private final int[] starts;
   private final long endOffset;
-  private final List<AbortedTransaction> aborted;
+  private volatile Aborted aborted = new Aborted(List.of(), Long.MAX_VALUE);
   private long startOffset;
   private int readers;
+
+  /**
+   * The aborted transactions that overlap the batches.
+   *
+   * @param searchedUpTo markers from this offset on may abort more of them; the largest number if
+   *     none can
+   */
+  record Aborted(List<AbortedTransaction> transactions, long searchedUpTo) {
+    /**
+     * Whether segments were copied since the search. Their markers may no longer be in the local
+     * log.
+     */
+    boolean isOutdated(RemoteSegments segments) {
+      return searchedUpTo < segments.endOffset();
+    }
+  }
 
   private RemoteBatches(
       ByteBuffer memory,
@@ -31,15 +47,13 @@ final class RemoteBatches {
       int position,
       long[] firstOffsets,
       int[] starts,
-      long endOffset,
-      List<AbortedTransaction> aborted) {
+      long endOffset) {
     this.memory = memory;
     this.bytes = memory.slice(0, bytes);
     this.position = position;
     this.firstOffsets = firstOffsets;
     this.starts = starts;
     this.endOffset = endOffset;
-    this.aborted = aborted;
     this.startOffset = firstOffsets.length == 0 ? endOffset : firstOffsets[0];
   }
 
@@ -48,9 +62,8 @@ final class RemoteBatches {
    *
    * @param memory the bytes from 0 to the limit; it is in use as long as this object
    * @param position of the first byte in the segment
-   * @param aborted the transactions that overlap them
    */
-  static RemoteBatches of(ByteBuffer memory, int position, List<AbortedTransaction> aborted) {
+  static RemoteBatches of(ByteBuffer memory, int position) {
     long[] firstOffsets = new long[16];
     int[] starts = new int[16];
     int count = 0;
@@ -74,8 +87,7 @@ final class RemoteBatches {
         position,
         Arrays.copyOf(firstOffsets, count),
         Arrays.copyOf(starts, count),
-        endOffset,
-        List.copyOf(aborted));
+        endOffset);
   }
 
   boolean isEmpty() {
@@ -119,8 +131,16 @@ final class RemoteBatches {
     return memory;
   }
 
-  List<AbortedTransaction> aborted() {
+  Aborted aborted() {
     return aborted;
+  }
+
+  void aborted(Aborted found) {
+    aborted = found;
+  }
+
+  boolean hasTransactions() {
+    return Arrays.stream(starts).anyMatch(start -> RecordBatch.at(bytes, start).isTransactional());
   }
 
   /** Whether a reader at this offset finds something here. */

@@ -3,6 +3,7 @@ package dev.ritsem.tier;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.record.RecordBatch;
+import dev.ritsem.tier.RemoteBatches.Aborted;
 import dev.ritsem.tier.TierMetrics.Event;
 import java.io.EOFException;
 import java.io.IOException;
@@ -78,10 +79,12 @@ final class RemoteReader {
     return cache.read(id(segment), offset, maxBytes, atLeastOneBatch, upToOffset);
   }
 
-  /** The aborted transactions that overlap the part in memory; null if it is not there. */
-  @Nullable List<AbortedTransaction> aborted(RemoteLogSegmentMetadata segment, long offset) {
+  /** The aborted transactions that overlap the part in memory; null if they have to be fetched. */
+  @Nullable List<AbortedTransaction> aborted(
+      RemoteSegments segments, RemoteLogSegmentMetadata segment, long offset) {
     RemoteBatches part = cache.find(id(segment), offset);
-    return part == null ? null : part.aborted();
+    Aborted known = part == null ? null : part.aborted();
+    return known == null || known.isOutdated(segments) ? null : known.transactions();
   }
 
   /**
@@ -99,7 +102,10 @@ final class RemoteReader {
     if (offset > part.firstOffset() || cache.positionAfter(id(segment), offset) >= 0) {
       prefetch(segments, segment, part.endPosition());
     }
-    return CompletableFuture.completedFuture(part);
+    return part.aborted().isOutdated(segments)
+        ? download(
+            segment, new Wanted(id(segment), part.position()), () -> withAborted(segments, part))
+        : CompletableFuture.completedFuture(part);
   }
 
   /** Ends the downloads that have not ended: threads may wait for them. */
@@ -355,15 +361,18 @@ final class RemoteReader {
       RemoteSegments segments, RemoteLogSegmentMetadata segment, ByteBuffer memory, int position)
       throws IOException, RemoteStorageException {
     verify(segment, memory, position);
-    RemoteBatches part = RemoteBatches.of(memory, position, List.of());
-    List<AbortedTransaction> aborted =
-        abortedTransactions(segments, part.firstOffset(), part.endOffset());
-    return aborted.isEmpty() ? part : RemoteBatches.of(memory, position, aborted);
+    RemoteBatches part = RemoteBatches.of(memory, position);
+    return part.hasTransactions() ? withAborted(segments, part) : part;
+  }
+
+  private RemoteBatches withAborted(RemoteSegments segments, RemoteBatches part)
+      throws IOException, RemoteStorageException {
+    part.aborted(abortedTransactions(segments, part.firstOffset(), part.endOffset()));
+    return part;
   }
 
   /** The marker of a transaction can be in a later segment than its records. */
-  private List<AbortedTransaction> abortedTransactions(
-      RemoteSegments segments, long fromOffset, long upToOffset)
+  private Aborted abortedTransactions(RemoteSegments segments, long fromOffset, long upToOffset)
       throws IOException, RemoteStorageException {
     Set<AbortedTransaction> found = new LinkedHashSet<>();
     for (RemoteLogSegmentMetadata segment : segments.all()) {
@@ -375,11 +384,11 @@ final class RemoteReader {
           found.add(aborted);
         }
         if (aborted.lastStableOffset() >= upToOffset) {
-          return List.copyOf(found);
+          return new Aborted(List.copyOf(found), Long.MAX_VALUE);
         }
       }
     }
-    return List.copyOf(found);
+    return new Aborted(List.copyOf(found), segments.endOffset());
   }
 
   private static Uuid id(RemoteLogSegmentMetadata segment) {

@@ -136,10 +136,12 @@ final class TieredLog implements RemoteLog {
 
   @Override
   public List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
-    List<AbortedTransaction> known = reader.aborted(segmentWith(fromOffset), fromOffset);
+    RemoteSegments copied = segments;
+    List<AbortedTransaction> known =
+        copied == null ? null : reader.aborted(copied, segmentWith(fromOffset), fromOffset);
     if (known == null) {
       throw new WireException(
-          ErrorCode.REPLICA_NOT_AVAILABLE, "The aborted transactions are not in memory any more");
+          ErrorCode.REPLICA_NOT_AVAILABLE, "The aborted transactions have to be read again");
     }
     return known.stream()
         .filter(one -> one.lastOffset() >= fromOffset && one.firstOffset() < upToOffset)

@@ -30,7 +30,7 @@ public final class TestBatches {
     return from(producerId, epoch, sequence, timestampMs, records, true);
   }
 
-  static ValidatedBatches validated(ByteBuffer batch, long nowMs) {
+  public static ValidatedBatches validated(ByteBuffer batch, long nowMs) {
     return BatchValidator.validate(batch, BatchRules.INTERNAL, nowMs, Origin.COORDINATOR);
   }
 

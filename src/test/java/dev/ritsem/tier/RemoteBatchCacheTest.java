@@ -29,7 +29,7 @@ class RemoteBatchCacheTest {
         MemoryRecords.withRecords(
                 offset, Compression.NONE, new SimpleRecord(1L, null, new byte[] {(byte) offset}))
             .buffer());
-    cache.add(SEGMENT, RemoteBatches.of(memory.flip(), (int) offset, List.of()));
+    cache.add(SEGMENT, RemoteBatches.of(memory.flip(), (int) offset));
   }
 
   private RecordsSlice read(long offset) {

@@ -196,6 +196,11 @@ final class RemoteCopies {
               files.put("records", Files.readAllBytes(data.logSegment()));
               files.put(IndexType.OFFSET.name(), Files.readAllBytes(data.offsetIndex()));
               files.put(IndexType.TIMESTAMP.name(), Files.readAllBytes(data.timeIndex()));
+              if (data.transactionIndex().isPresent()) {
+                files.put(
+                    IndexType.TRANSACTION.name(),
+                    Files.readAllBytes(data.transactionIndex().get()));
+              }
               if (late) {
                 late = false;
                 lateCopies.add(() -> objects.put(segment.remoteLogSegmentId(), files));

@@ -103,13 +103,12 @@ public record ClosedLog(
   /** Whether the retention would remove records if the log were open. */
   public boolean hasExpired(LogConfig config, long nowMs) {
     return sizeInBytes > 0
-        && ((config.localRetentionMs() >= 0
-                && nowMs - newestOfFirstSegmentMs > config.localRetentionMs())
+        && ((config.deletionMs() >= 0 && nowMs - newestOfFirstSegmentMs > config.deletionMs())
             || isTooLarge(sizeInBytes, config));
   }
 
   private static boolean isTooLarge(long sizeInBytes, LogConfig config) {
-    return config.localRetentionBytes() >= 0 && sizeInBytes > config.localRetentionBytes();
+    return config.deletionBytes() >= 0 && sizeInBytes > config.deletionBytes();
   }
 
   /**

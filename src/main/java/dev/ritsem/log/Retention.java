@@ -51,12 +51,12 @@ final class Retention {
         || view.highWatermark() < view.logEndOffset()) {
       return false;
     }
-    if (config.localRetentionBytes() == 0) {
+    if (config.deletionBytes() == 0) {
       return true;
     }
     long newestMs = active.maxTimestamp() >= 0 ? active.maxTimestamp() : active.lastModifiedMs();
-    return config.localRetentionMs() >= 0
-        && nowMs - newestMs > config.localRetentionMs()
+    return config.deletionMs() >= 0
+        && nowMs - newestMs > config.deletionMs()
         && (config.isTiered()
             || new Retention(view, config, Long.MAX_VALUE, nowMs).byTime() == closed);
   }
@@ -70,21 +70,21 @@ final class Retention {
   }
 
   private int byTime() throws IOException {
-    if (config.localRetentionMs() < 0) {
+    if (config.deletionMs() < 0) {
       return 0;
     }
     int count = 0;
-    while (mayGo(count) && nowMs - newestMs(count) > config.localRetentionMs()) {
+    while (mayGo(count) && nowMs - newestMs(count) > config.deletionMs()) {
       count++;
     }
     return count;
   }
 
   private int bySize() {
-    if (config.localRetentionBytes() < 0) {
+    if (config.deletionBytes() < 0) {
       return 0;
     }
-    long excess = view.sizeInBytes() - config.localRetentionBytes();
+    long excess = view.sizeInBytes() - config.deletionBytes();
     int count = 0;
     while (mayGo(count) && excess - view.bytesOf(count) >= 0) {
       excess -= view.bytesOf(count);

@@ -108,6 +108,20 @@ class LogTieringTest extends LogFixture {
     assertThat(log.view().logStartOffset()).isZero();
   }
 
+  /** The local limit may be a default of the broker, which no check of the topic sees. */
+  @Test
+  void withoutCopiesTheLocalLimitDeletesNothing() {
+    log.reconfigure(
+        config
+            .with(TopicSettings.REMOTE_LOG_COPY_DISABLE, true)
+            .with(TopicSettings.RETENTION_MS, -1L));
+    fill(100);
+    log.flush();
+    clock.advanceMs(10_000);
+
+    assertThat(log.applyRetention()).isZero();
+  }
+
   /** A higher start would have the remote records deleted. */
   @Test
   void copiesThatBecomeUnknownWhileLocalSegmentsGoDoNotMoveTheStart() {

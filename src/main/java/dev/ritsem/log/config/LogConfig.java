@@ -215,6 +215,19 @@ public final class LogConfig {
     return tiered && own != TopicSettings.LIKE_TOTAL_RETENTION ? own : retentionMs();
   }
 
+  /**
+   * The limit in bytes at which local segments are deleted: the local one only while they are
+   * copied.
+   */
+  public long deletionBytes() {
+    return isCopyDisabled() ? retentionBytes() : localRetentionBytes();
+  }
+
+  /** The same in milliseconds. */
+  public long deletionMs() {
+    return isCopyDisabled() ? retentionMs() : localRetentionMs();
+  }
+
   /** In bytes; negative is without limit. */
   public long retentionBytes() {
     return value(TopicSettings.RETENTION_BYTES);

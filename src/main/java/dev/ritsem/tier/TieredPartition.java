@@ -41,6 +41,8 @@ final class TieredPartition {
   /** What the metadata knew last. */
   private volatile RemoteLogState inStorage = RemoteLogState.NONE;
 
+  private volatile int readAgainInEpoch = -1;
+
   TieredPartition(
       Partition partition,
       TieredLog log,
@@ -195,6 +197,11 @@ final class TieredPartition {
     if (tiering == null || now == null || segments == null) {
       return;
     }
+    if (segments.isEmpty()
+        && now.localLogStartOffset() > now.logStartOffset()
+        && readsAgain(view)) {
+      return;
+    }
     long first =
         new RemoteRetention(view.config(), nowMs)
             .firstToKeep(
@@ -210,6 +217,20 @@ final class TieredPartition {
           .join();
     }
     deleteUnreachable();
+  }
+
+  /**
+   * A node that was cut off may not know the copies of the leader before it, and a higher log start
+   * would have them deleted. So each leader reads the metadata once more before it gives records
+   * up.
+   */
+  private boolean readsAgain(PartitionView view) {
+    if (view.leaderEpoch() == readAgainInEpoch || !(metadata instanceof TopicSegmentMetadata own)) {
+      return false;
+    }
+    readAgainInEpoch = view.leaderEpoch();
+    own.readAgain(name);
+    return true;
   }
 
   private void deleteUnreachable()

@@ -160,6 +160,20 @@ final class MetadataProgress {
     return left;
   }
 
+  /**
+   * Reads the segments of a user partition again, if it is assigned.
+   *
+   * @return as {@link #stop}
+   */
+  synchronized List<CompletableFuture<Void>> restart(TopicIdPartition id) {
+    if (!tracked.containsKey(id)) {
+      return List.of();
+    }
+    List<CompletableFuture<Void>> left = stop(List.of(id));
+    assign(List.of(id));
+    return left;
+  }
+
   private static boolean isLast(Cursor cursor, TopicIdPartition id) {
     return cursor.members.remove(id) != null && cursor.members.isEmpty();
   }

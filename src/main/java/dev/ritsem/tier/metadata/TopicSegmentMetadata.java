@@ -147,6 +147,12 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager {
     progress.stop(partitions).forEach(write -> write.complete(null));
   }
 
+  /** The partition is not ready until all records are read that the topic has now. */
+  public void readAgain(TopicIdPartition partition) {
+    progress.restart(partition).forEach(write -> write.complete(null));
+    reader.wake();
+  }
+
   @Override
   public boolean isReady(TopicIdPartition partition) {
     return progress.segments(partition).isPresent();

@@ -77,6 +77,36 @@ class DelayedDeliveryTest {
   }
 
   @Test
+  void aRecordThatFitsOnlyCompressedIsDelivered(RitsemCluster cluster) throws Exception {
+    cluster.createTopic(
+        "reports",
+        1,
+        3,
+        Map.of("ritsem.delayed.delivery.enable", "true", "max.message.bytes", "20000"));
+    cluster.createTopic("reports.delayed", 1, 3, Map.of("max.message.bytes", "20000"));
+    String value = "line ".repeat(20_000);
+    try (KafkaProducer<String, String> producer =
+            new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.bootstrapServers(), "compression.type", "gzip"),
+                new StringSerializer(),
+                new StringSerializer());
+        KafkaConsumer<String, String> consumer = consumer(cluster)) {
+      producer.send(new ProducerRecord<>("reports.delayed", value)).get();
+
+      consumer.assign(List.of(new TopicPartition("reports", 0)));
+      consumer.seekToBeginning(consumer.assignment());
+      List<String> read = new ArrayList<>();
+      Patience.await(
+          "the record",
+          () -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(record.value()));
+            return !read.isEmpty();
+          });
+      assertThat(read).containsExactly(value);
+    }
+  }
+
+  @Test
   void expiredRecordsAreNotDelivered(RitsemCluster cluster) throws Exception {
     cluster.createTopic("offers", 1, 3, Map.of("ritsem.record.ttl.ms", "600000"));
     configure(cluster, "readers", "share.auto.offset.reset", "earliest");

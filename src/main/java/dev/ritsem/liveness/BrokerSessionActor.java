@@ -171,6 +171,7 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
           .getLog()
           .debug("Broker {} registered with epoch {}", registration.id(), registration.epoch());
       core.registered(registration.epoch(), clock.nanoTime());
+      request = request == null ? null : request.repeated();
       session.registered(registration, reply.imageVersion());
     } else if (registration == null) {
       String message = reply.message();

@@ -102,11 +102,15 @@ public final class BrokerControl implements SubjectControl {
     return new ControllerResult<>(events, after);
   }
 
-  /**
-   * Without an earlier registration there is no epoch to compare, as after a takeover from Kafka.
-   */
   private static RecordLoss loss(@Nullable BrokerRegistration before, RegisterBroker request) {
-    if (before == null || before.epoch() == request.previousBrokerEpoch()) {
+    if (before == null) {
+      // The broker was unregistered, or takes over from Kafka: there is nothing to compare with.
+      if (request.newDirectories()) {
+        return RecordLoss.ALL;
+      }
+      return request.previousBrokerEpoch() > 0 ? RecordLoss.NONE : RecordLoss.SOME;
+    }
+    if (before.epoch() == request.previousBrokerEpoch()) {
       return RecordLoss.NONE;
     }
     List<String> known = ids(before.logDirs());

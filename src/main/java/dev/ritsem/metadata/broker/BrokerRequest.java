@@ -21,6 +21,8 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
    * @param logDirs its log directories
    * @param previousBrokerEpoch in which it stopped in order, with the records that it has now; not
    *     positive if it did not
+   * @param newDirectories whether all of them were empty at this start, and the broker has not
+   *     registered since
    */
   record RegisterBroker(
       BrokerId id,
@@ -29,7 +31,8 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
       List<Endpoint> endpoints,
       @Nullable String rack,
       List<RegisteredLogDir> logDirs,
-      long previousBrokerEpoch)
+      long previousBrokerEpoch,
+      boolean newDirectories)
       implements BrokerRequest<BrokerRegistration> {
     public RegisterBroker {
       endpoints = List.copyOf(endpoints);
@@ -44,7 +47,28 @@ public sealed interface BrokerRequest<R> extends ControllerRequest<R> {
         List<Endpoint> endpoints,
         @Nullable String rack,
         List<RegisteredLogDir> logDirs) {
-      this(id, clusterId, incarnation, endpoints, rack, logDirs, /* previousBrokerEpoch= */ -1);
+      this(
+          id,
+          clusterId,
+          incarnation,
+          endpoints,
+          rack,
+          logDirs,
+          /* previousBrokerEpoch= */ -1,
+          /* newDirectories= */ false);
+    }
+
+    /** The request with which a broker that is in use registers again. */
+    public RegisterBroker repeated() {
+      return new RegisterBroker(
+          id,
+          clusterId,
+          incarnation,
+          endpoints,
+          rack,
+          logDirs,
+          previousBrokerEpoch,
+          /* newDirectories= */ false);
     }
   }
 

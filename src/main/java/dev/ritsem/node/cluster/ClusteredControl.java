@@ -421,7 +421,8 @@ public final class ClusteredControl implements NodeControl {
                 endpoints.stream().map(this::withHost).toList(),
                 parts.settings().optional(NodeIdentity.BROKER_RACK).orElse(null),
                 RegisteredLogDir.of(parts.directories().paths(), opened, parts.settings()),
-                parts.directories().previousBrokerEpoch(opened)))
+                parts.directories().previousBrokerEpoch(opened),
+                parts.directories().clusterId().isEmpty()))
         .thenApply(registration -> Done.getInstance());
   }
 

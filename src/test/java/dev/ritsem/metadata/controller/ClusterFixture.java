@@ -144,7 +144,8 @@ public final class ClusterFixture {
             List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "b" + id, 9092)),
             null,
             before == null ? List.of() : directoriesAfter(loss, before.logDirs()),
-            before != null && loss == RecordLoss.NONE ? before.epoch() : -1));
+            before != null && loss == RecordLoss.NONE ? before.epoch() : -1,
+            loss == RecordLoss.ALL));
   }
 
   private List<RegisteredLogDir> directoriesAfter(RecordLoss loss, List<RegisteredLogDir> before) {

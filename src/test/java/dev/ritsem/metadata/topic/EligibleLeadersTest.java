@@ -102,6 +102,16 @@ class EligibleLeadersTest {
   }
 
   @Test
+  void withoutAnEligibleLeaderItsEmptyLogDoesNotLeadEither() {
+    restart(1, RecordLoss.SOME);
+    cluster.commit(cluster.core.decide(cluster.image, new UnregisterBroker(new BrokerId(0))));
+
+    restart(0, RecordLoss.ALL);
+
+    assertThat(state()).isEqualTo("leader 1, ISR [1], eligible []");
+  }
+
+  @Test
   void anUncleanElectionPrefersTheLastLeader() {
     cluster.commit(
         cluster.core.decide(

@@ -88,7 +88,7 @@ class PartitionModelTest {
       BrokerId id = new BrokerId(random.nextInt(BROKERS));
       BrokerRegistration broker = BrokersImage.of(cluster.image).find(id);
       switch (random.nextInt(15)) {
-        case 0 -> restart(id, broker != null && random.nextBoolean());
+        case 0 -> restart(id, broker == null || random.nextBoolean());
         case 1, 2, 3, 4 -> heartbeat(broker, false);
         case 5 -> heartbeat(broker, true);
         case 6, 7 -> {

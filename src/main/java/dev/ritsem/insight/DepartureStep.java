@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What comes next while a node leaves the cluster for good. It follows from the cluster's state
@@ -21,8 +22,13 @@ public sealed interface DepartureStep {
   /** Give replicas to other nodes. */
   record MoveReplicas(List<Move> moves) implements DepartureStep {}
 
-  /** Wait until this many replicas are copied. */
-  record AwaitCopies(int replicas) implements DepartureStep {}
+  /**
+   * Wait until this many replicas are copied.
+   *
+   * @param blocked a partition that may wait for ever, because it has no leader or another of its
+   *     replicas is offline; null if there is none
+   */
+  record AwaitCopies(int replicas, @Nullable TopicPartition blocked) implements DepartureStep {}
 
   /** Some replicas cannot move, because all other nodes have one of the same partition. */
   record Stuck(int replicas, TopicPartition example) implements DepartureStep {}
@@ -92,9 +98,24 @@ public sealed interface DepartureStep {
       }
       return stays.isPresent() && view.moving().isEmpty()
           ? new Stuck(left.size(), stays.get())
-          : new AwaitCopies(left.size());
+          : new AwaitCopies(left.size(), blocked(view.state(), left, node));
     }
     return withoutReplicas(view, node);
+  }
+
+  private static @Nullable TopicPartition blocked(
+      ClusterState state, List<TopicPartition> left, int node) {
+    Set<TopicPartition> wanted = Set.copyOf(left);
+    return state
+        .partitions()
+        .filter(one -> wanted.contains(one.id()))
+        .filter(
+            one ->
+                !one.partition().hasLeader()
+                    || one.partition().offline().stream().anyMatch(id -> id != node))
+        .map(ClusterState.Located::id)
+        .findFirst()
+        .orElse(null);
   }
 
   private static DepartureStep withoutReplicas(View view, int node) {

@@ -19,6 +19,7 @@ import dev.ritsem.insight.DepartureStep.Stop;
 import dev.ritsem.insight.DepartureStep.Stuck;
 import java.io.PrintWriter;
 import java.time.Duration;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -143,7 +144,13 @@ public final class LeaveCommand extends InsightCommand {
     } else if (step instanceof MoveReplicas replicas) {
       report("%d replicas move to other nodes.".formatted(replicas.moves().size()));
     } else if (step instanceof AwaitCopies copies) {
-      report("%d replicas are still being copied.".formatted(copies.replicas()));
+      TopicPartition blocked = copies.blocked();
+      report(
+          blocked == null
+              ? "%d replicas are still being copied.".formatted(copies.replicas())
+              : "%d replicas have yet to move. %s lacks its leader or another replica: '%s' says why."
+                  .formatted(
+                      copies.replicas(), blocked, Launcher.commandLine("why", blocked.toString())));
     } else if (step instanceof Stuck stuck) {
       throw new ToolException(
           ExitCode.FAILED,

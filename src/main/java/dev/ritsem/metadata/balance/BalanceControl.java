@@ -177,8 +177,16 @@ public final class BalanceControl implements SubjectControl {
   }
 
   private List<MetadataEvent> cancel(ClusterImage image, List<TopicPartition> partitions) {
-    return topics.reassign(
-        image, partitions.stream().map(one -> new NewReassignment(one, null)).toList());
+    List<NewReassignment> wanted = new ArrayList<>();
+    for (TopicPartition partition : partitions) {
+      PartitionRegistration moving = TopicsImage.of(image).partition(partition);
+      List<BrokerId> replicas = moving == null ? null : MoveCancellation.replicas(moving);
+      wanted.add(
+          new NewReassignment(
+              partition,
+              replicas == null ? null : replicas.stream().map(BrokerId::value).toList()));
+    }
+    return topics.reassign(image, wanted);
   }
 
   private static boolean isAtRest(ClusterImage image, TopicPartition partition) {

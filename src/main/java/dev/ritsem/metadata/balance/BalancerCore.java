@@ -140,14 +140,16 @@ public final class BalancerCore {
     return known != null && known.reassigning();
   }
 
-  /** Moves whose target is gone, and that can be cancelled. */
+  /** Moves whose target is gone, and that a cancellation changes. */
   private List<TopicPartition> failed(ClusterImage image, BalanceImage state, long nowMs) {
     List<PartitionRef> failed =
         state.moving().stream()
             .filter(
                 ref -> {
                   PartitionRegistration known = BalanceControl.find(image, ref);
-                  return known != null && lacksTarget(image, known, nowMs) && canCancel(known);
+                  return known != null
+                      && lacksTarget(image, known, nowMs)
+                      && MoveCancellation.changes(known);
                 })
             .toList();
     return BalanceControl.partitions(image, failed);
@@ -160,17 +162,6 @@ public final class BalancerCore {
             target ->
                 !brokers.isActive(target)
                     && times.sinceChange(target, nowMs).compareTo(TARGET_DOWN_MAX) >= 0);
-  }
-
-  /** Records may have been committed on a target: then two other replicas must have them. */
-  static boolean canCancel(PartitionRegistration partition) {
-    List<BrokerId> targets = partition.addingReplicas();
-    long staying =
-        partition.replicas().stream()
-            .filter(one -> !targets.contains(one) && partition.isComplete(one))
-            .count();
-    return targets.stream().noneMatch(partition::isComplete)
-        || (staying >= 2 && !targets.containsAll(partition.isr()));
   }
 
   /** Lost nodes are new when they return. Cordoned ones keep what they are. */

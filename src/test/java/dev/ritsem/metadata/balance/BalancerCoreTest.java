@@ -139,20 +139,6 @@ class BalancerCoreTest {
   }
 
   @Test
-  void notIfThatLeavesOneCopyOfCommittedRecords() {
-    List<BrokerId> all = IntStream.range(0, 5).mapToObj(BrokerId::new).toList();
-    PartitionRegistration moving =
-        new PartitionRegistration(
-            all, all.subList(0, 4), all.subList(3, 5), all.subList(0, 2), all.get(2), 0, 0);
-
-    assertThat(BalancerCore.canCancel(moving)).isTrue();
-    assertThat(BalancerCore.canCancel(moving.next(all.subList(2, 4), all.get(2)))).isFalse();
-    assertThat(BalancerCore.canCancel(moving.next(all.subList(2, 3), all.get(2))))
-        .as("no target has records")
-        .isTrue();
-  }
-
-  @Test
   void aPauseStopsAtOnce() {
     copying = false;
     pass(Duration.ofMinutes(2));

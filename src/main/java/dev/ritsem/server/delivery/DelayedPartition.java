@@ -303,11 +303,11 @@ final class DelayedPartition {
       List<LogRecord> records, DeliveredRecords after, BatchRules limits, long nowMs) {
     // A record that was accepted may have been compressed, and lacks the state.
     boolean isLarge = RecordBatch.HEADER_BYTES + sizeOf(records.get(0)) > limits.maxMessageBytes();
-    BatchRules rules =
-        limits.withMaxMessageBytes(
-            (int)
-                Math.min(
-                    Integer.MAX_VALUE, (long) limits.maxMessageBytes() + ROOM_FOR_STATE_BYTES));
+    long bytesMax =
+        Math.min(
+            target.view().config().segmentBytes(),
+            (long) limits.maxMessageBytes() + ROOM_FOR_STATE_BYTES);
+    BatchRules rules = limits.withMaxMessageBytes((int) bytesMax);
     try (BatchBuilder builder = new BatchBuilder(isLarge ? Compression.GZIP : Compression.NONE)) {
       for (int i = 0; i < records.size(); i++) {
         LogRecord record = records.get(i);

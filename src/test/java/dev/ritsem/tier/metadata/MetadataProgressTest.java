@@ -48,6 +48,18 @@ class MetadataProgressTest {
   }
 
   @Test
+  void afterARestartItIsReadyOnlyAtThePresentEnd() {
+    readOneRecord();
+
+    assertThat(progress.restart(ORDERS)).isEmpty();
+
+    Position start = position(Phase.BEHIND);
+    progress.located(start.cursor(), 0, 2);
+    progress.read(start.cursor(), 0, List.of(new OffsetMetadata(0, segment)), 1, 0);
+    assertThat(progress.segments(ORDERS)).isEmpty();
+  }
+
+  @Test
   void recordsOfAnEarlierPositionAreIgnored() {
     readOneRecord();
     Position current = position(Phase.CURRENT);

@@ -112,6 +112,18 @@ class EligibleLeadersTest {
   }
 
   @Test
+  void aControllerThatFailsDuringTheRegistrationDoesNotForgetTheLoss() {
+    cluster.apply(cluster.restarted(0, RecordLoss.SOME).events().get(0));
+    cluster.commit(cluster.core.start(cluster.image, ClusterFixture.CLUSTER_ID, new BrokerId(2)));
+    assertThat(state()).isEqualTo("leader null, ISR [1], eligible []");
+
+    restart(0, RecordLoss.SOME);
+
+    assertThat(state()).isEqualTo("leader null, ISR [1], eligible []");
+    assertThat(cluster.topic("a").partitions().get(0).lastKnownLeader()).isEqualTo(new BrokerId(0));
+  }
+
+  @Test
   void anUncleanElectionPrefersTheLastLeader() {
     cluster.commit(
         cluster.core.decide(

@@ -222,7 +222,7 @@ final class NextPartitionRegistration {
       return;
     }
     List<BrokerId> staying = only(isr, replica -> !removing.contains(replica));
-    // A lower replication factor must not leave fewer copies than it names (KAFKA-19148).
+    // A lower replication factor must not leave fewer copies than it names (KAFKA-19975).
     List<BrokerId> awaited =
         adding.size() < removing.size()
             ? only(replicas, replica -> !removing.contains(replica))

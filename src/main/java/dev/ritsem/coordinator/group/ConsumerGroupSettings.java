@@ -16,7 +16,7 @@ public record ConsumerGroupSettings(
     int maxSize, List<String> assignors, MigrationPolicy migrationPolicy) {
   private static final List<Setting<?>> DECLARED = new ArrayList<>();
 
-  static final MemberIntervals INTERVALS = MemberIntervals.of("consumer", DECLARED);
+  public static final MemberIntervals INTERVALS = MemberIntervals.of("consumer", DECLARED);
 
   public static final GroupConfig<Integer> DELIVERY_LIMIT =
       new GroupConfig<>(
@@ -50,7 +50,7 @@ public record ConsumerGroupSettings(
           .addTo(DECLARED);
 
   /** All configs of groups. */
-  static final List<GroupConfig<?>> CONFIGS =
+  public static final List<GroupConfig<?>> CONFIGS =
       List.of(INTERVALS.heartbeatInterval(), INTERVALS.sessionTimeout(), DELIVERY_LIMIT);
 
   /** All settings of the consumer protocol. */

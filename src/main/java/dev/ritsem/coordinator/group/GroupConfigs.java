@@ -15,21 +15,16 @@ import java.util.Objects;
  * without one the brokers' value applies. Immutable.
  */
 public final class GroupConfigs implements GroupConfigRules {
-  /** All configs of groups. */
-  public static final List<GroupConfig<?>> ALL =
-      GroupType.ALL.stream().flatMap(type -> type.configs().stream()).toList();
-
-  /** The interval must be shorter than the timeout. */
-  private static final List<MemberIntervals> INTERVALS =
-      List.of(
-          ConsumerGroupSettings.INTERVALS,
-          ShareGroupSettings.INTERVALS,
-          StreamsGroupSettings.INTERVALS);
-
+  private final List<GroupType> types;
   private final Settings brokers;
 
-  public GroupConfigs(Settings brokers) {
+  public GroupConfigs(List<GroupType> types, Settings brokers) {
+    this.types = types;
     this.brokers = brokers;
+  }
+
+  <T> T ofBrokers(Setting<T> setting) {
+    return brokers.get(setting);
   }
 
   /**
@@ -66,7 +61,8 @@ public final class GroupConfigs implements GroupConfigRules {
   public void validate(Map<String, String> overrides) {
     for (Map.Entry<String, String> override : overrides.entrySet()) {
       GroupConfig<?> config =
-          ALL.stream()
+          types.stream()
+              .flatMap(type -> type.configs().stream())
               .filter(one -> one.setting().name().equals(override.getKey()))
               .findFirst()
               .orElseThrow(
@@ -75,13 +71,19 @@ public final class GroupConfigs implements GroupConfigRules {
         checkBounds(config, number);
       }
     }
-    for (MemberIntervals one : INTERVALS) {
-      GroupConfig<Integer> timeout = one.sessionTimeout();
-      GroupConfig<Integer> interval = one.heartbeatInterval();
-      if (!overrides.isEmpty() && value(timeout, overrides) <= value(interval, overrides)) {
-        throw invalid(
-            "%s must be greater than %s".formatted(timeout.setting(), interval.setting()));
-      }
+    if (!overrides.isEmpty()) {
+      types.stream()
+          .map(GroupType::intervals)
+          .filter(Objects::nonNull)
+          .forEach(intervals -> checkOrder(intervals, overrides));
+    }
+  }
+
+  private void checkOrder(MemberIntervals intervals, Map<String, String> overrides) {
+    GroupConfig<Integer> timeout = intervals.sessionTimeout();
+    GroupConfig<Integer> interval = intervals.heartbeatInterval();
+    if (value(timeout, overrides) <= value(interval, overrides)) {
+      throw invalid("%s must be greater than %s".formatted(timeout.setting(), interval.setting()));
     }
   }
 

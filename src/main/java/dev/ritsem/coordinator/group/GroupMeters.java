@@ -1,5 +1,6 @@
 package dev.ritsem.coordinator.group;
 
+import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.OffsetEvent.OffsetCommitted;
 import dev.ritsem.coordinator.group.record.OffsetEvent.OffsetRemoved;
@@ -26,8 +27,8 @@ public final class GroupMeters {
     this.commits = meter(metrics, "offset-commit");
     this.expirations = meter(metrics, "offset-expiration");
     this.deletions = meter(metrics, "offset-deletion");
-    for (GroupType type : GroupType.ALL) {
-      String name = type.equals(GroupType.CLASSIC) ? "group-completed" : type.text() + "-group";
+    for (GroupType type : GroupTypes.ALL) {
+      String name = type.equals(ClassicGroup.TYPE) ? "group-completed" : type.text() + "-group";
       rebalances.put(type, meter(metrics, name + "-rebalance"));
     }
   }

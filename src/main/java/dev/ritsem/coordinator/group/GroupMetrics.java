@@ -1,6 +1,7 @@
 package dev.ritsem.coordinator.group;
 
 import dev.ritsem.coordinator.Coordinators;
+import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.log.LogView;
 import dev.ritsem.metrics.MetricName;
 import dev.ritsem.metrics.MetricTable;
@@ -160,20 +161,20 @@ public final class GroupMetrics implements MetricsSource {
   }
 
   private static void count(List<GroupSample> groups, Map<MetricName, Long> values) {
-    for (GroupType type : GroupType.ALL) {
+    for (GroupType type : GroupTypes.ALL) {
       for (String state : type.states()) {
         values.put(
             named(type.text() + "-group-count", "state", state), inState(groups, type, state));
       }
       values.put(named("group-count", "protocol", type.text()), ofType(groups, type));
     }
-    for (String state : GroupType.CLASSIC.states()) {
+    for (String state : ClassicGroup.TYPE.states()) {
       values.put(
-          OLD.tagged("name", "NumGroups" + state), inState(groups, GroupType.CLASSIC, state));
+          OLD.tagged("name", "NumGroups" + state), inState(groups, ClassicGroup.TYPE, state));
     }
     long offsets = groups.stream().mapToLong(group -> group.offsets().size()).sum();
     values.put(COORDINATOR.attribute("offset-count"), offsets);
-    values.put(OLD.tagged("name", "NumGroups"), ofType(groups, GroupType.CLASSIC));
+    values.put(OLD.tagged("name", "NumGroups"), ofType(groups, ClassicGroup.TYPE));
     values.put(OLD.tagged("name", "NumOffsets"), offsets);
   }
 

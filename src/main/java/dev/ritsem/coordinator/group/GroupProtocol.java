@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A group's membership and assignments in one of the protocols: {@code classic.ClassicGroup},
- * {@code consumer.ConsumerGroup} or an {@link AdditionalGroupType}. A {@link GroupStateMachine} has
+ * {@code consumer.ConsumerGroup} or an {@link AdditionalProtocol}. A {@link GroupStateMachine} has
  * one of each, and at most one of them is present. Follows the rules of {@link
  * dev.ritsem.coordinator.CoordinatorStateMachine}: not thread-safe, no I/O, and only {@link
  * #replay} changes logged state.

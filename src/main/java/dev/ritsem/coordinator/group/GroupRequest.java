@@ -1,6 +1,8 @@
 package dev.ritsem.coordinator.group;
 
 import dev.ritsem.coordinator.CoordinatorRequest;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.WireException;
 
 /**
  * A request to one group. Each API has its own record beside the code that handles it: {@code
@@ -13,5 +15,10 @@ public interface GroupRequest extends CoordinatorRequest {
   @Override
   default String entityId() {
     return groupId();
+  }
+
+  /** The error for this request if the group has a type that does not know it. */
+  default WireException otherType() {
+    return new WireException(ErrorCode.GROUP_ID_NOT_FOUND, "The group has another type.");
   }
 }

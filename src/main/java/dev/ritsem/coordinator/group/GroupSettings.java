@@ -6,6 +6,8 @@ import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.coordinator.CoordinatorTopicSettings;
 import dev.ritsem.coordinator.group.classic.ClassicGroupSettings;
+import dev.ritsem.coordinator.group.consumer.ConsumerGroup;
+import dev.ritsem.coordinator.group.streams.StreamsGroup;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -13,8 +15,6 @@ import java.util.stream.Stream;
 /**
  * Settings of groups and committed offsets.
  *
- * @param shareSizeMax maximum number of members of a share group
- * @param streamsSizeMax maximum number of members of a streams group
  * @param configs the values of single groups
  * @param rebalanceProtocols the enabled group protocols
  */
@@ -22,8 +22,6 @@ public record GroupSettings(
     OffsetSettings offsets,
     ClassicGroupSettings classic,
     ConsumerGroupSettings consumer,
-    int shareSizeMax,
-    int streamsSizeMax,
     GroupConfigs configs,
     List<String> rebalanceProtocols) {
   /** The topic of groups and committed offsets. */
@@ -71,7 +69,7 @@ public record GroupSettings(
         "",
         Stream.of(
                 Stream.of(TOPIC.all(), OffsetSettings.ALL),
-                GroupType.ALL.stream().map(GroupType::settings),
+                GroupTypes.ALL.stream().map(GroupType::settings),
                 Stream.of(
                     List.<Setting<?>>of(
                         REBALANCE_PROTOCOLS, COORDINATOR_THREADS, APPEND_LINGER_MS)))
@@ -85,19 +83,17 @@ public record GroupSettings(
         OffsetSettings.of(settings),
         ClassicGroupSettings.of(settings),
         ConsumerGroupSettings.of(settings),
-        settings.get(ShareGroupSettings.MAX_SIZE),
-        settings.get(StreamsGroupSettings.MAX_SIZE),
-        new GroupConfigs(settings),
+        GroupTypes.configs(settings),
         settings.get(REBALANCE_PROTOCOLS));
   }
 
   /** Whether the consumer protocol is enabled. */
   public boolean servesConsumerProtocol() {
-    return rebalanceProtocols.contains(GroupType.CONSUMER.text());
+    return rebalanceProtocols.contains(ConsumerGroup.TYPE.text());
   }
 
   /** Whether streams groups are enabled. */
   public boolean servesStreamsGroups() {
-    return rebalanceProtocols.contains(GroupType.STREAMS.text());
+    return rebalanceProtocols.contains(StreamsGroup.TYPE.text());
   }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.coordinator.group;
 
 import dev.ritsem.coordinator.CoordinatorStateMachine;
 import dev.ritsem.coordinator.StateMachineOutput;
+import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.coordinator.group.classic.ClassicGroupDescription;
 import dev.ritsem.coordinator.group.classic.DescribeClassicGroup;
 import dev.ritsem.coordinator.group.classic.Heartbeat;
@@ -57,7 +58,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
   private final SimpleGroup simple;
   private final GroupProtocol classic;
   private final GroupProtocol consumer;
-  private final List<AdditionalGroupType> additional;
+  private final List<AdditionalProtocol> additional;
 
   /** The cores of all protocols. */
   private final List<GroupProtocol> protocols;
@@ -85,7 +86,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
       OffsetSettings settings,
       GroupProtocol classic,
       GroupProtocol consumer,
-      List<? extends AdditionalGroupType> additional,
+      List<? extends AdditionalProtocol> additional,
       GroupMeters meters,
       Supplier<DeliveryExaminer> examiner) {
     this.groupId = groupId;
@@ -132,7 +133,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
   private void handleByType(
       GroupRequest request, long nowMs, StateMachineOutput<GroupEvent> output) {
     GroupProtocol present = present();
-    for (AdditionalGroupType type : additional) {
+    for (AdditionalProtocol type : additional) {
       if (type.handles(request)) {
         if (present != type && !isEmpty()) {
           type.replace(request, present == null ? classic : present, output);
@@ -145,7 +146,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
         request instanceof SyncGroup
             || request instanceof Heartbeat
             || request instanceof LeaveGroup;
-    if (present instanceof AdditionalGroupType type && !isOfFormerMember) {
+    if (present instanceof AdditionalProtocol type && !isOfFormerMember) {
       type.giveWay(request, output);
     }
     if (request instanceof ConsumerHeartbeat || request instanceof DescribeConsumerGroup) {
@@ -353,7 +354,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
     }
     return offsets.isEmpty()
         ? null
-        : new GroupListing(groupId, "", GroupListing.EMPTY_STATE, GroupType.CLASSIC);
+        : new GroupListing(groupId, "", GroupListing.EMPTY_STATE, ClassicGroup.TYPE);
   }
 
   private CommitValidator validator() {

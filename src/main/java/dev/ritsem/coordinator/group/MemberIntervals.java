@@ -8,7 +8,7 @@ import java.util.List;
  * The session timeout and the heartbeat interval of the members of groups with epochs. Each type of
  * group has its own settings for them.
  */
-record MemberIntervals(
+public record MemberIntervals(
     GroupConfig<Integer> sessionTimeout, GroupConfig<Integer> heartbeatInterval) {
 
   /**

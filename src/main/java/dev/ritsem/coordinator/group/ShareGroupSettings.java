@@ -44,9 +44,9 @@ public final class ShareGroupSettings {
           .documentation("The assignor of share groups.")
           .addTo(DECLARED);
 
-  static final MemberIntervals INTERVALS = MemberIntervals.of("share", DECLARED);
+  public static final MemberIntervals INTERVALS = MemberIntervals.of("share", DECLARED);
 
-  static final GroupConfig<Integer> GROUP_ASSIGNMENT_INTERVAL =
+  public static final GroupConfig<Integer> GROUP_ASSIGNMENT_INTERVAL =
       MemberIntervals.assignmentInterval("share", DECLARED);
 
   static {

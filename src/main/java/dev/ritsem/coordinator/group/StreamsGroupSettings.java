@@ -5,7 +5,6 @@ import dev.ritsem.coordinator.group.streams.StreamsGroupOptions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,7 @@ public final class StreamsGroupSettings {
   /** All broker settings of streams groups. */
   public static final List<Setting<?>> ALL = new ArrayList<>();
 
-  static final MemberIntervals INTERVALS = MemberIntervals.of("streams", ALL);
+  public static final MemberIntervals INTERVALS = MemberIntervals.of("streams", ALL);
 
   private static final GroupConfig<Integer> GROUP_ASSIGNMENT_INTERVAL_MS =
       MemberIntervals.assignmentInterval("streams", ALL);
@@ -77,7 +76,7 @@ public final class StreamsGroupSettings {
           .addTo(ALL);
 
   /** All configs of streams groups. */
-  static final List<GroupConfig<?>> CONFIGS =
+  public static final List<GroupConfig<?>> CONFIGS =
       List.of(
           INTERVALS.heartbeatInterval(),
           INTERVALS.sessionTimeout(),
@@ -90,15 +89,15 @@ public final class StreamsGroupSettings {
 
   private StreamsGroupSettings() {}
 
-  /** The options of a group with these configs. */
-  static StreamsGroupOptions options(GroupConfigs configs, Map<String, String> overrides) {
+  /** The options of a group at present. */
+  public static StreamsGroupOptions options(GroupContext group) {
     return new StreamsGroupOptions(
-        configs.number(GROUP_STANDBY_REPLICAS, overrides),
-        configs.number(GROUP_INITIAL_DELAY_MS, overrides),
-        configs.number(GROUP_ASSIGNMENT_INTERVAL_MS, overrides),
-        configs.value(GROUP_RACK_TAGS, overrides),
-        configs.number(GROUP_WARMUP_REPLICAS, overrides),
-        configs.number(GROUP_RECOVERY_LAG, overrides));
+        group.number(GROUP_STANDBY_REPLICAS),
+        group.number(GROUP_INITIAL_DELAY_MS),
+        group.number(GROUP_ASSIGNMENT_INTERVAL_MS),
+        group.value(GROUP_RACK_TAGS),
+        group.number(GROUP_WARMUP_REPLICAS),
+        group.number(GROUP_RECOVERY_LAG));
   }
 
   private static GroupConfig<Integer> declare(

@@ -7,7 +7,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import dev.ritsem.config.Settings;
-import dev.ritsem.coordinator.group.GroupConfigs;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.liveness.BrokerSession;
 import dev.ritsem.liveness.ClusterTimings;
 import dev.ritsem.liveness.ControllerSingleton;
@@ -276,7 +276,7 @@ public final class ClusteredControl implements NodeControl {
                     new ConfigRules(
                         new LogConfigRules(parts.effective(), TierSettings::isEnabled),
                         parts.effective().dynamic(),
-                        new GroupConfigs(parts.settings())),
+                        GroupTypes.configs(parts.settings())),
                     liveness,
                     new MutationQuotas(parts.settings(), parts.clock()),
                     parts.sources())

@@ -5,7 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
 import dev.ritsem.config.Settings;
-import dev.ritsem.coordinator.group.GroupConfigs;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.metadata.ConfigRules;
@@ -95,7 +95,7 @@ public final class StandaloneControl implements NodeControl {
                 new ConfigRules(
                     new LogConfigRules(effective, TierSettings::isEnabled),
                     effective.dynamic(),
-                    new GroupConfigs(settings)),
+                    GroupTypes.configs(settings)),
                 // The only registered broker is an earlier incarnation of this node.
                 registered -> false,
                 new MutationQuotas(settings, sources.clock()),

@@ -1,7 +1,7 @@
 package dev.ritsem.node.feature;
 
 import akka.Done;
-import dev.ritsem.coordinator.group.GroupConfigs;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.server.delivery.DeadLetterTopics;
 import dev.ritsem.server.delivery.DelayedDelivery;
 import dev.ritsem.server.delivery.FailedDeliveryExaminer;
@@ -27,7 +27,7 @@ public final class DeliveryFeature implements Feature {
     groups.examineWith(
         new FailedDeliveryExaminer(
             node.images(),
-            new GroupConfigs(node.settings()),
+            GroupTypes.configs(node.settings()),
             new DeadLetterTopics(
                 node.images(),
                 node.cluster().brokers(),

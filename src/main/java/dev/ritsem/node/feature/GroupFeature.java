@@ -14,12 +14,12 @@ import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.GroupSettings;
 import dev.ritsem.coordinator.group.GroupStateMachine;
 import dev.ritsem.coordinator.group.GroupStateMachineFactory;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.OffsetSettings;
 import dev.ritsem.coordinator.group.consumer.TopicMatcher;
 import dev.ritsem.coordinator.group.consumer.TopicPatterns;
 import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.coordinator.group.record.GroupRecordFormat;
 import dev.ritsem.metadata.feature.FeaturesImage;
 import dev.ritsem.model.PatternThread;
 import dev.ritsem.record.Compression;
@@ -112,7 +112,7 @@ public final class GroupFeature implements Feature {
                 .orElse(Compression.NONE),
             GroupSettings.TOPIC.loadBufferBytes(node.settings()),
             node.settings().get(OffsetSettings.COMMIT_TIMEOUT_MS)),
-        new GroupRecordFormat(),
+        GroupTypes.RECORDS,
         StateMachineFactories.always(
             new GroupStateMachineFactory(
                 settings,

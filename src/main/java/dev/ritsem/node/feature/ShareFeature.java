@@ -8,8 +8,8 @@ import dev.ritsem.coordinator.CoordinatorRuntime;
 import dev.ritsem.coordinator.CoordinatorSettings;
 import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.coordinator.StateMachineFactories;
-import dev.ritsem.coordinator.group.GroupConfigs;
 import dev.ritsem.coordinator.group.GroupCoordinator;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.ShareGroupSettings;
 import dev.ritsem.coordinator.share.ShareCoordinatorMetrics;
 import dev.ritsem.coordinator.share.ShareCoordinatorSettings;
@@ -99,7 +99,7 @@ public final class ShareFeature implements Feature {
     node.handlers().addCoordinators(CoordinatorType.SHARE, locator);
     SharePersister persister = new SharePersister(locator, node.cluster().brokers());
     ShareGroupValues values =
-        new ShareGroupValues(new GroupConfigs(node.settings()), node.images()::current);
+        new ShareGroupValues(GroupTypes.configs(node.settings()), node.images()::current);
     ShareMetrics metrics = new ShareMetrics(node.clock());
     SharePartitions shares =
         new SharePartitions(

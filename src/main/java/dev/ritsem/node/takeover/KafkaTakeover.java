@@ -1,7 +1,7 @@
 package dev.ritsem.node.takeover;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.coordinator.group.GroupConfigs;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.directory.LogDirectoryException;
 import dev.ritsem.log.disk.AtomicFile;
@@ -163,7 +163,7 @@ public final class KafkaTakeover {
         // Without a storage, TierCheck prevents it.
         new LogConfigRules(() -> settings, always -> true),
         new DynamicBrokerSettings(NodeSettings.catalogue().settings()),
-        new GroupConfigs(settings),
+        GroupTypes.configs(settings),
         TokenPasswords.of(settings)
             .<Function<String, String>>map(
                 passwords -> token -> TokenPasswords.hash(passwords.of(token)))

@@ -3,7 +3,7 @@ package dev.ritsem.server.handler;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.group.GroupConfig;
-import dev.ritsem.coordinator.group.GroupConfigs;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.log.config.TopicSetting;
 import dev.ritsem.log.config.TopicSetting.Candidate;
 import dev.ritsem.log.config.TopicSettings;
@@ -74,7 +74,7 @@ public final class ConfigDescriptions {
 
   /** Every config of a group with these overrides. */
   public List<Described> group(Map<String, String> overrides) {
-    return GroupConfigs.ALL.stream().map(config -> groupConfig(config, overrides)).toList();
+    return GroupTypes.CONFIGS.stream().map(config -> groupConfig(config, overrides)).toList();
   }
 
   /** Every config of this broker. */

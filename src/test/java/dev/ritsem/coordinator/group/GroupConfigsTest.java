@@ -14,7 +14,7 @@ class GroupConfigsTest {
   private static final String TIMEOUT = "consumer.session.timeout.ms";
   private static final String INTERVAL = "consumer.heartbeat.interval.ms";
 
-  private final GroupConfigs configs = new GroupConfigs(Settings.defaults());
+  private final GroupConfigs configs = GroupTypes.configs(Settings.defaults());
 
   @Test
   void theBrokersValuesAreTheDefaults() {

@@ -2,6 +2,8 @@ package dev.ritsem.coordinator.group;
 
 import dev.ritsem.coordinator.Answer;
 import dev.ritsem.coordinator.StateMachineDriver;
+import dev.ritsem.coordinator.group.classic.ClassicGroup;
+import dev.ritsem.coordinator.group.consumer.ConsumerGroup;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.coordinator.group.offset.DeleteGroup;
 import dev.ritsem.coordinator.group.offset.DeleteOffsets;
@@ -10,7 +12,6 @@ import dev.ritsem.coordinator.group.offset.FetchOffsets;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.PartitionOffset;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.TopicOffsets;
 import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.coordinator.group.record.GroupRecordFormat;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.TopicCreated;
@@ -32,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class GroupDriver {
   static final OffsetSettings SETTINGS = new OffsetSettings(60_000, 10_000, 8);
 
-  final FakeMembership classic = new FakeMembership(GroupType.CLASSIC);
-  final FakeMembership consumer = new FakeMembership(GroupType.CONSUMER);
+  final FakeMembership classic = new FakeMembership(ClassicGroup.TYPE);
+  final FakeMembership consumer = new FakeMembership(ConsumerGroup.TYPE);
   final Metrics metrics = new Metrics();
   final StateMachineDriver<GroupEvent, GroupRequest, GroupStateMachine> driver =
       new StateMachineDriver<>(
@@ -47,7 +48,7 @@ final class GroupDriver {
                   List.of(),
                   new GroupMeters(metrics),
                   () -> DeliveryExaminer.NONE),
-          new GroupRecordFormat());
+          GroupTypes.RECORDS);
 
   /** Commits without a member id. */
   Answer<List<ErrorCode>> commit(String topic, int partition, long offset) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
 import dev.ritsem.coordinator.Coordinators;
+import dev.ritsem.coordinator.group.classic.ClassicGroup;
+import dev.ritsem.coordinator.group.consumer.ConsumerGroup;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.metrics.MetricName;
@@ -71,11 +73,11 @@ class GroupMetricsTest {
 
     groups.samples =
         List.of(
-            sample("a", "Stable", GroupType.CLASSIC, 2, Map.of()),
+            sample("a", "Stable", ClassicGroup.TYPE, 2, Map.of()),
             sample(
                 "b",
                 "Empty",
-                GroupType.CONSUMER,
+                ConsumerGroup.TYPE,
                 0,
                 Map.of(new TopicPartition("t", 0), 5L, new TopicPartition("t", 1), 6L)));
     shown.sample();
@@ -90,7 +92,7 @@ class GroupMetricsTest {
     assertThat(ofGroup(shown, "b", "lag")).as("kept by others").isEqualTo(0L);
     assertThat(ofGroup(shown, "b", "partitions-without-lag")).isEqualTo(2L);
 
-    groups.samples = List.of(sample("a", "Empty", GroupType.CLASSIC, 0, Map.of()));
+    groups.samples = List.of(sample("a", "Empty", ClassicGroup.TYPE, 0, Map.of()));
     shown.sample();
     assertThat(ofGroup(shown, "a", "members")).isEqualTo(0L);
     assertThat(ofGroup(shown, "b", "members")).isNull();
@@ -117,7 +119,7 @@ class GroupMetricsTest {
             sample(
                 "g",
                 "Empty",
-                GroupType.CONSUMER,
+                ConsumerGroup.TYPE,
                 0,
                 Map.of(here, 5L, new TopicPartition("t", 1), 6L)));
     GroupMetrics shown = new GroupMetrics(metrics, groups, new OneReplica(here, role, 12));

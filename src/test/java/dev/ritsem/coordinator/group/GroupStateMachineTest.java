@@ -4,6 +4,8 @@ import static dev.ritsem.coordinator.group.GroupDriver.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.coordinator.Answer;
+import dev.ritsem.coordinator.group.classic.ClassicGroup;
+import dev.ritsem.coordinator.group.consumer.ConsumerGroup;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.coordinator.group.offset.FetchOffsets;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.PartitionOffset;
@@ -188,9 +190,9 @@ class GroupStateMachineTest {
     assertThat(group.driver.machine().listing()).isNull();
     group.commit("t", 0, 1);
     assertThat(group.driver.machine().listing())
-        .isEqualTo(new GroupListing(GROUP, "", "Empty", GroupType.CLASSIC));
+        .isEqualTo(new GroupListing(GROUP, "", "Empty", ClassicGroup.TYPE));
     group.consumer.members = true;
     assertThat(group.driver.machine().listing())
-        .isEqualTo(new GroupListing(GROUP, "consumer", "Stable", GroupType.CONSUMER));
+        .isEqualTo(new GroupListing(GROUP, "consumer", "Stable", ConsumerGroup.TYPE));
   }
 }

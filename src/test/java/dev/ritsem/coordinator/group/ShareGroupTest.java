@@ -8,7 +8,6 @@ import dev.ritsem.coordinator.StateMachineDriver;
 import dev.ritsem.coordinator.group.offset.DeleteGroup;
 import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.coordinator.group.record.GroupRecordFormat;
 import dev.ritsem.coordinator.group.record.ShareGroupEvent.TopicPartitions;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.DeleteShareStates;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.ShareHeartbeat;
@@ -48,7 +47,7 @@ class ShareGroupTest {
               new GroupMeters(new Metrics()),
               () -> DeliveryExaminer.NONE,
               (group, patterns, rights) -> {}),
-          new GroupRecordFormat());
+          GroupTypes.RECORDS);
 
   ShareGroupTest() {
     driver.topics(image);

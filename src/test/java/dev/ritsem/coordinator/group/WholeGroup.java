@@ -21,7 +21,6 @@ import dev.ritsem.coordinator.group.offset.FetchOffsets;
 import dev.ritsem.coordinator.group.record.Bytes;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.coordinator.group.record.GroupRecordFormat;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metrics.Metrics;
 import dev.ritsem.model.ErrorCode;
@@ -70,7 +69,7 @@ final class WholeGroup {
                 new GroupMeters(new Metrics()),
                 () -> examiner,
                 (group, patterns, rights) -> {}),
-            new GroupRecordFormat());
+            GroupTypes.RECORDS);
     driver.topics(image);
   }
 

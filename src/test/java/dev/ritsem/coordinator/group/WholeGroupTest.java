@@ -3,7 +3,9 @@ package dev.ritsem.coordinator.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.coordinator.Answer;
+import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.coordinator.group.classic.JoinGroupResult;
+import dev.ritsem.coordinator.group.consumer.ConsumerGroup;
 import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeatResult;
 import dev.ritsem.coordinator.group.record.ClassicGroupEvent.ClassicGroupRemoved;
 import dev.ritsem.coordinator.group.record.GroupEvent.RecordRemoved;
@@ -32,7 +34,7 @@ class WholeGroupTest {
     assertThat(group.commit("", -1).refusal()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
     assertThat(group.delete().refusal()).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
     assertThat(listing())
-        .isEqualTo(new GroupListing("whole", "consumer", "Stable", GroupType.CLASSIC));
+        .isEqualTo(new GroupListing("whole", "consumer", "Stable", ClassicGroup.TYPE));
 
     group.driver.reload();
     assertThat(group.heartbeat(member.memberId(), member.generation())).isEqualTo(ErrorCode.NONE);
@@ -70,7 +72,7 @@ class WholeGroupTest {
     group.driver.reload();
     group.driver.advanceMs(retentionMs - 1);
     assertThat(listing())
-        .isEqualTo(new GroupListing("whole", "consumer", "Empty", GroupType.CLASSIC));
+        .isEqualTo(new GroupListing("whole", "consumer", "Empty", ClassicGroup.TYPE));
     group.driver.advanceMs(group.settings.offsets().retentionCheckIntervalMs() + 1);
     assertThat(group.driver.machine().isEmpty()).isTrue();
     assertThat(group.driver.events()).last().isEqualTo(new ClassicGroupRemoved("whole"));
@@ -85,7 +87,7 @@ class WholeGroupTest {
     assertThat(group.commit("", -1).refusal()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
     assertThat(group.delete().refusal()).isEqualTo(ErrorCode.NON_EMPTY_GROUP);
     assertThat(group.describeClassic().refusal()).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
-    assertThat(Objects.requireNonNull(listing()).type()).isEqualTo(GroupType.CONSUMER);
+    assertThat(Objects.requireNonNull(listing()).type()).isEqualTo(ConsumerGroup.TYPE);
 
     group.driver.reload();
     assertThat(group.commit(MEMBER, epoch).response()).containsExactly(ErrorCode.NONE);
@@ -100,13 +102,13 @@ class WholeGroupTest {
     JoinGroupResult member = group.formClassic();
     assertThat(group.driver.events())
         .contains(new RecordRemoved("whole", RecordType.CONSUMER_GROUP_METADATA, null));
-    assertThat(Objects.requireNonNull(listing()).type()).isEqualTo(GroupType.CLASSIC);
+    assertThat(Objects.requireNonNull(listing()).type()).isEqualTo(ClassicGroup.TYPE);
     group.leave(member.memberId());
 
     int epoch = formConsumer();
     assertThat(group.driver.events()).contains(new ClassicGroupRemoved("whole"));
     group.driver.reload();
-    assertThat(Objects.requireNonNull(listing()).type()).isEqualTo(GroupType.CONSUMER);
+    assertThat(Objects.requireNonNull(listing()).type()).isEqualTo(ConsumerGroup.TYPE);
     assertThat(group.commit(MEMBER, epoch).response()).containsExactly(ErrorCode.NONE);
   }
 
@@ -117,13 +119,13 @@ class WholeGroupTest {
 
     Answer<ConsumerHeartbeatResult> joined = group.consumerHeartbeat(MEMBER, 0);
     assertThat(joined.refusal()).isNull();
-    assertThat(Objects.requireNonNull(listing()).type()).isEqualTo(GroupType.CONSUMER);
+    assertThat(Objects.requireNonNull(listing()).type()).isEqualTo(ConsumerGroup.TYPE);
     assertThat(group.heartbeat(old.memberId(), old.generation()))
         .isIn(ErrorCode.NONE, ErrorCode.REBALANCE_IN_PROGRESS);
 
     group.driver.reload();
     assertThat(group.consumerHeartbeat(MEMBER, -1).refusal()).isNull();
-    assertThat(Objects.requireNonNull(listing()).type()).isEqualTo(GroupType.CLASSIC);
+    assertThat(Objects.requireNonNull(listing()).type()).isEqualTo(ClassicGroup.TYPE);
     assertThat(group.heartbeat(old.memberId(), old.generation()))
         .isNotEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
   }

@@ -3,7 +3,7 @@ package dev.ritsem.server.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.coordinator.group.GroupConfigs;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.offset.DeliveryExaminer.FailedDelivery;
 import dev.ritsem.coordinator.group.offset.ExaminedDelivery;
 import dev.ritsem.metadata.config.ConfigEvent.GroupConfigsChanged;
@@ -85,7 +85,7 @@ class FailedDeliveryExaminerTest {
     examiner =
         new FailedDeliveryExaminer(
             images,
-            new GroupConfigs(Settings.defaults()),
+            GroupTypes.configs(Settings.defaults()),
             new DeadLetterTopics(images, this::send, none, Settings::defaults),
             this::send,
             Runnable::run,

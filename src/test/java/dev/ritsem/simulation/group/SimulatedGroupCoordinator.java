@@ -5,8 +5,8 @@ import dev.ritsem.coordinator.SimulatedEntity;
 import dev.ritsem.coordinator.SimulatedEntity.Append;
 import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.GroupStateMachine;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.coordinator.group.record.GroupRecordFormat;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.simulation.group.Ticket.Answer;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ final class SimulatedGroupCoordinator {
         new SimulatedEntity<>(
             GroupScenario.GROUP,
             environment.machines,
-            new GroupRecordFormat(),
+            GroupTypes.RECORDS,
             environment.clock,
             waiting::add);
     log.forEach(append -> append.records().forEach(loaded::replay));

@@ -10,13 +10,13 @@ import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.GroupSettings;
 import dev.ritsem.coordinator.group.GroupStateMachine;
 import dev.ritsem.coordinator.group.GroupStateMachineFactory;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.offset.FetchOffsets;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.PartitionOffset;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.TopicOffsets;
 import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.coordinator.group.record.GroupRecordFormat;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metrics.Metrics;
 import dev.ritsem.model.ErrorCode;
@@ -92,7 +92,7 @@ final class GroupPartition {
         current =
             new SimulatedLeadership<>(
                 machines,
-                new GroupRecordFormat(),
+                GroupTypes.RECORDS,
                 coordinatorEpoch,
                 log.view(),
                 environment.clock,

@@ -40,6 +40,18 @@ import org.jspecify.annotations.Nullable;
  * only after it is committed. If the commit fails, they receive an error and join again.
  */
 public final class ClassicGroup implements GroupProtocol, ClassicSide {
+  /** Groups of the classic protocol. */
+  public static final GroupType TYPE =
+      new GroupType(
+          "classic",
+          ClassicGroupSettings.ALL,
+          List.of(),
+          null,
+          List.of("PreparingRebalance", "CompletingRebalance", "Stable", "Dead", "Empty"),
+          List.of(),
+          event -> event instanceof ClassicGroupMetadata group && !group.members().isEmpty(),
+          null);
+
   /** The prefix of this protocol's timer names. */
   static final String TIMER_PREFIX = "classic:";
 
@@ -86,8 +98,7 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
   @Override
   public GroupListing listing() {
     String type = group.protocolType();
-    return new GroupListing(
-        group.groupId(), type == null ? "" : type, group.state().text(), GroupType.CLASSIC);
+    return new GroupListing(group.groupId(), type == null ? "" : type, group.state().text(), TYPE);
   }
 
   @Override

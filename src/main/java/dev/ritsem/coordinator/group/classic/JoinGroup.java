@@ -3,6 +3,8 @@ package dev.ritsem.coordinator.group.classic;
 import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.WireException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,5 +45,11 @@ public record JoinGroup(
 
   public JoinGroup {
     protocols = List.copyOf(protocols);
+  }
+
+  @Override
+  public WireException otherType() {
+    return new WireException(
+        ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "The group has no classic members.");
   }
 }

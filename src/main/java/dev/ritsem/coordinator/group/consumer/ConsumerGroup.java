@@ -16,6 +16,8 @@ import dev.ritsem.coordinator.group.modern.MemberTimers;
 import dev.ritsem.coordinator.group.modern.ModernGroup;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent;
+import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMetadata;
+import dev.ritsem.coordinator.group.record.ConsumerGroupRecords;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.GroupEvent.RecordRemoved;
 import dev.ritsem.coordinator.group.record.RecordType;
@@ -43,6 +45,18 @@ import org.jspecify.annotations.Nullable;
  * protocols.
  */
 public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState> {
+  /** Groups of the consumer protocol (KIP-848). */
+  public static final GroupType TYPE =
+      new GroupType(
+          "consumer",
+          ConsumerGroupSettings.ALL,
+          ConsumerGroupSettings.CONFIGS,
+          ConsumerGroupSettings.INTERVALS,
+          List.of("Empty", "Assigning", "Reconciling", "Stable", "Dead"),
+          ConsumerGroupRecords.SCHEMAS,
+          event -> event instanceof ConsumerGroupMetadata,
+          null);
+
   /** Minimum interval at which patterns are matched again when topics change, in ms. */
   static final long PATTERNS_EVERY_MS = 1_000;
 
@@ -50,7 +64,7 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
   static final long PATTERNS_RENEWED_MS = 600_000;
 
   /** The prefix of all timer names. */
-  static final String TIMERS = MemberTimers.prefix(GroupType.CONSUMER);
+  static final String TIMERS = MemberTimers.prefix(TYPE);
 
   private static final String TOPICS_TIMER = TIMERS + "topics";
 
@@ -81,6 +95,11 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
     this.heartbeats = new MemberHeartbeats(core, change, settings, ids);
     this.classicMembers =
         new ClassicMembers(core, change, classicSettings, settings.maxSize(), ids);
+  }
+
+  @Override
+  protected String protocolName() {
+    return "modern";
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.ritsem.coordinator.group.consumer;
 import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.StateMachineOutput;
 import dev.ritsem.coordinator.group.ConsumerGroupSettings;
-import dev.ritsem.coordinator.group.GroupType;
 import dev.ritsem.coordinator.group.consumer.OwnedPartitionsReport.Occasion;
 import dev.ritsem.coordinator.group.modern.MemberTimers;
 import dev.ritsem.coordinator.group.modern.ModernGroupCore;
@@ -50,7 +49,7 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
   private ClusterImage image = ClusterImage.EMPTY;
 
   GroupCore(String groupId, ConsumerGroupSettings settings, MemberTimers timers) {
-    super(GroupType.CONSUMER, groupId, ConsumerGroupState.NONE, timers);
+    super(groupId, ConsumerGroupState.NONE, timers);
     this.settings = settings;
     this.classicTimers = new ClassicTimers(timers);
   }

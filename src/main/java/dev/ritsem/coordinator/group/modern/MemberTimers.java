@@ -1,10 +1,13 @@
 package dev.ritsem.coordinator.group.modern;
 
 import dev.ritsem.coordinator.StateMachineOutput;
+import dev.ritsem.coordinator.group.GroupContext;
 import dev.ritsem.coordinator.group.GroupType;
+import dev.ritsem.coordinator.group.MemberIntervals;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntSupplier;
 
@@ -19,6 +22,7 @@ public final class MemberTimers {
    */
   public static final int INTERVALS_WITHOUT_CONNECTION = 3;
 
+  private final GroupType type;
   private final String prefix;
   private final IntSupplier sessionTimeoutMs;
   private final IntSupplier heartbeatIntervalMs;
@@ -32,9 +36,19 @@ public final class MemberTimers {
    */
   public MemberTimers(
       GroupType type, IntSupplier sessionTimeoutMs, IntSupplier heartbeatIntervalMs) {
+    this.type = type;
     this.prefix = prefix(type);
     this.sessionTimeoutMs = sessionTimeoutMs;
     this.heartbeatIntervalMs = heartbeatIntervalMs;
+  }
+
+  /** Timers with the intervals of a group's configs. */
+  public static MemberTimers of(GroupType type, GroupContext group) {
+    MemberIntervals intervals = Objects.requireNonNull(type.intervals());
+    return new MemberTimers(
+        type,
+        () -> group.number(intervals.sessionTimeout()),
+        () -> group.number(intervals.heartbeatInterval()));
   }
 
   /** The first part of the names of all timers of a group. */
@@ -45,6 +59,10 @@ public final class MemberTimers {
   /** The current heartbeat interval of a stable group. */
   public int heartbeatIntervalMs() {
     return heartbeatIntervalMs.getAsInt();
+  }
+
+  GroupType type() {
+    return type;
   }
 
   String prefix() {

@@ -4,7 +4,6 @@ import dev.ritsem.coordinator.StateMachineOutput;
 import dev.ritsem.coordinator.group.CommitterIdentity;
 import dev.ritsem.coordinator.group.GroupListing;
 import dev.ritsem.coordinator.group.GroupProtocol;
-import dev.ritsem.coordinator.group.GroupType;
 import dev.ritsem.coordinator.group.MemberDisconnected;
 import dev.ritsem.coordinator.group.PartitionCommitValidator;
 import dev.ritsem.coordinator.group.record.GroupEvent;
@@ -28,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 public abstract class ModernGroup<M extends ModernMember, S extends ModernGroupState<M, S>>
     implements GroupProtocol {
   protected abstract ModernGroupCore<M, S> core();
+
+  /** The protocol's name in Kafka's error messages. */
+  protected String protocolName() {
+    return core().type().text();
+  }
 
   /** Removes a member that left or whose time is over. */
   protected abstract void remove(M member, long nowMs, StateMachineOutput<GroupEvent> output);
@@ -153,8 +157,7 @@ public abstract class ModernGroup<M extends ModernMember, S extends ModernGroupS
       throw new WireException(
           ErrorCode.UNSUPPORTED_VERSION,
           "OffsetCommit version 9 or above must be used by members using the %s group protocol"
-              .formatted(
-                  core().type().equals(GroupType.CONSUMER) ? "modern" : core().type().text()));
+              .formatted(protocolName()));
     }
     if (epoch == member.epoch()) {
       return PartitionCommitValidator.OPEN;

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param <S> its logged state
  */
 public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGroupState<M, S>> {
-  private final GroupType type;
   private final String groupId;
   private final MemberTimers timers;
   private final HeartbeatIntervals intervals = new HeartbeatIntervals();
@@ -27,15 +26,14 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
   /**
    * @param none the state of a group without records
    */
-  protected ModernGroupCore(GroupType type, String groupId, S none, MemberTimers timers) {
-    this.type = type;
+  protected ModernGroupCore(String groupId, S none, MemberTimers timers) {
     this.groupId = groupId;
     this.state = none;
     this.timers = timers;
   }
 
   public GroupType type() {
-    return type;
+    return timers.type();
   }
 
   public String groupId() {
@@ -104,7 +102,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
       throw new WireException(
           ErrorCode.GROUP_MAX_SIZE_REACHED,
           "The %s group has reached its maximum capacity of %d members."
-              .formatted(type.text(), sizeMax));
+              .formatted(type().text(), sizeMax));
     }
   }
 
@@ -138,7 +136,7 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
           ErrorCode.FENCED_MEMBER_EPOCH,
           "The %s group member has a %s member epoch (%d) than the one known by the group coordinator (%d). The member must abandon all its partitions and rejoin."
               .formatted(
-                  type.text(),
+                  type().text(),
                   epoch > member.epoch() ? "greater" : "smaller",
                   epoch,
                   member.epoch()));

@@ -59,7 +59,7 @@ final class ClassicGroupRecords {
   }
 
   private static ClassicGroupMetadata decodeValue(String group, ByteBuffer value) {
-    int version = GroupRecordFormat.version(value, FIRST_FLEXIBLE);
+    int version = RecordSchema.version(value, FIRST_FLEXIBLE);
     FieldReader in = new FieldReader(value, version >= FIRST_FLEXIBLE);
     String protocolType = in.string();
     int generation = in.int32();

@@ -14,12 +14,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The formats of the records of the consumer protocol. */
-final class ConsumerGroupRecords {
+public final class ConsumerGroupRecords {
   private static final int METADATA_HASH_TAG = 0;
   private static final int CLASSIC_MEMBER_TAG = 0;
   private static final int ASSIGNMENT_TIMESTAMP_TAG = 0;
 
-  static final List<RecordSchema<?>> SCHEMAS =
+  public static final List<RecordSchema<?>> SCHEMAS =
       List.of(
           new RecordSchema<>(
               RecordType.CONSUMER_GROUP_METADATA,

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,17 +20,17 @@ import org.jspecify.annotations.Nullable;
  * types.
  */
 public final class GroupRecordFormat implements CoordinatorEventFormat<GroupEvent> {
-  private static final List<RecordSchema<?>> SCHEMAS =
-      Stream.of(
-              ConsumerGroupRecords.SCHEMAS, ShareGroupRecords.SCHEMAS, StreamsGroupRecords.SCHEMAS)
-          .<RecordSchema<?>>flatMap(List::stream)
-          .toList();
+  private final Map<RecordType, RecordSchema<?>> byType;
+  private final Map<Class<?>, RecordSchema<?>> byEvent;
 
-  private static final Map<RecordType, RecordSchema<?>> BY_TYPE =
-      SCHEMAS.stream().collect(Collectors.toMap(RecordSchema::type, schema -> schema));
-
-  private static final Map<Class<?>, RecordSchema<?>> BY_EVENT =
-      SCHEMAS.stream().collect(Collectors.toMap(RecordSchema::event, schema -> schema));
+  /**
+   * @param schemas of all events but those of offsets and classic groups
+   */
+  public GroupRecordFormat(List<RecordSchema<?>> schemas) {
+    this.byType = schemas.stream().collect(Collectors.toMap(RecordSchema::type, schema -> schema));
+    this.byEvent =
+        schemas.stream().collect(Collectors.toMap(RecordSchema::event, schema -> schema));
+  }
 
   @Override
   public String entityId(GroupEvent event) {
@@ -74,25 +73,11 @@ public final class GroupRecordFormat implements CoordinatorEventFormat<GroupEven
     return switch (type) {
       case LEGACY_OFFSET_COMMIT, OFFSET_COMMIT -> OffsetRecords.decode(in, value);
       case CLASSIC_GROUP_METADATA -> ClassicGroupRecords.decode(in, value);
-      default -> Objects.requireNonNull(BY_TYPE.get(type)).decode(in, value);
+      default -> Objects.requireNonNull(byType.get(type)).decode(in, value);
     };
   }
 
-  private static RecordSchema<?> schema(GroupEvent event) {
-    return Objects.requireNonNull(BY_EVENT.get(event.getClass()));
-  }
-
-  /**
-   * Reads the version at the start of a value.
-   *
-   * @throws IllegalArgumentException if it is not between 0 and the newest
-   */
-  static int version(ByteBuffer value, int newest) {
-    int version = value.getShort();
-    if (version < 0 || version > newest) {
-      throw new IllegalArgumentException(
-          "version " + version + " of a group's record is not known; the newest is " + newest);
-    }
-    return version;
+  private RecordSchema<?> schema(GroupEvent event) {
+    return Objects.requireNonNull(byEvent.get(event.getClass()));
   }
 }

@@ -58,7 +58,7 @@ final class OffsetRecords {
   }
 
   private static CommittedOffset decodeValue(ByteBuffer value) {
-    int version = GroupRecordFormat.version(value, FIRST_FLEXIBLE);
+    int version = RecordSchema.version(value, FIRST_FLEXIBLE);
     FieldReader in = new FieldReader(value, version >= FIRST_FLEXIBLE);
     long offset = in.int64();
     int leaderEpoch =

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param write writes the value after its version
  * @param read reads the value after its version
  */
-record RecordSchema<E extends GroupEvent>(
+public record RecordSchema<E extends GroupEvent>(
     RecordType type,
     Class<E> event,
     @Nullable Function<E, String> part,
@@ -61,7 +61,21 @@ record RecordSchema<E extends GroupEvent>(
     if (value == null) {
       return new RecordRemoved(group, type, keyPart);
     }
-    GroupRecordFormat.version(value, VERSION);
+    version(value, VERSION);
     return read.read(group, keyPart == null ? "" : keyPart, new FieldReader(value, true));
+  }
+
+  /**
+   * Reads the version at the start of a value.
+   *
+   * @throws IllegalArgumentException if it is not between 0 and the newest
+   */
+  static int version(ByteBuffer value, int newest) {
+    int version = value.getShort();
+    if (version < 0 || version > newest) {
+      throw new IllegalArgumentException(
+          "version " + version + " of a group's record is not known; the newest is " + newest);
+    }
+    return version;
   }
 }

@@ -18,13 +18,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The formats of the records of share groups. */
-final class ShareGroupRecords {
+public final class ShareGroupRecords {
   private static final int ASSIGNMENT_TIMESTAMP_TAG = 0;
 
   /** Members take their targets at once, so that the reconciliation state is always "stable". */
   private static final int STABLE = 0;
 
-  static final List<RecordSchema<?>> SCHEMAS =
+  public static final List<RecordSchema<?>> SCHEMAS =
       List.of(
           new RecordSchema<>(
               RecordType.SHARE_GROUP_METADATA,

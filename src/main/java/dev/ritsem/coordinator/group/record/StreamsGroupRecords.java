@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The formats of the records of streams groups. */
-final class StreamsGroupRecords {
+public final class StreamsGroupRecords {
   private static final int VALIDATED_TOPOLOGY_TAG = 0;
   private static final int ASSIGNMENT_CONFIGS_TAG = 1;
   private static final int ASSIGNMENT_TIMESTAMP_TAG = 0;
@@ -34,7 +34,7 @@ final class StreamsGroupRecords {
   private static final int NO_STRUCTURE = -1;
   private static final int UNSIGNED_SHORT = 0xFFFF;
 
-  static final List<RecordSchema<?>> SCHEMAS =
+  public static final List<RecordSchema<?>> SCHEMAS =
       List.of(
           new RecordSchema<>(
               RecordType.STREAMS_GROUP_METADATA,

@@ -1,16 +1,21 @@
 package dev.ritsem.coordinator.group.share;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.AdditionalGroupType;
+import dev.ritsem.coordinator.group.AdditionalProtocol;
 import dev.ritsem.coordinator.group.CommitterIdentity;
+import dev.ritsem.coordinator.group.GroupContext;
 import dev.ritsem.coordinator.group.GroupListing;
 import dev.ritsem.coordinator.group.GroupRequest;
+import dev.ritsem.coordinator.group.GroupType;
 import dev.ritsem.coordinator.group.MemberDisconnected;
 import dev.ritsem.coordinator.group.PartitionCommitValidator;
+import dev.ritsem.coordinator.group.ShareGroupSettings;
 import dev.ritsem.coordinator.group.modern.MemberTimers;
 import dev.ritsem.coordinator.group.modern.ModernGroup;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.ShareGroupEvent;
+import dev.ritsem.coordinator.group.record.ShareGroupEvent.ShareGroupMetadata;
+import dev.ritsem.coordinator.group.record.ShareGroupRecords;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.DeleteShareStates;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.DescribeShareGroup;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.ListShareState;
@@ -21,7 +26,7 @@ import dev.ritsem.coordinator.group.share.ShareGroupRequest.ShareStateInitialize
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
-import java.util.function.IntSupplier;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,20 +37,32 @@ import org.jspecify.annotations.Nullable;
  * <p>This class handles the requests of other parts; {@link ShareHeartbeats} those of members.
  */
 public final class ShareGroup extends ModernGroup<ShareMember, ShareGroupState>
-    implements AdditionalGroupType {
+    implements AdditionalProtocol {
+  /** Share groups. */
+  public static final GroupType TYPE =
+      new GroupType(
+          "share",
+          ShareGroupSettings.ALL,
+          ShareGroupSettings.CONFIGS,
+          ShareGroupSettings.INTERVALS,
+          List.of("Empty", "Stable", "Dead"),
+          ShareGroupRecords.SCHEMAS,
+          event -> event instanceof ShareGroupMetadata,
+          ShareGroup::new);
+
   private final ShareGroupCore core;
   private final SharePartitionStates states;
   private final ShareHeartbeats heartbeats;
 
-  /**
-   * @param sizeMax maximum number of members
-   * @param assignmentIntervalMs the current minimum time between two assignments
-   */
-  public ShareGroup(
-      String groupId, int sizeMax, MemberTimers timers, IntSupplier assignmentIntervalMs) {
-    this.core = new ShareGroupCore(groupId, timers);
+  private ShareGroup(GroupContext group) {
+    this.core = new ShareGroupCore(group.groupId(), MemberTimers.of(TYPE, group));
     this.states = new SharePartitionStates(core);
-    this.heartbeats = new ShareHeartbeats(core, states, sizeMax, assignmentIntervalMs);
+    this.heartbeats =
+        new ShareHeartbeats(
+            core,
+            states,
+            group.value(ShareGroupSettings.MAX_SIZE),
+            () -> group.number(ShareGroupSettings.GROUP_ASSIGNMENT_INTERVAL));
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.ritsem.coordinator.group.share;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.GroupType;
 import dev.ritsem.coordinator.group.TopicsHash;
 import dev.ritsem.coordinator.group.modern.MemberTimers;
 import dev.ritsem.coordinator.group.modern.ModernGroupCore;
@@ -30,7 +29,7 @@ final class ShareGroupCore extends ModernGroupCore<ShareMember, ShareGroupState>
   private ClusterImage image = ClusterImage.EMPTY;
 
   ShareGroupCore(String groupId, MemberTimers timers) {
-    super(GroupType.SHARE, groupId, ShareGroupState.NONE, timers);
+    super(groupId, ShareGroupState.NONE, timers);
   }
 
   TopicsImage topics() {

@@ -1,11 +1,14 @@
 package dev.ritsem.coordinator.group.streams;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.AdditionalGroupType;
+import dev.ritsem.coordinator.group.AdditionalProtocol;
+import dev.ritsem.coordinator.group.GroupContext;
 import dev.ritsem.coordinator.group.GroupProtocol;
 import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.GroupType;
 import dev.ritsem.coordinator.group.MemberDisconnected;
+import dev.ritsem.coordinator.group.StreamsGroupSettings;
+import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.coordinator.group.classic.JoinGroup;
 import dev.ritsem.coordinator.group.classic.ReleaseHeartbeat;
 import dev.ritsem.coordinator.group.modern.MemberTimers;
@@ -13,6 +16,8 @@ import dev.ritsem.coordinator.group.modern.ModernGroup;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.RecordType;
 import dev.ritsem.coordinator.group.record.StreamsGroupEvent;
+import dev.ritsem.coordinator.group.record.StreamsGroupEvent.StreamsGroupMetadata;
+import dev.ritsem.coordinator.group.record.StreamsGroupRecords;
 import dev.ritsem.coordinator.group.record.StreamsTopology;
 import dev.ritsem.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.coordinator.group.record.TaskId;
@@ -21,8 +26,8 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,21 +42,32 @@ import org.jspecify.annotations.Nullable;
  * {@link StreamsGroupCore} has the common operations.
  */
 public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupState>
-    implements AdditionalGroupType {
+    implements AdditionalProtocol {
+  /** Streams groups. */
+  public static final GroupType TYPE =
+      new GroupType(
+          "streams",
+          StreamsGroupSettings.ALL,
+          StreamsGroupSettings.CONFIGS,
+          StreamsGroupSettings.INTERVALS,
+          List.of("Empty", "NotReady", "Assigning", "Reconciling", "Stable", "Dead"),
+          StreamsGroupRecords.SCHEMAS,
+          event -> event instanceof StreamsGroupMetadata,
+          StreamsGroup::new);
+
   /** The prefix of all timer names. */
-  static final String TIMERS = MemberTimers.prefix(GroupType.STREAMS);
+  static final String TIMERS = MemberTimers.prefix(TYPE);
 
   private final StreamsGroupCore core;
   private final StreamsHeartbeats heartbeats;
 
-  /**
-   * @param options current options of this group, which may have its own configs
-   * @param maxSize maximum number of members
-   */
-  public StreamsGroup(
-      String groupId, Supplier<StreamsGroupOptions> options, int maxSize, MemberTimers timers) {
-    this.core = new StreamsGroupCore(groupId, options, timers);
-    this.heartbeats = new StreamsHeartbeats(core, maxSize);
+  private StreamsGroup(GroupContext group) {
+    this.core =
+        new StreamsGroupCore(
+            group.groupId(),
+            () -> StreamsGroupSettings.options(group),
+            MemberTimers.of(TYPE, group));
+    this.heartbeats = new StreamsHeartbeats(core, group.value(StreamsGroupSettings.MAX_SIZE));
   }
 
   @Override
@@ -74,7 +90,7 @@ public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupS
   public void replace(
       GroupRequest request, GroupProtocol other, StateMachineOutput<GroupEvent> output) {
     boolean joins = request instanceof StreamsHeartbeat heartbeat && heartbeat.joins();
-    if (!joins || other.hasMembers() || !other.listing().type().equals(GroupType.CLASSIC)) {
+    if (!joins || other.hasMembers() || !other.listing().type().equals(ClassicGroup.TYPE)) {
       throw notAStreamsGroup();
     }
     if (other.isPresent()) {

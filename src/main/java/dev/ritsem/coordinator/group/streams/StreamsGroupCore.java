@@ -1,7 +1,6 @@
 package dev.ritsem.coordinator.group.streams;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.GroupType;
 import dev.ritsem.coordinator.group.TopicsHash;
 import dev.ritsem.coordinator.group.modern.MemberTimers;
 import dev.ritsem.coordinator.group.modern.ModernGroupCore;
@@ -59,7 +58,7 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
   private long joinedMs;
 
   StreamsGroupCore(String groupId, Supplier<StreamsGroupOptions> options, MemberTimers timers) {
-    super(GroupType.STREAMS, groupId, StreamsGroupState.NONE, timers);
+    super(groupId, StreamsGroupState.NONE, timers);
     this.options = options;
   }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.coordinator.Answer;
 import dev.ritsem.coordinator.group.GroupListing;
-import dev.ritsem.coordinator.group.GroupType;
 import dev.ritsem.coordinator.group.classic.ClassicGroupDescription.Member;
 import dev.ritsem.model.ErrorCode;
 import java.util.List;
@@ -62,7 +61,7 @@ class DescribeTest {
     group.stable(join().type("connect"));
 
     assertThat(group.group().listing())
-        .isEqualTo(new GroupListing("g", "connect", "Stable", GroupType.CLASSIC));
+        .isEqualTo(new GroupListing("g", "connect", "Stable", ClassicGroup.TYPE));
   }
 
   @Test

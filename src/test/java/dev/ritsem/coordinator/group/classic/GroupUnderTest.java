@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.coordinator.Answer;
 import dev.ritsem.coordinator.StateMachineDriver;
 import dev.ritsem.coordinator.group.GroupRequest;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.MemberDisconnected;
 import dev.ritsem.coordinator.group.classic.ClassicGroupDriver.Decision;
 import dev.ritsem.coordinator.group.record.Bytes;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.coordinator.group.record.GroupRecordFormat;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.testing.Seeds;
@@ -46,7 +46,7 @@ final class GroupUnderTest {
         new StateMachineDriver<>(
             GROUP,
             entityId -> new ClassicGroupDriver(new ClassicGroup(entityId, settings, ids)),
-            new GroupRecordFormat());
+            GroupTypes.RECORDS);
   }
 
   static ClassicProtocol protocol(String name, String metadata) {

@@ -5,12 +5,11 @@ import dev.ritsem.coordinator.StateMachineDriver;
 import dev.ritsem.coordinator.group.ConsumerGroupSettings;
 import dev.ritsem.coordinator.group.ConsumerGroupSettings.MigrationPolicy;
 import dev.ritsem.coordinator.group.GroupRequest;
-import dev.ritsem.coordinator.group.GroupType;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.classic.ClassicGroupSettings;
 import dev.ritsem.coordinator.group.modern.MemberTimers;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
 import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.coordinator.group.record.GroupRecordFormat;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionsCreated;
@@ -63,11 +62,11 @@ final class ConsumerGroupDriver {
                         group,
                         settings,
                         new ClassicGroupSettings(0, 6_000, 1_800_000, MAX_SIZE),
-                        new MemberTimers(GroupType.CONSUMER, () -> SESSION_MS, () -> HEARTBEAT_MS),
+                        new MemberTimers(ConsumerGroup.TYPE, () -> SESSION_MS, () -> HEARTBEAT_MS),
                         ids,
                         classic,
                         patterns)),
-            new GroupRecordFormat());
+            GroupTypes.RECORDS);
   }
 
   ConsumerGroup group() {

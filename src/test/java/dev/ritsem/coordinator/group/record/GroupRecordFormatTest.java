@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.coordinator.EventFormatContract;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
 import dev.ritsem.coordinator.group.record.ClassicGroupEvent.ClassicGroupRemoved;
 import dev.ritsem.coordinator.group.record.ClassicGroupEvent.Member;
@@ -44,10 +45,10 @@ class GroupRecordFormatTest extends EventFormatContract<GroupEvent> {
   private static final TopicId TOPIC = new TopicId(0x0102030405060708L, 0x1112131415161718L);
   private static final TopicId OTHER = new TopicId(0x0202030405060708L, 0x2122232425262728L);
   private static final long TIME_MS = 1_700_000_000_000L;
-  private final GroupRecordFormat format = new GroupRecordFormat();
+  private final GroupRecordFormat format = GroupTypes.RECORDS;
 
   GroupRecordFormatTest() {
-    super(new GroupRecordFormat(), "group-records-kafka-4.4.0.txt");
+    super(GroupTypes.RECORDS, "group-records-kafka-4.4.0.txt");
   }
 
   @Override

@@ -8,11 +8,11 @@ import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.GroupSettings;
 import dev.ritsem.coordinator.group.GroupStateMachine;
 import dev.ritsem.coordinator.group.GroupStateMachineFactory;
+import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
 import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.record.AssignedTasks;
 import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.coordinator.group.record.GroupRecordFormat;
 import dev.ritsem.coordinator.group.record.StreamsGroupEvent.Endpoint;
 import dev.ritsem.coordinator.group.record.StreamsTopology;
 import dev.ritsem.coordinator.group.record.StreamsTopology.InternalTopic;
@@ -76,7 +76,7 @@ final class StreamsGroupDriver {
                 new GroupMeters(new Metrics()),
                 () -> DeliveryExaminer.NONE,
                 (group, patterns, rights) -> {}),
-            new GroupRecordFormat());
+            GroupTypes.RECORDS);
     log.topics(image);
   }
 

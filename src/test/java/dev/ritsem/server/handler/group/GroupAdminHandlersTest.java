@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.ritsem.coordinator.group.GroupListing;
-import dev.ritsem.coordinator.group.GroupType;
+import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.coordinator.group.classic.ClassicGroupDescription;
 import dev.ritsem.coordinator.group.classic.DescribeClassicGroup;
+import dev.ritsem.coordinator.group.consumer.ConsumerGroup;
 import dev.ritsem.coordinator.group.consumer.ConsumerGroupState;
 import dev.ritsem.coordinator.group.consumer.DescribeConsumerGroup;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
@@ -74,7 +75,7 @@ class GroupAdminHandlersTest {
   @ParameterizedTest
   @MethodSource("listVersions")
   void listsGroupsWithTheFieldsOfEachVersion(short version) {
-    groups.collected(List.of(new GroupListing("g", "consumer", "Stable", GroupType.CLASSIC)));
+    groups.collected(List.of(new GroupListing("g", "consumer", "Stable", ClassicGroup.TYPE)));
 
     ListGroupsResponseData response = list(version, new ListGroupsRequestData());
 
@@ -92,9 +93,9 @@ class GroupAdminHandlersTest {
   void listsGroupsByStateAndTypeInAnyCase() {
     groups.collected(
         List.of(
-            new GroupListing("a", "consumer", "Stable", GroupType.CLASSIC),
-            new GroupListing("b", "consumer", "Stable", GroupType.CONSUMER),
-            new GroupListing("c", "consumer", "Empty", GroupType.CONSUMER)));
+            new GroupListing("a", "consumer", "Stable", ClassicGroup.TYPE),
+            new GroupListing("b", "consumer", "Stable", ConsumerGroup.TYPE),
+            new GroupListing("c", "consumer", "Empty", ConsumerGroup.TYPE)));
 
     assertThat(ids(list((short) 5, new ListGroupsRequestData().setStatesFilter(List.of("STABLE")))))
         .containsExactly("a", "b");

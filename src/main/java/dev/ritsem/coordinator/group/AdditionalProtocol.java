@@ -1,17 +1,13 @@
 package dev.ritsem.coordinator.group;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.classic.JoinGroup;
 import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.WireException;
 
 /**
- * A group type besides classic and consumer groups: share groups, streams groups. A {@link
- * GroupStateMachine} has one object of each type, and at most one of them is present. A new type is
- * created in {@link GroupStateMachineFactory}; its events have a format in {@code record}.
+ * The protocol of a type besides classic and consumer groups: share groups, streams groups. Each
+ * group has one of each type, and at most one of them is present.
  */
-public interface AdditionalGroupType extends GroupProtocol {
+public interface AdditionalProtocol extends GroupProtocol {
   /** Whether the request is one of this group type. */
   boolean handles(GroupRequest request);
 
@@ -23,7 +19,7 @@ public interface AdditionalGroupType extends GroupProtocol {
    */
   default void replace(
       GroupRequest request, GroupProtocol other, StateMachineOutput<GroupEvent> output) {
-    throw new WireException(ErrorCode.GROUP_ID_NOT_FOUND, "The group has another type.");
+    throw request.otherType();
   }
 
   /**
@@ -31,9 +27,6 @@ public interface AdditionalGroupType extends GroupProtocol {
    * group may change to the other type; then it removes the records of this type.
    */
   default void giveWay(GroupRequest request, StateMachineOutput<GroupEvent> output) {
-    throw request instanceof JoinGroup
-        ? new WireException(
-            ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "The group has no classic members.")
-        : new WireException(ErrorCode.GROUP_ID_NOT_FOUND, "The group has another type.");
+    throw request.otherType();
   }
 }

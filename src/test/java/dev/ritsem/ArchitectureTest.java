@@ -411,7 +411,7 @@ class ArchitectureTest {
       slices().matching("dev.ritsem.metadata.(*)..").should().beFreeOfCycles();
 
   /**
-   * The three exceptions have their entry points in one package with the types that their parts
+   * The two exceptions have their entry points in one package with the types that their parts
    * share.
    */
   @ArchTest
@@ -420,10 +420,7 @@ class ArchitectureTest {
         .matching("dev.ritsem.(**)")
         .should()
         .beFreeOfCycles()
-        .check(
-            all.that(
-                resideOutsideOfPackages(
-                    inside("client"), inside("node"), inside("coordinator.group"))));
+        .check(all.that(resideOutsideOfPackages(inside("client"), inside("node"))));
   }
 
   /** Their types are public for {@code replication.hosting} only. */

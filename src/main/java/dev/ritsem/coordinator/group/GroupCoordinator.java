@@ -3,6 +3,8 @@ package dev.ritsem.coordinator.group;
 import dev.ritsem.coordinator.Coordinators;
 import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeat;
 import dev.ritsem.coordinator.group.consumer.TopicPatterns;
+import dev.ritsem.coordinator.group.type.GroupListing;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -4,6 +4,7 @@ import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.OffsetEvent.OffsetCommitted;
 import dev.ritsem.coordinator.group.record.OffsetEvent.OffsetRemoved;
+import dev.ritsem.coordinator.group.type.GroupType;
 import dev.ritsem.metrics.Meter;
 import dev.ritsem.metrics.MetricName;
 import dev.ritsem.metrics.Metrics;

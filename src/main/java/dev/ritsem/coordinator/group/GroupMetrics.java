@@ -2,6 +2,8 @@ package dev.ritsem.coordinator.group;
 
 import dev.ritsem.coordinator.Coordinators;
 import dev.ritsem.coordinator.group.classic.ClassicGroup;
+import dev.ritsem.coordinator.group.type.GroupRequest;
+import dev.ritsem.coordinator.group.type.GroupType;
 import dev.ritsem.log.LogView;
 import dev.ritsem.metrics.MetricName;
 import dev.ritsem.metrics.MetricTable;

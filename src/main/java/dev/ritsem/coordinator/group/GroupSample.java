@@ -1,5 +1,6 @@
 package dev.ritsem.coordinator.group;
 
+import dev.ritsem.coordinator.group.type.GroupListing;
 import dev.ritsem.model.TopicPartition;
 import java.util.Map;
 

@@ -7,6 +7,9 @@ import dev.ritsem.coordinator.group.record.GroupRecordFormat;
 import dev.ritsem.coordinator.group.record.RecordSchema;
 import dev.ritsem.coordinator.group.share.ShareGroup;
 import dev.ritsem.coordinator.group.streams.StreamsGroup;
+import dev.ritsem.coordinator.group.type.GroupConfig;
+import dev.ritsem.coordinator.group.type.GroupConfigs;
+import dev.ritsem.coordinator.group.type.GroupType;
 import java.util.List;
 
 /** The types of groups. Settings, configs, records, metrics and groups follow from this list. */

@@ -10,7 +10,7 @@ import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.coordinator.StateMachineFactories;
 import dev.ritsem.coordinator.group.GroupCoordinator;
 import dev.ritsem.coordinator.group.GroupTypes;
-import dev.ritsem.coordinator.group.ShareGroupSettings;
+import dev.ritsem.coordinator.group.share.ShareGroupSettings;
 import dev.ritsem.coordinator.share.ShareCoordinatorMetrics;
 import dev.ritsem.coordinator.share.ShareCoordinatorSettings;
 import dev.ritsem.coordinator.share.SharePartitionKey;

@@ -1,11 +1,11 @@
 package dev.ritsem.server.delivery;
 
-import dev.ritsem.coordinator.group.ConsumerGroupSettings;
-import dev.ritsem.coordinator.group.GroupConfigs;
-import dev.ritsem.coordinator.group.GroupRequest;
-import dev.ritsem.coordinator.group.ShareGroupSettings;
+import dev.ritsem.coordinator.group.consumer.ConsumerGroupSettings;
 import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.offset.ExaminedDelivery;
+import dev.ritsem.coordinator.group.share.ShareGroupSettings;
+import dev.ritsem.coordinator.group.type.GroupConfigs;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.metadata.config.GroupConfigsImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.Clock;

@@ -2,8 +2,8 @@ package dev.ritsem.server.handler;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
-import dev.ritsem.coordinator.group.GroupConfig;
 import dev.ritsem.coordinator.group.GroupTypes;
+import dev.ritsem.coordinator.group.type.GroupConfig;
 import dev.ritsem.log.config.TopicSetting;
 import dev.ritsem.log.config.TopicSetting.Candidate;
 import dev.ritsem.log.config.TopicSettings;

@@ -1,7 +1,7 @@
 package dev.ritsem.server.share;
 
-import dev.ritsem.coordinator.group.GroupConfigs;
-import dev.ritsem.coordinator.group.ShareGroupSettings;
+import dev.ritsem.coordinator.group.share.ShareGroupSettings;
+import dev.ritsem.coordinator.group.type.GroupConfigs;
 import dev.ritsem.metadata.config.GroupConfigsImage;
 import dev.ritsem.metadata.feature.FeaturesImage;
 import dev.ritsem.metadata.image.ClusterImage;

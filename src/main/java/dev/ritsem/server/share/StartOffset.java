@@ -1,6 +1,6 @@
 package dev.ritsem.server.share;
 
-import dev.ritsem.coordinator.group.ShareGroupSettings;
+import dev.ritsem.coordinator.group.share.ShareGroupSettings;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.TimestampAndOffset;
 import java.time.Duration;

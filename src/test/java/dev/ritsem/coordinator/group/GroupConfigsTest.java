@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.config.Settings;
+import dev.ritsem.coordinator.group.consumer.ConsumerGroupSettings;
+import dev.ritsem.coordinator.group.type.GroupConfigs;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.Map;

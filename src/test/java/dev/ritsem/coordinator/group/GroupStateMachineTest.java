@@ -10,6 +10,8 @@ import dev.ritsem.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.coordinator.group.offset.FetchOffsets;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.PartitionOffset;
 import dev.ritsem.coordinator.group.record.ClassicGroupEvent.ClassicGroupRemoved;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.coordinator.group.type.GroupListing;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;

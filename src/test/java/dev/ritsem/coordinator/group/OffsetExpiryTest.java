@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.coordinator.group.record.ClassicGroupEvent.ClassicGroupRemoved;
+import dev.ritsem.coordinator.group.type.CommitValidator;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.model.TopicId;

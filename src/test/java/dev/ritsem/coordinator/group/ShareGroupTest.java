@@ -15,6 +15,7 @@ import dev.ritsem.coordinator.group.share.ShareGroupRequest.ShareHeartbeatResult
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.ShareStateChange;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.ShareStateDeleted;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.ShareStateInitialized;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metrics.Metrics;
 import dev.ritsem.model.ErrorCode;

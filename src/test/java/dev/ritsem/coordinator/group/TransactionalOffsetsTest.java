@@ -4,6 +4,7 @@ import static dev.ritsem.coordinator.group.GroupDriver.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.coordinator.group.offset.FetchOffsets.PartitionOffset;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;

@@ -10,6 +10,8 @@ import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeatResult;
 import dev.ritsem.coordinator.group.record.ClassicGroupEvent.ClassicGroupRemoved;
 import dev.ritsem.coordinator.group.record.GroupEvent.RecordRemoved;
 import dev.ritsem.coordinator.group.record.RecordType;
+import dev.ritsem.coordinator.group.type.GroupListing;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.model.ErrorCode;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.ritsem.server.handler;
 
 import dev.ritsem.coordinator.group.GroupCoordinator;
-import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.GroupStateMachine;
 import dev.ritsem.coordinator.group.consumer.TopicPatterns;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.PatternThread;
 

@@ -1,8 +1,6 @@
 package dev.ritsem.simulation.group;
 
 import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.CommitterIdentity;
-import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.classic.Heartbeat;
 import dev.ritsem.coordinator.group.classic.JoinGroup;
 import dev.ritsem.coordinator.group.classic.JoinGroupResult;
@@ -13,6 +11,8 @@ import dev.ritsem.coordinator.group.classic.SyncGroup;
 import dev.ritsem.coordinator.group.classic.SyncGroupResult;
 import dev.ritsem.coordinator.group.record.Bytes;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.simulation.group.Ticket.Answer;
 import java.util.List;

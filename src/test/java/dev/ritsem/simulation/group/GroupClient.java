@@ -1,10 +1,10 @@
 package dev.ritsem.simulation.group;
 
 import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.CommitterIdentity;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.coordinator.group.offset.FetchOffsets;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.PartitionOffset;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.simulation.group.Ticket.Answer;

@@ -1,10 +1,10 @@
 package dev.ritsem.simulation.group;
 
 import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.CommitterIdentity;
-import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeat;
 import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeatResult;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.simulation.group.Ticket.Answer;

@@ -1,11 +1,11 @@
 package dev.ritsem.coordinator.group.classic;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.CommitValidator;
-import dev.ritsem.coordinator.group.CommitterIdentity;
-import dev.ritsem.coordinator.group.PartitionCommitValidator;
 import dev.ritsem.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
 import dev.ritsem.coordinator.group.record.GroupEvent;
+import dev.ritsem.coordinator.group.type.CommitValidator;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.coordinator.group.type.PartitionCommitValidator;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.ritsem.coordinator.group.classic;
 
 import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.GroupRequest;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 
 /**
  * Describes a group (DescribeGroups has several). Fails with GROUP_ID_NOT_FOUND if the group does

@@ -1,7 +1,7 @@
 package dev.ritsem.coordinator.group.classic;
 
 import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.GroupRequest;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.model.ErrorCode;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.ritsem.coordinator.group.classic;
 
 import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.List;

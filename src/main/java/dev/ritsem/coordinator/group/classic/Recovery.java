@@ -1,7 +1,6 @@
 package dev.ritsem.coordinator.group.classic;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.GroupMigration;
 import dev.ritsem.coordinator.group.record.Bytes;
 import dev.ritsem.coordinator.group.record.ClassicGroupEvent.Member;
 import dev.ritsem.coordinator.group.record.GroupEvent;

@@ -2,8 +2,8 @@ package dev.ritsem.coordinator.group.classic;
 
 import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.MemberDisconnected;
 import dev.ritsem.coordinator.group.record.GroupEvent;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.model.ErrorCode;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.ritsem.coordinator.group.classic;
 
 import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.record.Bytes;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

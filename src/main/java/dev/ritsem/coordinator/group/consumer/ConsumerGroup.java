@@ -1,12 +1,8 @@
 package dev.ritsem.coordinator.group.consumer;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.ClassicSide;
-import dev.ritsem.coordinator.group.ConsumerGroupSettings;
-import dev.ritsem.coordinator.group.GroupRequest;
-import dev.ritsem.coordinator.group.GroupType;
-import dev.ritsem.coordinator.group.MemberDisconnected;
 import dev.ritsem.coordinator.group.classic.ClassicGroupSettings;
+import dev.ritsem.coordinator.group.classic.ClassicSide;
 import dev.ritsem.coordinator.group.classic.Heartbeat;
 import dev.ritsem.coordinator.group.classic.JoinGroup;
 import dev.ritsem.coordinator.group.classic.LeaveGroup;
@@ -21,6 +17,9 @@ import dev.ritsem.coordinator.group.record.ConsumerGroupRecords;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.GroupEvent.RecordRemoved;
 import dev.ritsem.coordinator.group.record.RecordType;
+import dev.ritsem.coordinator.group.type.GroupRequest;
+import dev.ritsem.coordinator.group.type.GroupType;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;

@@ -1,8 +1,8 @@
 package dev.ritsem.coordinator.group.consumer;
 
 import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 
 /**
  * Describes a group (ConsumerGroupDescribe, KIP-848). Fails with GROUP_ID_NOT_FOUND if the group

@@ -1,6 +1,6 @@
 package dev.ritsem.coordinator.group.consumer;
 
-import dev.ritsem.coordinator.group.TopicsHash;
+import dev.ritsem.coordinator.group.modern.TopicsHash;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupRegularExpression;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;

@@ -2,7 +2,6 @@ package dev.ritsem.coordinator.group.consumer;
 
 import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.ConsumerGroupSettings;
 import dev.ritsem.coordinator.group.consumer.OwnedPartitionsReport.Occasion;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMemberMetadata;
 import dev.ritsem.coordinator.group.record.GroupEvent;

@@ -1,10 +1,9 @@
 package dev.ritsem.coordinator.group.consumer;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.ClassicSide;
-import dev.ritsem.coordinator.group.ConsumerGroupSettings;
-import dev.ritsem.coordinator.group.GroupMigration;
+import dev.ritsem.coordinator.group.classic.ClassicSide;
 import dev.ritsem.coordinator.group.classic.ConsumerProtocol;
+import dev.ritsem.coordinator.group.classic.GroupMigration;
 import dev.ritsem.coordinator.group.record.Bytes;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ClassicMemberMetadata;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;

@@ -1,6 +1,6 @@
 package dev.ritsem.coordinator.group.consumer;
 
-import dev.ritsem.coordinator.group.GroupRequest;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;

@@ -1,10 +1,10 @@
 package dev.ritsem.coordinator.group.modern;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.GroupContext;
-import dev.ritsem.coordinator.group.GroupType;
-import dev.ritsem.coordinator.group.MemberIntervals;
 import dev.ritsem.coordinator.group.record.GroupEvent;
+import dev.ritsem.coordinator.group.type.GroupContext;
+import dev.ritsem.coordinator.group.type.GroupType;
+import dev.ritsem.coordinator.group.type.MemberIntervals;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Objects;

@@ -1,12 +1,12 @@
 package dev.ritsem.coordinator.group.modern;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.CommitterIdentity;
-import dev.ritsem.coordinator.group.GroupListing;
-import dev.ritsem.coordinator.group.GroupProtocol;
-import dev.ritsem.coordinator.group.MemberDisconnected;
-import dev.ritsem.coordinator.group.PartitionCommitValidator;
 import dev.ritsem.coordinator.group.record.GroupEvent;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.coordinator.group.type.GroupListing;
+import dev.ritsem.coordinator.group.type.GroupProtocol;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
+import dev.ritsem.coordinator.group.type.PartitionCommitValidator;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.Objects;

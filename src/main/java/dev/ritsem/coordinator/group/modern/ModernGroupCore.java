@@ -1,11 +1,10 @@
 package dev.ritsem.coordinator.group.modern;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.GroupType;
-import dev.ritsem.coordinator.group.HeartbeatIntervals;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.GroupEvent.RecordRemoved;
 import dev.ritsem.coordinator.group.record.RecordType;
+import dev.ritsem.coordinator.group.type.GroupType;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import org.jspecify.annotations.Nullable;

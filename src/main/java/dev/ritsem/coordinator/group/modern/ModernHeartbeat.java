@@ -1,6 +1,6 @@
 package dev.ritsem.coordinator.group.modern;
 
-import dev.ritsem.coordinator.group.GroupRequest;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.ritsem.coordinator.group.offset;
 
 import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.CommitterIdentity;
-import dev.ritsem.coordinator.group.GroupRequest;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.model.TopicId;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A commit of offsets, by itself (OffsetCommit) or in a transaction (TxnOffsetCommit). The response
  * has one error per partition, in the order of the request. The whole commit fails if the
  * committer's identity is not valid: see {@link
- * dev.ritsem.coordinator.group.CommitValidator#checkCommit}. An unknown group gives
+ * dev.ritsem.coordinator.group.type.CommitValidator#checkCommit}. An unknown group gives
  * GROUP_ID_NOT_FOUND, before version 9 ILLEGAL_GENERATION.
  *
  * @param retentionMs retention of the offsets; {@link #BROKERS_RETENTION} from version 5 on

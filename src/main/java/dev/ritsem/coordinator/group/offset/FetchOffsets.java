@@ -1,7 +1,7 @@
 package dev.ritsem.coordinator.group.offset;
 
 import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.GroupRequest;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import java.util.List;
@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches a group's committed offsets (OffsetFetch). Fails as {@link
- * dev.ritsem.coordinator.group.CommitValidator#checkFetch} does; an unknown group has no offsets.
+ * dev.ritsem.coordinator.group.type.CommitValidator#checkFetch} does; an unknown group has no
+ * offsets.
  *
  * @param memberId null if the request has none
  * @param memberEpoch -1 if the request has none

@@ -1,10 +1,6 @@
 package dev.ritsem.coordinator.group.offset;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.CommitValidator;
-import dev.ritsem.coordinator.group.CommitterIdentity;
-import dev.ritsem.coordinator.group.OffsetSettings;
-import dev.ritsem.coordinator.group.PartitionCommitValidator;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.PartitionOffset;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.TopicOffsets;
 import dev.ritsem.coordinator.group.offset.OffsetsState.Entry;
@@ -13,6 +9,9 @@ import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.OffsetEvent;
 import dev.ritsem.coordinator.group.record.OffsetEvent.OffsetCommitted;
 import dev.ritsem.coordinator.group.record.OffsetEvent.OffsetRemoved;
+import dev.ritsem.coordinator.group.type.CommitValidator;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.coordinator.group.type.PartitionCommitValidator;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;

@@ -1,11 +1,10 @@
 package dev.ritsem.coordinator.group.offset;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.CommitValidator;
-import dev.ritsem.coordinator.group.OffsetSettings;
 import dev.ritsem.coordinator.group.offset.OffsetsState.Entry;
 import dev.ritsem.coordinator.group.record.CommittedOffset;
 import dev.ritsem.coordinator.group.record.GroupEvent;
+import dev.ritsem.coordinator.group.type.CommitValidator;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.TopicId;

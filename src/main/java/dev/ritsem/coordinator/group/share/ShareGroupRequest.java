@@ -1,10 +1,10 @@
 package dev.ritsem.coordinator.group.share;
 
 import dev.ritsem.coordinator.ResponseCallback;
-import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
 import dev.ritsem.coordinator.group.modern.ModernHeartbeat;
 import dev.ritsem.coordinator.group.record.ShareGroupEvent.TopicPartitions;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import java.util.List;

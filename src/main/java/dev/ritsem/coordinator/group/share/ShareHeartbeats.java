@@ -1,7 +1,7 @@
 package dev.ritsem.coordinator.group.share;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.HeartbeatIntervals;
+import dev.ritsem.coordinator.group.modern.HeartbeatIntervals;
 import dev.ritsem.coordinator.group.modern.ModernHeartbeat;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.ShareGroupEvent.ShareGroupCurrentMemberAssignment;

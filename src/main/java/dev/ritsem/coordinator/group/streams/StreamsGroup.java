@@ -1,13 +1,6 @@
 package dev.ritsem.coordinator.group.streams;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.AdditionalProtocol;
-import dev.ritsem.coordinator.group.GroupContext;
-import dev.ritsem.coordinator.group.GroupProtocol;
-import dev.ritsem.coordinator.group.GroupRequest;
-import dev.ritsem.coordinator.group.GroupType;
-import dev.ritsem.coordinator.group.MemberDisconnected;
-import dev.ritsem.coordinator.group.StreamsGroupSettings;
 import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.coordinator.group.classic.JoinGroup;
 import dev.ritsem.coordinator.group.classic.ReleaseHeartbeat;
@@ -21,6 +14,12 @@ import dev.ritsem.coordinator.group.record.StreamsGroupRecords;
 import dev.ritsem.coordinator.group.record.StreamsTopology;
 import dev.ritsem.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.coordinator.group.record.TaskId;
+import dev.ritsem.coordinator.group.type.AdditionalProtocol;
+import dev.ritsem.coordinator.group.type.GroupContext;
+import dev.ritsem.coordinator.group.type.GroupProtocol;
+import dev.ritsem.coordinator.group.type.GroupRequest;
+import dev.ritsem.coordinator.group.type.GroupType;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;

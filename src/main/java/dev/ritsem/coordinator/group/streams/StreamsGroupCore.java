@@ -1,9 +1,9 @@
 package dev.ritsem.coordinator.group.streams;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.TopicsHash;
 import dev.ritsem.coordinator.group.modern.MemberTimers;
 import dev.ritsem.coordinator.group.modern.ModernGroupCore;
+import dev.ritsem.coordinator.group.modern.TopicsHash;
 import dev.ritsem.coordinator.group.record.AssignedTasks;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.RecordType;

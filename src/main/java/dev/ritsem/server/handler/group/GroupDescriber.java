@@ -2,7 +2,7 @@ package dev.ritsem.server.handler.group;
 
 import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.group.GroupCoordinator;
-import dev.ritsem.coordinator.group.GroupRequest;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;

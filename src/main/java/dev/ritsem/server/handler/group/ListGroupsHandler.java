@@ -1,7 +1,7 @@
 package dev.ritsem.server.handler.group;
 
 import dev.ritsem.coordinator.group.GroupCoordinator;
-import dev.ritsem.coordinator.group.GroupListing;
+import dev.ritsem.coordinator.group.type.GroupListing;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;

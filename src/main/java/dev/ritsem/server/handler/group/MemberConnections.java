@@ -1,7 +1,7 @@
 package dev.ritsem.server.handler.group;
 
 import dev.ritsem.coordinator.group.GroupCoordinator;
-import dev.ritsem.coordinator.group.MemberDisconnected;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.server.Connection;
 import java.util.Map;
 import java.util.Objects;

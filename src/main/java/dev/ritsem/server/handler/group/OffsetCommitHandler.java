@@ -1,8 +1,8 @@
 package dev.ritsem.server.handler.group;
 
-import dev.ritsem.coordinator.group.CommitterIdentity;
 import dev.ritsem.coordinator.group.GroupCoordinator;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.ErrorCode;

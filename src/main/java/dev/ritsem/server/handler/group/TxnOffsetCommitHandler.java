@@ -1,9 +1,9 @@
 package dev.ritsem.server.handler.group;
 
 import dev.ritsem.coordinator.CoordinatorTopic;
-import dev.ritsem.coordinator.group.CommitterIdentity;
 import dev.ritsem.coordinator.group.GroupCoordinator;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;

@@ -5,8 +5,8 @@ import static dev.ritsem.coordinator.group.classic.GroupUnderTest.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.ritsem.coordinator.group.CommitValidator;
-import dev.ritsem.coordinator.group.CommitterIdentity;
+import dev.ritsem.coordinator.group.type.CommitValidator;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.List;

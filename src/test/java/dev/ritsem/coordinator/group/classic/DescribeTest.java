@@ -6,8 +6,8 @@ import static dev.ritsem.coordinator.group.classic.GroupUnderTest.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.coordinator.Answer;
-import dev.ritsem.coordinator.group.GroupListing;
 import dev.ritsem.coordinator.group.classic.ClassicGroupDescription.Member;
+import dev.ritsem.coordinator.group.type.GroupListing;
 import dev.ritsem.model.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;

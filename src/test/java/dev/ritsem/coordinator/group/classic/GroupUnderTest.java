@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.coordinator.Answer;
 import dev.ritsem.coordinator.StateMachineDriver;
-import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.GroupTypes;
-import dev.ritsem.coordinator.group.MemberDisconnected;
 import dev.ritsem.coordinator.group.classic.ClassicGroupDriver.Decision;
 import dev.ritsem.coordinator.group.record.Bytes;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
 import dev.ritsem.coordinator.group.record.GroupEvent;
+import dev.ritsem.coordinator.group.type.GroupRequest;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.testing.Seeds;

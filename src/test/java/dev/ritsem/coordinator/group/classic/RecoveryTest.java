@@ -7,7 +7,6 @@ import static dev.ritsem.coordinator.group.classic.GroupUnderTest.protocol;
 import static dev.ritsem.coordinator.group.classic.GroupUnderTest.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.coordinator.group.GroupMigration;
 import dev.ritsem.coordinator.group.record.ClassicGroupEvent.ClassicGroupRemoved;
 import dev.ritsem.model.ErrorCode;
 import java.util.List;

@@ -3,8 +3,7 @@ package dev.ritsem.coordinator.group.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.coordinator.Answer;
-import dev.ritsem.coordinator.group.ConsumerGroupSettings.MigrationPolicy;
-import dev.ritsem.coordinator.group.GroupMigration;
+import dev.ritsem.coordinator.group.classic.GroupMigration;
 import dev.ritsem.coordinator.group.classic.Heartbeat;
 import dev.ritsem.coordinator.group.classic.JoinGroup;
 import dev.ritsem.coordinator.group.classic.JoinGroupResult;
@@ -12,6 +11,7 @@ import dev.ritsem.coordinator.group.classic.LeaveGroup;
 import dev.ritsem.coordinator.group.classic.LeaveGroupResult;
 import dev.ritsem.coordinator.group.classic.SyncGroup;
 import dev.ritsem.coordinator.group.classic.SyncGroupResult;
+import dev.ritsem.coordinator.group.consumer.ConsumerGroupSettings.MigrationPolicy;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
 import dev.ritsem.coordinator.group.record.Bytes;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.CommitterIdentity;
-import dev.ritsem.coordinator.group.PartitionCommitValidator;
 import dev.ritsem.coordinator.group.record.GroupEvent;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.coordinator.group.type.PartitionCommitValidator;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;

@@ -2,14 +2,13 @@ package dev.ritsem.coordinator.group.consumer;
 
 import dev.ritsem.coordinator.Answer;
 import dev.ritsem.coordinator.StateMachineDriver;
-import dev.ritsem.coordinator.group.ConsumerGroupSettings;
-import dev.ritsem.coordinator.group.ConsumerGroupSettings.MigrationPolicy;
-import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.classic.ClassicGroupSettings;
+import dev.ritsem.coordinator.group.consumer.ConsumerGroupSettings.MigrationPolicy;
 import dev.ritsem.coordinator.group.modern.MemberTimers;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
 import dev.ritsem.coordinator.group.record.GroupEvent;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionsCreated;

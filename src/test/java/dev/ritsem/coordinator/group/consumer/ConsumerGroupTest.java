@@ -5,11 +5,11 @@ import static dev.ritsem.coordinator.group.consumer.ConsumerGroupDriver.partitio
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.coordinator.Answer;
-import dev.ritsem.coordinator.group.HeartbeatIntervals;
-import dev.ritsem.coordinator.group.MemberDisconnected;
 import dev.ritsem.coordinator.group.classic.ReleaseHeartbeat;
 import dev.ritsem.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
+import dev.ritsem.coordinator.group.modern.HeartbeatIntervals;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.ritsem.coordinator.group.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.coordinator.Answer;
-import dev.ritsem.coordinator.group.GroupRequest;
 import dev.ritsem.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
+import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.PatternThread;
 import java.util.ArrayDeque;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.ritsem.coordinator.Answer;
-import dev.ritsem.coordinator.group.CommitterIdentity;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.coordinator.group.offset.DeleteGroup;
 import dev.ritsem.coordinator.group.record.AssignedTasks;
@@ -16,6 +15,7 @@ import dev.ritsem.coordinator.group.record.StreamsTopology.InternalTopic;
 import dev.ritsem.coordinator.group.streams.StreamsGroupDriver.Beat;
 import dev.ritsem.coordinator.group.streams.StreamsHeartbeatResult.EndpointPartitions;
 import dev.ritsem.coordinator.group.streams.StreamsStatus.Code;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.model.TopicId;

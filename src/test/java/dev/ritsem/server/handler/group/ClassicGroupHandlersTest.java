@@ -3,7 +3,6 @@ package dev.ritsem.server.handler.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.ritsem.coordinator.group.MemberDisconnected;
 import dev.ritsem.coordinator.group.classic.Heartbeat;
 import dev.ritsem.coordinator.group.classic.JoinGroup;
 import dev.ritsem.coordinator.group.classic.JoinGroupResult;
@@ -16,6 +15,7 @@ import dev.ritsem.coordinator.group.classic.SyncGroup;
 import dev.ritsem.coordinator.group.classic.SyncGroupResult;
 import dev.ritsem.coordinator.group.record.Bytes;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ClassicProtocol;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.ClosableConnection;

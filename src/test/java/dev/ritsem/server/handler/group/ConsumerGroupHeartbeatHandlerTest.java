@@ -3,9 +3,9 @@ package dev.ritsem.server.handler.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.ritsem.coordinator.group.MemberDisconnected;
 import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeat;
 import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeatResult;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.protocol.WireIds;

@@ -3,7 +3,6 @@ package dev.ritsem.server.handler.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.ritsem.coordinator.group.GroupListing;
 import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.coordinator.group.classic.ClassicGroupDescription;
 import dev.ritsem.coordinator.group.classic.DescribeClassicGroup;
@@ -19,6 +18,7 @@ import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMetad
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupTargetAssignmentMember;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupTargetAssignmentMetadata;
 import dev.ritsem.coordinator.group.record.GroupEvent;
+import dev.ritsem.coordinator.group.type.GroupListing;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.model.ErrorCode;

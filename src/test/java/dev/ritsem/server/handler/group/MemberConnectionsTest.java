@@ -2,7 +2,7 @@ package dev.ritsem.server.handler.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.coordinator.group.MemberDisconnected;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.server.handler.ClosableConnection;
 import dev.ritsem.server.handler.RecordedGroups;
 import org.junit.jupiter.api.Test;

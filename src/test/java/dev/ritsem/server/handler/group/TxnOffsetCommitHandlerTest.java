@@ -3,8 +3,8 @@ package dev.ritsem.server.handler.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.ritsem.coordinator.group.CommitterIdentity;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.model.ErrorCode;

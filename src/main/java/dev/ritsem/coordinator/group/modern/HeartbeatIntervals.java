@@ -1,4 +1,4 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.modern;
 
 /**
  * The heartbeat intervals of a group's members. Members learn of a change only from the response to

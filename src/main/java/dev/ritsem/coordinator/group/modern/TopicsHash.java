@@ -1,4 +1,4 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.modern;
 
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;

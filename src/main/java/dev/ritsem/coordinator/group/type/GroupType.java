@@ -1,4 +1,4 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.type;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.coordinator.group.record.GroupEvent;

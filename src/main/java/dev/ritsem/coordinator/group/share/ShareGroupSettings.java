@@ -1,8 +1,10 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.share;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.SettingsException;
-import dev.ritsem.coordinator.group.GroupConfig.Range;
+import dev.ritsem.coordinator.group.type.GroupConfig;
+import dev.ritsem.coordinator.group.type.GroupConfig.Range;
+import dev.ritsem.coordinator.group.type.MemberIntervals;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -18,7 +20,7 @@ public final class ShareGroupSettings {
   public static final List<Setting<?>> ALL = Collections.unmodifiableList(DECLARED);
 
   /** All configs of groups. */
-  public static final List<GroupConfig<?>> CONFIGS = Collections.unmodifiableList(DECLARED_CONFIGS);
+  static final List<GroupConfig<?>> CONFIGS = Collections.unmodifiableList(DECLARED_CONFIGS);
 
   public static final String LATEST = "latest";
   public static final String EARLIEST = "earliest";
@@ -44,9 +46,9 @@ public final class ShareGroupSettings {
           .documentation("The assignor of share groups.")
           .addTo(DECLARED);
 
-  public static final MemberIntervals INTERVALS = MemberIntervals.of("share", DECLARED);
+  static final MemberIntervals INTERVALS = MemberIntervals.of("share", DECLARED);
 
-  public static final GroupConfig<Integer> GROUP_ASSIGNMENT_INTERVAL =
+  static final GroupConfig<Integer> GROUP_ASSIGNMENT_INTERVAL =
       MemberIntervals.assignmentInterval("share", DECLARED);
 
   static {

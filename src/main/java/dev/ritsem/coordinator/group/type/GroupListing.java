@@ -1,4 +1,4 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.type;
 
 /**
  * A group in the response to ListGroups.

@@ -1,4 +1,4 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.type;
 
 import dev.ritsem.coordinator.StateMachineOutput;
 import dev.ritsem.coordinator.group.record.GroupEvent;
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A group's membership and assignments in one of the protocols: {@code classic.ClassicGroup},
- * {@code consumer.ConsumerGroup} or an {@link AdditionalProtocol}. A {@link GroupStateMachine} has
- * one of each, and at most one of them is present. Follows the rules of {@link
- * dev.ritsem.coordinator.CoordinatorStateMachine}: not thread-safe, no I/O, and only {@link
- * #replay} changes logged state.
+ * {@code consumer.ConsumerGroup} or an {@link AdditionalProtocol}. A {@link
+ * dev.ritsem.coordinator.group.GroupStateMachine} has one of each, and at most one of them is
+ * present. Follows the rules of {@link dev.ritsem.coordinator.CoordinatorStateMachine}: not
+ * thread-safe, no I/O, and only {@link #replay} changes logged state.
  */
 public interface GroupProtocol extends CommitValidator {
   /** Whether the group exists in this protocol: it has a record or members. */

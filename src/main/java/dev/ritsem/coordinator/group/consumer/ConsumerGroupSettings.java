@@ -1,7 +1,9 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.consumer;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
+import dev.ritsem.coordinator.group.type.GroupConfig;
+import dev.ritsem.coordinator.group.type.MemberIntervals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +52,7 @@ public record ConsumerGroupSettings(
           .addTo(DECLARED);
 
   /** All configs of groups. */
-  public static final List<GroupConfig<?>> CONFIGS =
+  static final List<GroupConfig<?>> CONFIGS =
       List.of(INTERVALS.heartbeatInterval(), INTERVALS.sessionTimeout(), DELIVERY_LIMIT);
 
   /** All settings of the consumer protocol. */

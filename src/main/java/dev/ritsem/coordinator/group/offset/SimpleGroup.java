@@ -1,8 +1,10 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.offset;
 
 import dev.ritsem.coordinator.StateMachineOutput;
-import dev.ritsem.coordinator.group.offset.GroupOffsets;
 import dev.ritsem.coordinator.group.record.GroupEvent;
+import dev.ritsem.coordinator.group.type.CommitValidator;
+import dev.ritsem.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.coordinator.group.type.PartitionCommitValidator;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * partitions, or by tools. It exists as long as it has offsets; their retention starts with the
  * commit.
  */
-final class SimpleGroup implements CommitValidator {
+public final class SimpleGroup implements CommitValidator {
   private final String groupId;
   private final GroupOffsets offsets;
 
-  SimpleGroup(String groupId, GroupOffsets offsets) {
+  public SimpleGroup(String groupId, GroupOffsets offsets) {
     this.groupId = groupId;
     this.offsets = offsets;
   }

@@ -1,4 +1,4 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.offset;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;

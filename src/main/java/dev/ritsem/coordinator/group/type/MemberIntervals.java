@@ -1,7 +1,7 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.type;
 
 import dev.ritsem.config.Setting;
-import dev.ritsem.coordinator.group.GroupConfig.Range;
+import dev.ritsem.coordinator.group.type.GroupConfig.Range;
 import java.util.List;
 
 /**
@@ -16,7 +16,7 @@ public record MemberIntervals(
    *
    * @param brokers gets the broker settings
    */
-  static MemberIntervals of(String type, List<Setting<?>> brokers) {
+  public static MemberIntervals of(String type, List<Setting<?>> brokers) {
     return new MemberIntervals(
         GroupConfig.bounded(
             type,
@@ -39,7 +39,7 @@ public record MemberIntervals(
   }
 
   /** Declares the minimum time between two assignments, which some types have. */
-  static GroupConfig<Integer> assignmentInterval(String type, List<Setting<?>> brokers) {
+  public static GroupConfig<Integer> assignmentInterval(String type, List<Setting<?>> brokers) {
     return GroupConfig.bounded(
         type,
         "assignment.interval.ms",

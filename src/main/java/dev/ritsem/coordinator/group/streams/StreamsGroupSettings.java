@@ -1,7 +1,9 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.streams;
 
 import dev.ritsem.config.Setting;
-import dev.ritsem.coordinator.group.streams.StreamsGroupOptions;
+import dev.ritsem.coordinator.group.type.GroupConfig;
+import dev.ritsem.coordinator.group.type.GroupContext;
+import dev.ritsem.coordinator.group.type.MemberIntervals;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +17,7 @@ public final class StreamsGroupSettings {
   /** All broker settings of streams groups. */
   public static final List<Setting<?>> ALL = new ArrayList<>();
 
-  public static final MemberIntervals INTERVALS = MemberIntervals.of("streams", ALL);
+  static final MemberIntervals INTERVALS = MemberIntervals.of("streams", ALL);
 
   private static final GroupConfig<Integer> GROUP_ASSIGNMENT_INTERVAL_MS =
       MemberIntervals.assignmentInterval("streams", ALL);
@@ -76,7 +78,7 @@ public final class StreamsGroupSettings {
           .addTo(ALL);
 
   /** All configs of streams groups. */
-  public static final List<GroupConfig<?>> CONFIGS =
+  static final List<GroupConfig<?>> CONFIGS =
       List.of(
           INTERVALS.heartbeatInterval(),
           INTERVALS.sessionTimeout(),
@@ -90,7 +92,7 @@ public final class StreamsGroupSettings {
   private StreamsGroupSettings() {}
 
   /** The options of a group at present. */
-  public static StreamsGroupOptions options(GroupContext group) {
+  static StreamsGroupOptions options(GroupContext group) {
     return new StreamsGroupOptions(
         group.number(GROUP_STANDBY_REPLICAS),
         group.number(GROUP_INITIAL_DELAY_MS),

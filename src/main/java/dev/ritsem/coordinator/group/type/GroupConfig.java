@@ -1,4 +1,4 @@
-package dev.ritsem.coordinator.group;
+package dev.ritsem.coordinator.group.type;
 
 import dev.ritsem.config.Setting;
 import java.util.List;
@@ -20,7 +20,7 @@ public record GroupConfig<T>(
     @Nullable Setting<Integer> highest) {
 
   /** The default of a broker setting, and its lowest and highest value. */
-  record Range(int defaultValue, int lowest, int highest) {
+  public record Range(int defaultValue, int lowest, int highest) {
     static Range from(int lowest, int defaultValue) {
       return new Range(defaultValue, lowest, Integer.MAX_VALUE);
     }
@@ -38,7 +38,7 @@ public record GroupConfig<T>(
    * @param kind of the groups, as it begins the config's name
    * @param brokers gets the broker settings
    */
-  static GroupConfig<Integer> bounded(
+  public static GroupConfig<Integer> bounded(
       String kind,
       String name,
       Range value,
@@ -70,7 +70,7 @@ public record GroupConfig<T>(
    * @param highest null without a bound
    * @param brokers gets the broker setting
    */
-  static <T> GroupConfig<T> of(
+  public static <T> GroupConfig<T> of(
       String type,
       String name,
       Function<String, Setting.Builder<T>> setting,

@@ -228,7 +228,7 @@ final class PartitionCoordinator<
           .refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many bytes wait to be appended");
       return this;
     }
-    if (machines.size() >= shared.entitiesMax()
+    if (machines.weight() >= shared.entitiesMax()
         && !machines.isRunning(message.request().entityId())) {
       message
           .request()

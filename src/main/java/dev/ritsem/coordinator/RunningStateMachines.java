@@ -27,6 +27,9 @@ final class RunningStateMachines<
     E, Q extends CoordinatorRequest, M extends CoordinatorStateMachine<E, Q>> {
   private static final long NANOS_PER_MS = 1_000_000L;
 
+  /** An id of this length takes about as much memory as the rest of an entity. */
+  private static final int ID_LENGTH_PER_ENTITY = 2_000;
+
   private final CoordinatorParts<E, Q, M> shared;
   private final StateMachineFactory<M> factory;
   private final Consumer<PendingWrite> writes;
@@ -36,6 +39,7 @@ final class RunningStateMachines<
   /** By producer id: the entities with events of its open transaction. */
   private final Map<Long, Set<String>> openTransactions = new HashMap<>();
 
+  private long weight;
   private ClusterImage image;
   private @Nullable Failure failure;
 
@@ -59,6 +63,15 @@ final class RunningStateMachines<
 
   int size() {
     return running.size();
+  }
+
+  /** The number of entities, where one with a long id counts as several. */
+  long weight() {
+    return weight;
+  }
+
+  private static int weight(String entityId) {
+    return 1 + entityId.length() / ID_LENGTH_PER_ENTITY;
   }
 
   boolean isRunning(String entityId) {
@@ -87,6 +100,7 @@ final class RunningStateMachines<
   }
 
   private void add(String entityId, M machine) {
+    weight += weight(entityId);
     running.put(
         entityId,
         new StateMachineCore<>(
@@ -130,7 +144,9 @@ final class RunningStateMachines<
   }
 
   private void remove(String entityId, StateMachineCore<E, Q, M> core) {
-    running.remove(entityId);
+    if (running.remove(entityId) != null) {
+      weight -= weight(entityId);
+    }
     deadlines.remove(entityId);
     core.unloaded();
   }
@@ -217,5 +233,6 @@ final class RunningStateMachines<
   void stopAll() {
     running.values().forEach(StateMachineCore::unloaded);
     running.clear();
+    weight = 0;
   }
 }

@@ -35,6 +35,11 @@ final class StateMachineCore<
   private static final Logger logger = LoggerFactory.getLogger(StateMachineCore.class);
   private static final long NANOS_PER_MS = 1_000_000L;
 
+  /**
+   * Of one decision. Each key repeats the entity's id, so a short request can ask for gigabytes.
+   */
+  static final long DECISION_BYTES_MAX = 32L * 1024 * 1024;
+
   private final String entityId;
   private final StateMachineFactory<M> factory;
   private final CoordinatorEventFormat<E> format;
@@ -328,6 +333,7 @@ final class StateMachineCore<
     private short producerEpoch = -1;
     private @Nullable VerificationGuard guard;
     private @Nullable Object savepoint;
+    private long bytes;
 
     @Override
     public void append(E event) {
@@ -349,7 +355,13 @@ final class StateMachineCore<
       } else if (producerId != ofProducer || producerEpoch != epoch) {
         throw new IllegalStateException("one decision appends to two transactions");
       }
-      entries.add(new Entry(format.key(event), format.value(event)));
+      Entry entry = new Entry(format.key(event), format.value(event));
+      bytes += entry.sizeInBytes();
+      if (bytes > DECISION_BYTES_MAX) {
+        throw new IllegalStateException(
+            "one decision appends more than %,d bytes".formatted(DECISION_BYTES_MAX));
+      }
+      entries.add(entry);
       machine.replay(event, ofProducer);
     }
 

@@ -82,6 +82,20 @@ class CoordinatorRuntimeTest {
     assertThat(add(1)).isEqualTo("2");
   }
 
+  @Test
+  void anEntityWithALongIdCountsAsSeveral() {
+    serve(1);
+    List<String> names =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "x".repeat(32_000) + i)
+            .filter(name -> CoordinatorTopic.partitionOf(name, CoordinatorFixture.PARTITIONS) == 0)
+            .limit(4)
+            .toList();
+
+    assertThat(names.stream().map(name -> broker.tell(name, Action.ADD, 1).await()).toList())
+        .containsExactly("1", "1", "1", "COORDINATOR_NOT_AVAILABLE");
+  }
+
   // Loading.
 
   @Test

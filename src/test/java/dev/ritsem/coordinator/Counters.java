@@ -21,6 +21,8 @@ final class Counters {
     ADD_IN_TRANSACTION,
     /** Adds the amount within the transaction of the producer with that id. */
     ADD_IN_OWN_TRANSACTION,
+    /** Adds one as many times as the amount. */
+    ADD_ONE_BY_ONE,
     READ,
     /** Answers when as many ms as the amount are over. */
     READ_LATER,
@@ -108,6 +110,12 @@ final class Counters {
         case ADD_IN_OWN_TRANSACTION -> {
           output.appendTransactional(
               request.amount(), (short) 0, null, new Added(entityId, request.amount()));
+          output.answer(request.reply(), sum.total());
+        }
+        case ADD_ONE_BY_ONE -> {
+          for (long i = 0; i < request.amount(); i++) {
+            output.append(new Added(entityId, 1));
+          }
           output.answer(request.reply(), sum.total());
         }
         case READ -> output.answer(request.reply(), sum.total());

@@ -154,6 +154,16 @@ class StateMachineCoreTest {
     Seeds.forEach(getClass(), 200, StateMachineCoreTest::runOnce);
   }
 
+  @Test
+  void aDecisionThatRepeatsALongIdTooOftenIsRefused() {
+    StateMachineDriver<Added, Request, Counter> named =
+        new StateMachineDriver<>("x".repeat(32_000), Counter::new, Counters.FORMAT);
+
+    assertThat(tell(named, Action.ADD_ONE_BY_ONE, 200_000).refusal())
+        .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+    assertThat(tell(named, Action.ADD_ONE_BY_ONE, 3).response()).isEqualTo(3);
+  }
+
   private static void runOnce(long seed) {
     Random random = Seeds.random(seed);
     StateMachineDriver<Added, Request, Counter> driver =

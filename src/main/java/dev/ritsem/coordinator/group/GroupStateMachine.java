@@ -135,7 +135,13 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
       handleByType(request, nowMs, output);
     }
     failedDeliveries.report(output);
+    noteMembers(nowMs);
     scheduleExpiry(output);
+  }
+
+  private void noteMembers(long nowMs) {
+    GroupProtocol membership = present();
+    expiry.membersAre(membership != null && membership.hasMembers(), nowMs);
   }
 
   private void handleByType(
@@ -234,6 +240,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
   /** A group without members is removed with its last offset (KIP-211). */
   private void expire(long nowMs, StateMachineOutput<GroupEvent> output) {
     expiryScheduled = false;
+    noteMembers(nowMs);
     expiring = true;
     boolean all = expiry.removeExpired(validator(), nowMs, output);
     expiring = false;

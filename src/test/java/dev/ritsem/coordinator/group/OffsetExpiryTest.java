@@ -199,4 +199,21 @@ class OffsetExpiryTest {
 
     assertThat(group.offsets().toString()).isEqualTo("{t-2499=9}");
   }
+
+  /** Kafka Streams commits no offset of a partition without new records. */
+  @Test
+  void anOldOffsetSurvivesARestartOfAllMembers() {
+    group.commit("t", 0, 1);
+    group.consumer.members = true;
+    group.consumer.subscribed.add("t");
+    group.driver.advanceMs(2 * RETENTION_MS);
+
+    group.consumer.members = false;
+    group.consumer.subscribed.clear();
+
+    group.driver.advanceMs(RETENTION_MS - 2 * INTERVAL_MS);
+    assertThat(group.offsets()).hasSize(1);
+    group.driver.advanceMs(3 * INTERVAL_MS);
+    assertThat(group.offsets()).isEmpty();
+  }
 }

@@ -31,10 +31,22 @@ public final class OffsetExpiry {
   private final OffsetSettings settings;
   private final Deque<Entry> ofDeletedTopics = new ArrayDeque<>();
   private @Nullable TopicsImage topics;
+  private boolean hasMembers;
+
+  /** When this coordinator last saw members. Only the records of classic groups have that time. */
+  private long membersSeenMs = Long.MIN_VALUE;
 
   public OffsetExpiry(GroupOffsets offsets, OffsetSettings settings) {
     this.offsets = offsets;
     this.settings = settings;
+  }
+
+  /** Notes whether the group has members: the retention begins when the last one has left. */
+  public void membersAre(boolean present, long nowMs) {
+    hasMembers = present;
+    if (present) {
+      membersSeenMs = nowMs;
+    }
   }
 
   /**
@@ -73,7 +85,7 @@ public final class OffsetExpiry {
     }
     return offset.hasExpireTimestamp()
         ? nowMs >= offset.expireTimestampMs()
-        : nowMs - fromMs >= settings.retentionMs();
+        : nowMs - (hasMembers ? fromMs : Math.max(fromMs, membersSeenMs)) >= settings.retentionMs();
   }
 
   private boolean isLongUnknown(Entry entry, long nowMs) {

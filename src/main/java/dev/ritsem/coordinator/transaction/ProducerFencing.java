@@ -17,7 +17,9 @@ final class ProducerFencing {
     if (producer.producerId() != current.producerId()) {
       throw unknownProducer(transactionalId);
     }
-    if (producer.producerEpoch() != current.producerEpoch()) {
+    // No marker could end a transaction in the epoch above those of clients.
+    if (producer.producerEpoch() != current.producerEpoch()
+        || producer.producerEpoch() > TransactionMetadata.LAST_CLIENT_EPOCH) {
       throw fenced(transactionalId, producer);
     }
   }

@@ -174,4 +174,14 @@ class AddPartitionsTest {
     id.reload();
     assertThat(next.refusal()).isEqualTo(ErrorCode.NOT_COORDINATOR);
   }
+
+  @Test
+  void theEpochThatFencesTheLastOneBeginsNoTransaction() {
+    ProducerIdAndEpoch last = id.inLastEpoch();
+    id.add(last, Set.of());
+    id.driver.advanceMs(TransactionDriver.TIMEOUT_MS + 1);
+
+    assertThat(id.add(new ProducerIdAndEpoch(last.producerId(), Short.MAX_VALUE), t(0)).refusal())
+        .isEqualTo(ErrorCode.PRODUCER_FENCED);
+  }
 }

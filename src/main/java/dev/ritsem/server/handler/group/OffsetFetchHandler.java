@@ -155,8 +155,11 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
       }
       List<FetchOffsets.Topic> topics = new ArrayList<>(requested.size());
       for (OffsetFetchRequestTopics topic : requested) {
-        TopicId id = byId ? WireIds.topicId(topic.topicId()) : TopicId.ZERO;
-        TopicImage found = byId ? TopicsImage.of(image).find(id) : null;
+        TopicsImage known = TopicsImage.of(image);
+        TopicImage found =
+            byId ? known.find(WireIds.topicId(topic.topicId())) : known.find(topic.name());
+        // Also by name: the offsets of a deleted topic may not be removed yet.
+        TopicId id = found == null ? TopicId.ZERO : found.id();
         String name = found == null ? topic.name() : found.name();
         if (byId && found == null) {
           refused.add(failed(topic, ErrorCode.UNKNOWN_TOPIC_ID));
@@ -173,7 +176,7 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
       ClusterImage image = images.current();
       List<OffsetFetchResponseTopics> topics = new ArrayList<>(offsets.size() + refused.size());
       for (TopicOffsets topic : offsets) {
-        TopicId id = topic.topicId();
+        TopicId id = byId ? topic.topicId() : TopicId.ZERO;
         if (group.topics() == null
             && !access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
           continue;

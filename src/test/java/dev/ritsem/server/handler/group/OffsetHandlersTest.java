@@ -170,9 +170,7 @@ class OffsetHandlersTest {
     assertThat(asked.requireStable()).isEqualTo(version >= 7);
     assertThat(asked.memberId()).isEqualTo(version >= 9 ? "m" : null);
     assertThat(asked.memberEpoch()).isEqualTo(version >= 9 ? 5 : -1);
-    assertThat(asked.topics())
-        .containsExactly(
-            new FetchOffsets.Topic("a", version >= WITH_IDS ? a : TopicId.ZERO, List.of(1, 0)));
+    assertThat(asked.topics()).containsExactly(new FetchOffsets.Topic("a", a, List.of(1, 0)));
     int epoch = version >= 5 ? 3 : -1;
     assertThat(offsets(response, version))
         .containsExactly(

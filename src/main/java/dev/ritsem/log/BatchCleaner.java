@@ -34,22 +34,24 @@ final class BatchCleaner {
   private final CleanedTransactions transactions = new CleanedTransactions();
   private final ActiveProducers producers;
   private final CompressionLevels levels;
-  private final long nowMs;
+  private final long expiredUpToMs;
   private final long deleteHorizonMs;
 
   /**
    * @param deleteRetentionMs how long tombstones stay after they are cleaned first
+   * @param deletionsExpire whether tombstones and markers are removed at their horizon
    */
   BatchCleaner(
       OffsetMap newest,
       ActiveProducers producers,
       CompressionLevels levels,
       long nowMs,
-      long deleteRetentionMs) {
+      long deleteRetentionMs,
+      boolean deletionsExpire) {
     this.newest = newest;
     this.producers = producers;
     this.levels = levels;
-    this.nowMs = nowMs;
+    this.expiredUpToMs = deletionsExpire ? nowMs : Long.MIN_VALUE;
     this.deleteHorizonMs = Clock.later(nowMs, deleteRetentionMs);
   }
 
@@ -80,7 +82,7 @@ final class BatchCleaner {
     if (batch.baseOffset() > newest.latestOffset()) {
       return batch;
     }
-    boolean horizonReached = batch.hasDeleteHorizon() && nowMs >= batch.deleteHorizonMs();
+    boolean horizonReached = batch.hasDeleteHorizon() && expiredUpToMs >= batch.deleteHorizonMs();
     BatchFilter filter =
         BatchFilter.apply(
             batch, (offset, key, tombstone) -> keeps(offset, key, tombstone && horizonReached));
@@ -117,7 +119,7 @@ final class BatchCleaner {
       return BatchFilter.apply(batch, (offset, key, tombstone) -> true)
           .writeWithHorizon(levels, deleteHorizonMs);
     }
-    return mustStay || nowMs < batch.deleteHorizonMs() ? batch : null;
+    return mustStay || expiredUpToMs < batch.deleteHorizonMs() ? batch : null;
   }
 
   private static RecordBatch emptied(RecordBatch batch) {

@@ -58,8 +58,9 @@ public final class LogCleaning {
    * Begins a compaction. For the writer's thread; does not block.
    *
    * @param target the recent result of {@link #candidate}
+   * @param deletionsExpire false while a replica may lack tombstones and markers: they stay
    */
-  public LogCompaction begin(CleanableLog target, CleanerLimits limits) {
+  public LogCompaction begin(CleanableLog target, CleanerLimits limits, boolean deletionsExpire) {
     log.checkUsable();
     return new LogCompaction(
         new LogCompaction.Source(
@@ -71,6 +72,7 @@ public final class LogCleaning {
             interruptions.get()),
         target,
         limits,
+        deletionsExpire,
         log.nowMs());
   }
 

@@ -43,6 +43,7 @@ public final class LogCompaction implements LogWork {
   private final ActiveProducers producers;
   private final CleanableLog target;
   private final CleanerLimits limits;
+  private final boolean deletionsExpire;
   private final long nowMs;
   private final Disk disk;
 
@@ -65,7 +66,12 @@ public final class LogCompaction implements LogWork {
       ActiveProducers producers,
       int interruptions) {}
 
-  LogCompaction(Source source, CleanableLog target, CleanerLimits limits, long nowMs) {
+  LogCompaction(
+      Source source,
+      CleanableLog target,
+      CleanerLimits limits,
+      boolean deletionsExpire,
+      long nowMs) {
     this.log = source.log();
     this.disk = source.disk();
     this.view = source.view();
@@ -74,6 +80,7 @@ public final class LogCompaction implements LogWork {
     this.interruptions = source.interruptions();
     this.target = target;
     this.limits = limits;
+    this.deletionsExpire = deletionsExpire;
     this.nowMs = nowMs;
   }
 
@@ -170,7 +177,12 @@ public final class LogCompaction implements LogWork {
     groups.addAll(SegmentGroups.of(view, map.latestOffset() + 1, config.segmentBytes()));
     cleaner =
         new BatchCleaner(
-            map, producers, config.batchRules().levels(), nowMs, config.deleteRetentionMs());
+            map,
+            producers,
+            config.batchRules().levels(),
+            nowMs,
+            config.deleteRetentionMs(),
+            deletionsExpire);
   }
 
   private OffsetMap offsets() {

@@ -149,7 +149,12 @@ class BatchCleanerTest {
 
   private BatchCleaner cleaner(long nowMs) {
     return new BatchCleaner(
-        newest, ActiveProducers.of(producers), CompressionLevels.DEFAULTS, nowMs, RETENTION_MS);
+        newest,
+        ActiveProducers.of(producers),
+        CompressionLevels.DEFAULTS,
+        nowMs,
+        RETENTION_MS,
+        true);
   }
 
   private @Nullable RecordBatch clean(BatchCleaner cleaner, RecordBatch batch) {

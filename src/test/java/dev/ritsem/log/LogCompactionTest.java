@@ -236,7 +236,8 @@ class LogCompactionTest {
   }
 
   private LogCompaction begin(long cleanedUpTo) {
-    return log.cleaning().begin(log.cleaning().candidate(cleanedUpTo), LIMITS);
+    return log.cleaning()
+        .begin(log.cleaning().candidate(cleanedUpTo), LIMITS, /* deletionsExpire= */ true);
   }
 
   private long clean(long cleanedUpTo) {

@@ -432,7 +432,8 @@ class PartitionActorTest extends PartitionActorFixture {
       PartitionHandle partition, Log log) {
     CleanableLog target = log.cleaning().candidate(0);
     CleanerLimits limits = CleanerLimits.of(Settings.defaults());
-    return partition.inTurn("a compaction", open -> open.cleaning().begin(target, limits));
+    return partition.inTurn(
+        "a compaction", open -> open.cleaning().begin(target, limits, /* deletionsExpire= */ true));
   }
 
   @Test

@@ -14,6 +14,9 @@ import dev.ritsem.log.Log;
 import dev.ritsem.log.LogCompaction;
 import dev.ritsem.log.config.CleanerSettings;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.TopicPartition;
@@ -61,7 +64,11 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   /** What the cleaner is built with. */
   record Parts(
-      Supplier<Settings> settings, ReplicaRegistry registry, Clock clock, Executor blockingIo) {}
+      Supplier<Settings> settings,
+      Supplier<ClusterImage> image,
+      ReplicaRegistry registry,
+      Clock clock,
+      Executor blockingIo) {}
 
   /** A log that is dirty enough. */
   private record Found(PartitionHandle partition, CleanableLog target) {}
@@ -197,14 +204,26 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private void begin(Found found) {
     PartitionHandle partition = found.partition();
     CleanerLimits limits = CleanerLimits.of(settings);
+    boolean deletionsExpire = areAllInSync(partition);
     CompletionStage<Optional<LogCompaction>> begun =
-        partition.inTurn("a compaction", log -> log.cleaning().begin(found.target(), limits));
+        partition.inTurn(
+            "a compaction", log -> log.cleaning().begin(found.target(), limits, deletionsExpire));
     Run run = new Run(found, parts.clock().nanoTime(), workers.start(partition, begun));
     runs.put(run.name(), run);
     getContext()
         .pipeToSelf(
             run.work().end(),
             (done, fault) -> new Ended(run, done == null ? null : done.orElse(null), fault));
+  }
+
+  /**
+   * A replica that never got a tombstone would keep the value, and one without a marker would end
+   * the transaction with the producer's next one.
+   */
+  private boolean areAllInSync(PartitionHandle partition) {
+    PartitionRegistration known =
+        TopicsImage.of(parts.image().get()).partition(partition.id().topicPartition());
+    return known != null && known.isr().containsAll(known.replicas());
   }
 
   private Behavior<Command> onEnded(Ended ended) {

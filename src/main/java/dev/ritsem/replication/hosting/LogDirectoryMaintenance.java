@@ -13,6 +13,7 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.Clock;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.ReplicationSettings;
@@ -77,6 +78,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
    */
   record Parts(
       Supplier<Settings> settings,
+      Supplier<ClusterImage> image,
       List<ReplicaDirectory> directories,
       ReplicaRegistry registry,
       Clock clock,
@@ -101,7 +103,11 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
         context.spawn(
             LogCleaner.create(
                 new LogCleaner.Parts(
-                    parts.settings(), parts.registry(), parts.clock(), parts.blockingIo())),
+                    parts.settings(),
+                    parts.image(),
+                    parts.registry(),
+                    parts.clock(),
+                    parts.blockingIo())),
             "cleaner");
     every(ReplicationSettings.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, Work.HIGH_WATERMARKS);
     every(LogSettings.FLUSH_OFFSET_CHECKPOINT_INTERVAL_MS, Work.RECOVERY_POINTS);

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -152,6 +153,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private final ReplicaAssigner assigner;
   private final Set<PartitionHandle> closedCleanly = new HashSet<>();
   private final ActorRef<LogDirectoryMaintenance.Command> directoryMaintenance;
+  private final AtomicReference<ClusterImage> image = new AtomicReference<>(ClusterImage.EMPTY);
   private @Nullable CompletableFuture<Done> shutdown;
   private boolean closingDirectories;
 
@@ -177,6 +179,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
             LogDirectoryMaintenance.create(
                 new LogDirectoryMaintenance.Parts(
                     parts.settings(),
+                    image::get,
                     parts.placement().directories(),
                     parts.registry(),
                     node.leading().clock(),
@@ -261,6 +264,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private Behavior<Command> onImageChanged(ImageChanged changed) {
     ClusterImage newest = changed.newest().get();
     if (shutdown == null && newest.version() > assigner.version()) {
+      image.set(newest);
       assigner.follow(newest);
       offline.follow(newest);
       assigner.removeStrayReplicasOnce();

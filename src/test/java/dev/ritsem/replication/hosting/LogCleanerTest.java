@@ -39,12 +39,16 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compaction in a running node. */
 class LogCleanerTest {
@@ -130,6 +134,30 @@ class LogCleanerTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true"})
+  void aTombstoneStaysWhileAReplicaIsNotInSync(int replicas, boolean stays) {
+    List<BrokerId> self = List.of(ReplicationTestNode.SELF);
+    List<BrokerId> all = List.of(ReplicationTestNode.SELF, new BrokerId(77)).subList(0, replicas);
+    Map<String, String> configs = new HashMap<>(topic(TOPIC, "topic", "compact").configs());
+    configs.put("delete.retention.ms", "0");
+    TopicImage topic =
+        new TopicImage("topic", TOPIC, List.of(PartitionRegistration.initial(all, self)), configs);
+    try (ReplicationTestNode node = start(cluster().apply(new TopicCreated(topic)), Map.of())) {
+      Partition partition = node.leader("topic", 0);
+      append(partition, "deleted", null);
+
+      // The first compaction sets the horizon.
+      for (int round = 0; round < 2; round++) {
+        long written = fill(partition);
+        Patience.await("it is compacted", () -> size(partition) < written / 4);
+      }
+
+      assertThat(records(partition).stream().anyMatch(record -> record.value() == null))
+          .isEqualTo(stays);
+    }
+  }
+
   private ReplicationTestNode start(ClusterImage image, Map<String, String> more) {
     Map<String, String> values = new HashMap<>(more);
     values.put("log.cleaner.backoff.ms", "20");
@@ -185,36 +213,47 @@ class LogCleanerTest {
   private long fill(Partition partition, int records) {
     long bytes = 0;
     for (int i = 0; i < records; i++) {
-      try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
-        builder.append(NOW_MS, bytes("key-" + i % KEYS), bytes("value-" + i), List.of());
-        ByteBuffer batch = builder.build();
-        bytes += batch.remaining();
-        partition.append(
-            new AppendRequest(
-                BatchValidator.validate(batch, BatchRules.DEFAULTS, NOW_MS, Origin.CLIENT),
-                AppendRequest.ACKS_ALL,
-                30_000),
-            answers);
-      }
-      assertThat(answers.next().error()).isEqualTo(ErrorCode.NONE);
+      bytes += append(partition, "key-" + i % KEYS, bytes("value-" + i));
     }
     return bytes;
   }
 
-  private static void assertNewestOfEachKey(Partition partition) {
+  private int append(Partition partition, String key, @Nullable ByteBuffer value) {
+    try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
+      builder.append(NOW_MS, bytes(key), value, List.of());
+      ByteBuffer batch = builder.build();
+      int bytes = batch.remaining();
+      partition.append(
+          new AppendRequest(
+              BatchValidator.validate(batch, BatchRules.DEFAULTS, NOW_MS, Origin.CLIENT),
+              AppendRequest.ACKS_ALL,
+              30_000),
+          answers);
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.NONE);
+      return bytes;
+    }
+  }
+
+  private static List<LogRecord> records(Partition partition) {
     LogView view = view(partition);
-    Map<String, String> newest = new HashMap<>();
+    List<LogRecord> records = new ArrayList<>();
     long offset = 0;
     while (offset < view.logEndOffset()) {
       LogRead read = view.read(offset, 10_000, true, Long.MAX_VALUE);
       ByteBuffer batches = bytesOf(read);
       for (int at = 0; at < batches.limit(); ) {
         RecordBatch batch = RecordBatch.at(batches, at);
-        RecordIterator.toList(batch).forEach(record -> note(record, newest));
+        records.addAll(RecordIterator.toList(batch));
         offset = batch.nextOffset();
         at += batch.sizeInBytes();
       }
     }
+    return records;
+  }
+
+  private static void assertNewestOfEachKey(Partition partition) {
+    Map<String, String> newest = new HashMap<>();
+    records(partition).forEach(record -> note(record, newest));
     for (int key = 0; key < KEYS; key++) {
       assertThat(newest).containsEntry("key-" + key, "value-" + (RECORDS - KEYS + key));
     }

@@ -10,6 +10,7 @@ import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.ShareGroupEvent.TopicPartitions;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.DeleteShareStates;
+import dev.ritsem.coordinator.group.share.ShareGroupRequest.ResetShareState;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.ShareHeartbeat;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.ShareHeartbeatResult;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.ShareStateChange;
@@ -181,5 +182,19 @@ class ShareGroupTest {
     assertThat(deleted.response()).isEqualTo(ErrorCode.NONE);
     assertThat(driver.machine().isEmpty()).isTrue();
     assertThat(heartbeat("m", 2).refusal()).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+  }
+
+  @Test
+  void aResetThatFailsKeepsTheState() {
+    ShareStateChange created = Objects.requireNonNull(heartbeat("m", 0).response().uninitialized());
+    initialized(PARTITION, Map.of());
+    heartbeat("m", -1).response();
+
+    Answer<ShareStateChange> reset = new Answer<>();
+    driver.tell(new ResetShareState(GROUP, created.partitions(), reset));
+    assertThat(reset.response().partitions()).containsOnlyKeys(TOPIC_ID);
+    initialized(Map.of(), PARTITION);
+
+    assertThat(heartbeat("m", 0).response().uninitialized()).isNull();
   }
 }

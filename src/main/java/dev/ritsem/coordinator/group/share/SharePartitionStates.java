@@ -104,20 +104,22 @@ final class SharePartitionStates {
     output.answer(request.reply(), ErrorCode.NONE, failure -> failure);
   }
 
-  /** A new epoch, so that the state refuses late writes of a leader. */
+  /**
+   * A new epoch, so that the state refuses late writes of a leader. Partitions with state stay
+   * initialized: after a reset that failed, {@link #begin} would replace their state.
+   */
   void reset(ResetShareState request, long nowMs, StateMachineOutput<GroupEvent> output) {
     core.raiseEpoch(output);
     Map<TopicId, TopicPartitions> initializing = new HashMap<>(core.state().initializing());
-    Map<TopicId, TopicPartitions> initialized = new HashMap<>(core.state().initialized());
     request
         .partitions()
         .forEach(
             (id, topic) -> {
               attempts.put(id, nowMs);
               add(initializing, id, topic.topic(), topic.partitions());
-              remove(initialized, id, topic.partitions());
+              remove(initializing, id, of(core.state().initialized(), id));
             });
-    write(initializing, initialized, core.state().deleting(), output);
+    write(initializing, core.state().initialized(), core.state().deleting(), output);
     output.answer(
         request.reply(), new ShareStateChange(core.state().epoch(), request.partitions()));
   }

@@ -121,6 +121,7 @@ final class SharePartitionCore {
   void logStartsAt(long offset) {
     if (offset > logStartOffset) {
       logStartOffset = offset;
+      records.splitAt(offset); // of a held range, only the rest may be released
       giveUp(records.startOffset(), offset - 1);
     }
   }

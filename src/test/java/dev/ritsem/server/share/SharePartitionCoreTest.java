@@ -237,4 +237,15 @@ class SharePartitionCoreTest {
     buried.archive(letters);
     assertThat(buried.takeWrite().startOffset()).isEqualTo(1);
   }
+
+  @Test
+  void theDeletedPartOfAHeldBatchIsNotReleased() {
+    acquire("a", 0, Log.of(0, 3));
+    core.logStartsAt(2);
+    acknowledge("a", all(0, 3, AcknowledgeType.RELEASE));
+    store();
+
+    assertThat(core.startOffset()).isEqualTo(2);
+    assertThat(acquire("b", 0, Log.of(0, 3))).containsExactly(new AcquiredRange(2, 3, (short) 2));
+  }
 }

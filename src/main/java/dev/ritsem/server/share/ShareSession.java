@@ -2,6 +2,7 @@ package dev.ritsem.server.share;
 
 import dev.ritsem.coordinator.share.SharePartitionKey;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
 import dev.ritsem.server.Connection;
 import java.util.Collection;
@@ -22,6 +23,7 @@ public final class ShareSession {
   private final Connection connection;
   private final Set<SharePartitionKey> partitions = new LinkedHashSet<>();
   private int nextEpoch = 1;
+  private volatile int size;
   private volatile boolean hasEnded;
 
   ShareSession(String groupId, String memberId, Connection connection) {
@@ -47,22 +49,34 @@ public final class ShareSession {
     return List.copyOf(partitions);
   }
 
+  /** Any thread. */
+  int size() {
+    return size;
+  }
+
+  /** The key of a partition, which shares the group's id with the others. */
+  public SharePartitionKey key(TopicId topicId, int partition) {
+    return new SharePartitionKey(groupId, topicId, partition);
+  }
+
   /**
-   * Adds a partition to the session.
+   * Adds partitions to the session.
    *
-   * @throws WireException INVALID_REQUEST if it has too many
+   * @throws WireException INVALID_REQUEST if it would have too many; then it gets none
    */
-  public void add(SharePartitionKey partition) {
-    if (partitions.add(partition) && partitions.size() > PARTITIONS_MAX) {
-      partitions.remove(partition);
+  void addAll(Set<SharePartitionKey> keys) {
+    if (size + keys.stream().filter(key -> !partitions.contains(key)).count() > PARTITIONS_MAX) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST,
           "More than %d partitions in a share session.".formatted(PARTITIONS_MAX));
     }
+    partitions.addAll(keys);
+    size = partitions.size();
   }
 
   public void removeAll(Collection<SharePartitionKey> forgotten) {
-    partitions.removeAll(forgotten);
+    forgotten.forEach(partitions::remove);
+    size = partitions.size();
   }
 
   /** A partition delivered records: others come first next time. */

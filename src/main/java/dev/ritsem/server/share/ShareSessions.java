@@ -21,6 +21,9 @@ public final class ShareSessions {
   /** The session epoch that ends a session. */
   public static final int FINAL_EPOCH = -1;
 
+  /** Of all sessions together; a client may name partitions that do not exist. */
+  private static final int PARTITIONS_MAX = 1_000_000;
+
   private final SharePartitions partitions;
   private final int sizeMax;
   private final Map<Member, ShareSession> sessions = new ConcurrentHashMap<>();
@@ -83,6 +86,27 @@ public final class ShareSessions {
       session.advance(epoch);
     }
     return session;
+  }
+
+  /**
+   * Adds partitions to a session.
+   *
+   * @throws WireException INVALID_REQUEST if it has too many; SHARE_SESSION_LIMIT_REACHED if all
+   *     have too many, and it is ended
+   */
+  public void add(ShareSession session, Set<SharePartitionKey> keys) {
+    int before = session.size();
+    session.addAll(keys);
+    if (session.size() > before && partitionCount() > PARTITIONS_MAX) {
+      end(session);
+      throw new WireException(
+          ErrorCode.SHARE_SESSION_LIMIT_REACHED,
+          "Too many partitions in the share sessions of this broker.");
+    }
+  }
+
+  private long partitionCount() {
+    return sessions.values().stream().mapToLong(ShareSession::size).sum();
   }
 
   /** Ends a session and releases the records that its member holds. */

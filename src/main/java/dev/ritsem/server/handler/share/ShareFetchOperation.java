@@ -98,15 +98,17 @@ final class ShareFetchOperation {
 
   void start() {
     boolean isFinal = request.shareSessionEpoch() == ShareSessions.FINAL_EPOCH;
+    Map<SharePartitionKey, FetchPartition> named = new LinkedHashMap<>();
     for (FetchTopic topic : request.topics()) {
-      for (FetchPartition partition : topic.partitions()) {
-        SharePartitionKey key = key(topic.topicId(), partition.partitionIndex());
-        session.add(key);
-        if (!partition.acknowledgementBatches().isEmpty()) {
-          acknowledge(key, partition);
-        }
-      }
+      topic.partitions().forEach(one -> named.put(key(topic.topicId(), one.partitionIndex()), one));
     }
+    parts.sessions().add(session, named.keySet());
+    named.forEach(
+        (key, partition) -> {
+          if (!partition.acknowledgementBatches().isEmpty()) {
+            acknowledge(key, partition);
+          }
+        });
     request
         .forgottenTopicsData()
         .forEach(
@@ -129,7 +131,7 @@ final class ShareFetchOperation {
   }
 
   private SharePartitionKey key(Uuid topicId, int partition) {
-    return new SharePartitionKey(request.groupId(), WireIds.topicId(topicId), partition);
+    return session.key(WireIds.topicId(topicId), partition);
   }
 
   private PartitionData answer(SharePartitionKey key) {

@@ -212,6 +212,11 @@ public final class SharePartition {
 
   // Fetching.
 
+  /** Whether its state could not be loaded; {@link #acquire} throws the error. */
+  public synchronized boolean hasFailedToLoad() {
+    return core == null && failure != null;
+  }
+
   /**
    * Acquires records for a member.
    *

@@ -408,6 +408,14 @@ class ShareRequestsTest {
         .satisfies(partition -> assertThat(partition.errorCode()).isNotZero());
   }
 
+  @Test
+  void aPartitionWithoutStateEndsTheWaitWithAnError() throws IOException {
+    create("another");
+
+    assertThat(ErrorCode.of(partition(ask(request("stateless", 0, 1))).errorCode()))
+        .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+  }
+
   private static ReadStateSummaryResult summary(String group, ReadStateSummaryData topic)
       throws IOException {
     return ((ReadShareGroupStateSummaryResponseData)

@@ -25,6 +25,7 @@ import dev.ritsem.server.share.ShareSession;
 import dev.ritsem.server.share.ShareSessions;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,9 @@ final class ShareFetchOperation {
 
   /** What the response has of each partition. */
   private final Map<SharePartitionKey, PartitionData> answers = new LinkedHashMap<>();
+
+  /** Those that it has waited for. */
+  private final Map<SharePartitionKey, SharePartition> awaited = new HashMap<>();
 
   private final List<Waiter> waiters = new ArrayList<>();
   private final AtomicBoolean woken = new AtomicBoolean();
@@ -253,11 +257,12 @@ final class ShareFetchOperation {
               request.batchSize(),
               request.shareAcquireMode() == STRICT_MODE);
       try {
-        SharePartition share = parts.shares().of(key, find(key));
+        SharePartition share = share(key);
         Acquired acquired =
             share.acquire(wanted, Math.max(1, bytes / (keys.size() - i)), bytesMin / keys.size());
         if (acquired.ranges().isEmpty()) {
           empty.put(share, acquired);
+          awaited.put(key, share);
           continue;
         }
         hasNews = true;
@@ -277,6 +282,14 @@ final class ShareFetchOperation {
     } else {
       empty.forEach((share, seen) -> waiters.add(share.await(seen, this::wake)));
     }
+  }
+
+  /**
+   * One that failed to load is kept: another one would try again at once, as long as this waits.
+   */
+  private SharePartition share(SharePartitionKey key) {
+    SharePartition before = awaited.get(key);
+    return before != null && before.hasFailedToLoad() ? before : parts.shares().of(key, find(key));
   }
 
   private Partition find(SharePartitionKey key) {

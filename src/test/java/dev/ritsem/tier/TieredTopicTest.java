@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -262,16 +264,7 @@ class TieredTopicTest {
   void shareGroupsReadWhatOnlyTheStorageHas() throws Exception {
     produce(0, RECORDS, Optional.empty());
     awaitLocalStart(RECORDS - 60);
-    admin
-        .incrementalAlterConfigs(
-            Map.of(
-                new ConfigResource(ConfigResource.Type.GROUP, "workers"),
-                List.of(
-                    new AlterConfigOp(
-                        new ConfigEntry("share.auto.offset.reset", "earliest"),
-                        AlterConfigOp.OpType.SET))))
-        .all()
-        .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    configureWorkers(Map.of("share.auto.offset.reset", "earliest"));
     Set<String> keys = new TreeSet<>();
     try (KafkaShareConsumer<String, String> consumer =
         new KafkaShareConsumer<>(
@@ -358,5 +351,62 @@ class TieredTopicTest {
 
     startNode();
     await().atMost(LIMIT).until(() -> files() == 0);
+  }
+
+  @Test
+  void aDeadLetterHasTheRecordThatWentToTheStorageMeanwhile() throws Exception {
+    TopicPartition letters = new TopicPartition("dlq.orders", 0);
+    admin
+        .createTopics(
+            List.of(
+                new NewTopic(letters.topic(), 1, (short) 1)
+                    .configs(Map.of("errors.deadletterqueue.group.enable", "true"))))
+        .all()
+        .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    configureWorkers(
+        Map.of(
+            "share.auto.offset.reset",
+            "earliest",
+            "errors.deadletterqueue.topic.name",
+            letters.topic(),
+            "errors.deadletterqueue.copy.record.enable",
+            "true"));
+    produce(0, 1, Optional.empty());
+    Map<String, Object> server = Map.of("bootstrap.servers", node.bootstrapServers());
+    Map<String, Object> ofWorker = new HashMap<>(server);
+    ofWorker.putAll(Map.of("group.id", "workers", "share.acknowledgement.mode", "explicit"));
+
+    try (KafkaShareConsumer<String, String> worker =
+            new KafkaShareConsumer<>(ofWorker, new StringDeserializer(), new StringDeserializer());
+        KafkaConsumer<String, String> reader =
+            new KafkaConsumer<>(server, new StringDeserializer(), new StringDeserializer())) {
+      worker.subscribe(List.of("orders"));
+      ConsumerRecord<String, String> held = worker.poll(LIMIT).iterator().next();
+      produce(1, RECORDS, Optional.empty());
+      awaitLocalStart(1);
+      worker.acknowledge(held, AcknowledgeType.REJECT);
+      worker.commitSync();
+
+      reader.assign(List.of(letters));
+      reader.seek(letters, 0);
+      assertThat(reader.poll(LIMIT))
+          .extracting(ConsumerRecord::value)
+          .containsExactly(held.value());
+    }
+  }
+
+  private void configureWorkers(Map<String, String> configs) throws Exception {
+    List<AlterConfigOp> changes =
+        configs.entrySet().stream()
+            .map(
+                one ->
+                    new AlterConfigOp(
+                        new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
+            .toList();
+    admin
+        .incrementalAlterConfigs(
+            Map.of(new ConfigResource(ConfigResource.Type.GROUP, "workers"), changes))
+        .all()
+        .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 }

@@ -3,6 +3,7 @@ package dev.ritsem.server.share;
 import dev.ritsem.coordinator.share.SharePartitionKey;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.RemoteLog;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +80,11 @@ public final class DeadLetterQueue {
     }
     Map<Long, LogRecord> copies =
         target.copiesRecords() ? copies(source, letters) : new HashMap<>();
-    int count = target.copiesRecords() ? Math.max(1, copies.size()) : letters.size();
+    int count = target.copiesRecords() ? copies.size() : letters.size();
+    if (count == 0) {
+      RemoteLog remote = source.view().leaderLog(PartitionRead.NO_EPOCH).remote();
+      return remote.fetch(letters.get(0).offset(), 1).thenApply(downloaded -> 0);
+    }
     return send(key, source.id().topicPartition(), topic, letters.subList(0, count), copies);
   }
 
@@ -94,7 +100,10 @@ public final class DeadLetterQueue {
     return CompletableFuture.completedFuture(letters.size());
   }
 
-  /** The first records, as many as fit in a batch; deleted ones have an empty copy. */
+  /**
+   * The first records, as many as fit in a batch; deleted ones have an empty copy. Ends before one
+   * that has to be downloaded from the remote storage.
+   */
   private static Map<Long, LogRecord> copies(Partition source, List<GivenUpRecord> letters) {
     LogView log = source.view().leaderLog(PartitionRead.NO_EPOCH);
     Map<Long, LogRecord> copies = new HashMap<>();
@@ -103,6 +112,9 @@ public final class DeadLetterQueue {
     for (GivenUpRecord letter : letters) {
       if (!read.containsKey(letter.offset()) && letter.offset() >= log.logStartOffset()) {
         read = batchAt(log, letter.offset());
+        if (read == null) {
+          break;
+        }
       }
       LogRecord record =
           read.getOrDefault(
@@ -116,8 +128,12 @@ public final class DeadLetterQueue {
     return copies;
   }
 
-  private static Map<Long, LogRecord> batchAt(LogView log, long offset) {
+  /** Null if it has to be downloaded. */
+  private static @Nullable Map<Long, LogRecord> batchAt(LogView log, long offset) {
     LogRead read = log.read(offset, 1, true, log.highWatermark());
+    if (read.isEmpty() && offset < log.localLogStartOffset()) {
+      return null;
+    }
     Map<Long, LogRecord> records = new HashMap<>();
     try {
       for (var batch : BatchIterator.over(read.records().toByteBuffer())) {

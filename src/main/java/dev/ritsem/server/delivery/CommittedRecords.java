@@ -11,6 +11,7 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.protocol.AbortedTransactions;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.protocol.WireRecords;
+import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
@@ -46,6 +47,12 @@ final class CommittedRecords {
 
   /** Records that are wanted together may be far apart in the log. */
   private static final int SINGLE_READ_BYTES = 1 << 16;
+
+  /** The records of one fetch in memory; a small batch may inflate to 128 MB. */
+  private static final long INFLATED_BYTES_MAX = 8 << 20;
+
+  /** What the objects of a record or header take, about. */
+  private static final int OBJECT_BYTES = 128;
 
   private final TopicPartition id;
   private final ImagePublisher images;
@@ -180,6 +187,7 @@ final class CommittedRecords {
     List<LogRecord> records = new ArrayList<>();
     AbortedTransactions aborted = batches.aborted();
     long next = offset;
+    long bytes = 0;
     for (RecordBatch batch : BatchIterator.over(batches.bytes())) {
       if (!aborted.leaveOut(batch)) {
         try (RecordIterator all = RecordIterator.over(batch)) {
@@ -187,6 +195,10 @@ final class CommittedRecords {
             LogRecord record = all.next();
             if (record.offset() >= offset) {
               records.add(record);
+              bytes += bytesInMemory(record);
+            }
+            if (bytes > INFLATED_BYTES_MAX) {
+              return new Fetched(records, record.offset() + 1);
             }
           }
         }
@@ -194,6 +206,11 @@ final class CommittedRecords {
       next = Math.max(next, batch.nextOffset());
     }
     return new Fetched(records, next);
+  }
+
+  private static long bytesInMemory(LogRecord record) {
+    return BatchBuilder.sizeInBytesMax(record.key(), record.value(), record.headers())
+        + OBJECT_BYTES * (1L + record.headers().size());
   }
 
   /** Deletes the records below an offset. */

@@ -79,6 +79,23 @@ class CommittedRecordsTest {
             refused -> assertThat(refused.error()).isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE));
   }
 
+  @Test
+  void aBatchThatInflatesIsReadInParts() throws Exception {
+    BatchBuilder batch = new BatchBuilder(Compression.ZSTD);
+    for (int i = 0; i < 5; i++) {
+      batch.append(0, null, ByteBuffer.allocate(3 << 20), List.of());
+    }
+    ByteBuffer bytes = batch.build();
+    CommittedRecords records = records(offset -> response(bytes.duplicate()));
+
+    CommittedRecords.Fetched first = records.fetch(0, 1_000).toCompletableFuture().get();
+    CommittedRecords.Fetched rest = records.fetch(first.next(), 1_000).toCompletableFuture().get();
+
+    assertThat(first.records()).extracting(LogRecord::offset).containsExactly(0L, 1L, 2L);
+    assertThat(rest.records()).extracting(LogRecord::offset).containsExactly(3L, 4L);
+    assertThat(rest.next()).isEqualTo(5);
+  }
+
   /**
    * Records of a partition.
    *

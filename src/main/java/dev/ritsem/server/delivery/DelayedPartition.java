@@ -16,7 +16,6 @@ import dev.ritsem.record.Compression;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.Origin;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordIterator;
 import dev.ritsem.record.ValidatedBatches;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
@@ -208,12 +207,7 @@ final class DelayedPartition {
         break;
       }
       for (RecordBatch batch : BatchIterator.over(bytesOf(read))) {
-        try (RecordIterator records = RecordIterator.over(batch)) {
-          while (records.hasNext()) {
-            DeliveredRecords found = DeliveryHeaders.stateOn(records.next(), name);
-            newest = found == null ? newest : found;
-          }
-        }
+        newest = DeliveryHeaders.stateAfter(batch, name, newest);
         offset = Math.max(offset, batch.nextOffset());
       }
     }

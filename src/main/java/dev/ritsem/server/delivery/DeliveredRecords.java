@@ -21,6 +21,11 @@ record DeliveredRecords(long end, WaitingRecord last) {
     return waiting.offset() < end && waiting.compareTo(last) <= 0;
   }
 
+  /** Whether this state can come after another one: neither number goes back. */
+  boolean mayFollow(DeliveredRecords earlier) {
+    return end >= earlier.end && last.compareTo(earlier.last) >= 0;
+  }
+
   /** The form in offset metadata and record headers. */
   String write() {
     return end + "," + last.dueMs() + "," + last.offset();

@@ -2,7 +2,9 @@ package dev.ritsem.server.delivery;
 
 import dev.ritsem.model.Clock;
 import dev.ritsem.record.LogRecord;
+import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordHeader;
+import dev.ritsem.record.RecordIterator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -86,6 +88,23 @@ final class DeliveryHeaders {
       headers.add(new RecordHeader(STATE, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))));
     }
     return headers;
+  }
+
+  /**
+   * The state after a batch of the target. Applications may write a delivered record there again,
+   * with its headers: such a state is an older one, and does not count.
+   */
+  static DeliveredRecords stateAfter(RecordBatch batch, String source, DeliveredRecords before) {
+    if (batch.hasProducerId()) {
+      return before;
+    }
+    DeliveredRecords found = null;
+    try (RecordIterator records = RecordIterator.over(batch)) {
+      while (records.hasNext()) {
+        found = stateOn(records.next(), source);
+      }
+    }
+    return found != null && found.mayFollow(before) ? found : before;
   }
 
   /** The state on a delivered record of this delay partition; null without one. */

@@ -2,11 +2,15 @@ package dev.ritsem.server.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.Compression;
 import dev.ritsem.record.LogRecord;
+import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,5 +51,22 @@ class DeliveryHeadersTest {
   @CsvSource({"0, 0", "0000000000000000000000005, 5", "-1, 1800000000000", "soon, 1800000000000"})
   void otherNumbersAndTexts(String value, long dueMs) {
     assertThat(DeliveryHeaders.dueMs(record(DeliveryHeaders.DELIVER_AT, value))).isEqualTo(dueMs);
+  }
+
+  @Test
+  void aRecordThatIsWrittenAgainDoesNotTurnTheStateBack() {
+    DeliveredRecords older = new DeliveredRecords(3, new WaitingRecord(100, 2));
+    DeliveredRecords newer = new DeliveredRecords(9, new WaitingRecord(200, 8));
+
+    assertThat(DeliveryHeaders.stateAfter(batchWith(newer), "source", older)).isEqualTo(newer);
+    assertThat(DeliveryHeaders.stateAfter(batchWith(older), "source", newer)).isEqualTo(newer);
+  }
+
+  private static RecordBatch batchWith(DeliveredRecords state) {
+    LogRecord record = new LogRecord(0, 0, null, null, List.of());
+    try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
+      batch.append(0, null, null, DeliveryHeaders.delivered(record, state, "source"));
+      return RecordBatch.at(batch.build(), 0);
+    }
   }
 }

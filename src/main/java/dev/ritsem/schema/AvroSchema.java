@@ -18,6 +18,7 @@ final class AvroSchema implements ParsedSchema {
   private final Schema schema;
   private final String canonicalText;
   private final long fixedBytesMax;
+  private final boolean isTooLargeForJson;
 
   /**
    * @param referenced all named types of the references
@@ -26,6 +27,7 @@ final class AvroSchema implements ParsedSchema {
   @SuppressWarnings("deprecation")
   private AvroSchema(Schema schema, List<Schema> referenced, long fixedBytesMax) {
     this.fixedBytesMax = fixedBytesMax;
+    this.isTooLargeForJson = AvroGrammar.isTooLarge(schema);
     this.schema = schema;
     this.canonicalText = schema.toString(referenced, false);
   }
@@ -99,6 +101,10 @@ final class AvroSchema implements ParsedSchema {
       throw new IOException(
           "its type fixed has %,d bytes; the limit is %,d"
               .formatted(fixedBytesMax, AvroInput.BYTES_MAX));
+    }
+    if (isTooLargeForJson) {
+      throw new IOException(
+          "written out, its schema has more than %,d types".formatted(AvroGrammar.TYPES_MAX));
     }
     Object value =
         new GenericDatumReader<>(schema).read(null, DecoderFactory.get().jsonDecoder(schema, json));

@@ -142,7 +142,7 @@ class ValuesFromJsonTest {
 
   /** Each record has the next one twice, so the example would have 2^40 parts. */
   @Test
-  void anExampleHasALimit() throws Exception {
+  void anExampleAndTheReaderOfJsonHaveALimit() throws Exception {
     StringBuilder fields = new StringBuilder("\"int\"");
     for (int i = 0; i < 40; i++) {
       fields.insert(
@@ -154,5 +154,6 @@ class ValuesFromJsonTest {
     }
     ParsedSchema schema = SchemaType.AVRO.parse(fields.toString(), List.of());
     assertThat(schema.example().toString()).hasSizeBetween(1_000, 20_000);
+    assertThatThrownBy(() -> schema.bytesOf("{}")).hasMessageContaining("1,000,000 types");
   }
 }

@@ -33,16 +33,15 @@ public final class RegistryEnvelopeHandler implements RequestHandler<EnvelopeReq
   public void handle(EnvelopeRequestData request, RequestContext context, Reply reply) {
     RegistryCall call = RegistryEnvelope.call(request);
     RequestAccess user = RegistryEnvelope.user(request, context.access());
+    // The other APIs count quotas where their calls arrive, over HTTP.
+    boolean isPassedOn = request.requestPrincipal() != null;
     CompletionStage<RegistryReply> answer =
         others.stream()
-            .filter(api -> api.serves(call.operation()))
+            .filter(api -> isPassedOn && api.serves(call.operation()))
             .findFirst()
             .map(api -> api.answer(call, user))
             .orElseGet(
-                () ->
-                    request.requestPrincipal() == null
-                        ? registry.answer(call, user)
-                        : registry.answerHere(call, user));
+                () -> isPassedOn ? registry.answerHere(call, user) : registry.answer(call, user));
     var unused =
         answer.whenComplete((answered, failure) -> reply.send(response(answered, failure)));
   }

@@ -86,14 +86,18 @@ record ProducePaths(
 
   private CompletionStage<HttpReply> writeEncoded(
       HttpCall call, @Nullable Integer partition, SchemaType type) {
-    return encoder
-        .encode(
-            call.access(),
-            call.owner(),
-            call.part("topic"),
-            type,
-            SchemaFields.of(call.body()),
-            ProduceBody.parse(call.body(), EmbeddedFormat.JSON, partition))
+    SchemaFields schemas = SchemaFields.of(call.body());
+    List<RecordToWrite> records = ProduceBody.parse(call.body(), EmbeddedFormat.JSON, partition);
+    return topics
+        .toWrite(call.access(), call.part("topic"))
+        .thenCompose(
+            topic ->
+                waiting.during(
+                    call.owner(),
+                    call.body().length,
+                    () ->
+                        encoder.encode(
+                            call.access(), call.owner(), topic.name(), type, schemas, records)))
         .thenCompose(
             encoded ->
                 write(call, encoded.records(), call.body().length)
@@ -142,10 +146,12 @@ record ProducePaths(
   /**
    * Writes records with the rights and the quota of the user.
    *
-   * @param bytes that the client has sent for them
+   * @param sentBytes that the client has sent for them; a key that it sent once may be in each
    */
   CompletionStage<List<WrittenRecord>> write(
-      HttpCall call, List<RecordToWrite> records, int bytes) {
+      HttpCall call, List<RecordToWrite> records, int sentBytes) {
+    long stored = records.stream().mapToLong(RecordToWrite::bytes).sum();
+    int bytes = (int) Math.min(Integer.MAX_VALUE, Math.max(sentBytes, stored));
     return topics
         .toWrite(call.access(), call.part("topic"))
         .thenCompose(

@@ -16,4 +16,9 @@ record RecordToWrite(
     @Nullable ByteBuffer key,
     @Nullable ByteBuffer value,
     List<RecordHeader> headers,
-    @Nullable Long timestampMs) {}
+    @Nullable Long timestampMs) {
+  /** Of key and value. */
+  long bytes() {
+    return (key == null ? 0L : key.remaining()) + (value == null ? 0 : value.remaining());
+  }
+}

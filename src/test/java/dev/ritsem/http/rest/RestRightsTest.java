@@ -148,6 +148,7 @@ class RestRightsTest {
     awaitAsserted(() -> assertThat(get(first).body()).contains("\"valueBase64\":\"AAAAAAEA\""));
   }
 
+  /** The key counts for each record; the bodies alone stay below the quota. */
   @Test
   void aUserAboveTheQuotaHasToWait() throws Exception {
     allow(AclOperation.WRITE, "orders");
@@ -157,13 +158,17 @@ class RestRightsTest {
             List.of(
                 new ClientQuotaAlteration(
                     new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "ada")),
-                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1_000.0)))))
+                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 10_000.0)))))
         .all()
         .get(LIMIT_S, TimeUnit.SECONDS);
 
     awaitAsserted(
         () -> {
-          HttpResponse<String> response = write("orders", "x".repeat(100_000));
+          HttpResponse<String> response =
+              send(
+                  asAda("/topics/orders/records?key=" + "k".repeat(4_000))
+                      .header("Content-Type", "application/x-ndjson")
+                      .POST(BodyPublishers.ofString("1\n".repeat(25))));
           assertThat(response.statusCode()).isEqualTo(429);
           assertThat(response.headers().firstValue("Retry-After")).isPresent();
           assertThat(response.body()).contains("producer_byte_rate");

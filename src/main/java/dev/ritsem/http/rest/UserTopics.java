@@ -31,6 +31,9 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
     if (!user.allows(AclOperation.WRITE, ResourceType.TOPIC, name)) {
       throw HttpFault.missingRight(user, "Write on the topic", "--write " + name);
     }
+    if (!user.isTrustedWith(name)) {
+      throw HttpFault.missingRight(user, "ClusterAction", "--cluster cluster-action");
+    }
     TopicImage known = find(name);
     if (known != null || !mayCreate(user, name)) {
       return CompletableFuture.completedFuture(existing(name));

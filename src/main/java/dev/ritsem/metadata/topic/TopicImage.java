@@ -57,6 +57,11 @@ public record TopicImage(
     return INTERNAL.contains(name);
   }
 
+  /** Whether brokers act on the records of a topic, without asking who wrote them. */
+  public static boolean hasStateOfBrokers(String name) {
+    return isInternal(name) || name.equals(REMOTE_LOG_METADATA);
+  }
+
   /** Whether a topic exists and has remote.storage.enable=true. */
   public static boolean isTiered(@Nullable TopicImage topic) {
     return topic != null && Boolean.parseBoolean(topic.configs().get(REMOTE_STORAGE));

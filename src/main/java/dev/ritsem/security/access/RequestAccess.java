@@ -1,5 +1,6 @@
 package dev.ritsem.security.access;
 
+import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.ArrayList;
@@ -53,6 +54,11 @@ public record RequestAccess(AuthorizableRequestContext request, @Nullable Author
 
   public boolean allowsOnCluster(AclOperation operation) {
     return allows(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+  }
+
+  /** Whether the client may change the records of a topic, given its right on the topic. */
+  public boolean isTrustedWith(String topic) {
+    return !TopicImage.hasStateOfBrokers(topic) || allowsOnCluster(AclOperation.CLUSTER_ACTION);
   }
 
   public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {

@@ -175,6 +175,18 @@ class RestRightsTest {
         });
   }
 
+  @Test
+  void theMetadataOfRemoteSegmentsAreWrittenOnlyByBrokers() throws Exception {
+    String topic = "__remote_log_metadata";
+    admin
+        .createTopics(List.of(new NewTopic(topic, 1, (short) 1)))
+        .all()
+        .get(LIMIT_S, TimeUnit.SECONDS);
+    allow(AclOperation.WRITE, topic);
+
+    awaitAsserted(() -> assertThat(write(topic, "forged").body()).contains("ClusterAction"));
+  }
+
   private void allow(AclOperation operation, String topic) throws Exception {
     admin.createAcls(List.of(right(operation, topic))).all().get(LIMIT_S, TimeUnit.SECONDS);
   }

@@ -4,6 +4,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.DeleteRecordsResult;
+import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
@@ -64,7 +65,7 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
             new DeleteRecordsPartitionResult().setPartitionIndex(partition.partitionIndex());
         results.partitions().add(result);
         ends.add(
-            delete(topic.name(), partition, rights)
+            delete(topic.name(), partition, rights, context.access())
                 .completeOnTimeout(
                     failed(ErrorCode.REQUEST_TIMED_OUT),
                     Math.max(TIMEOUT_MS_MIN, request.timeoutMs()),
@@ -86,12 +87,15 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
   }
 
   private CompletableFuture<DeleteRecordsResult> delete(
-      String topic, DeleteRecordsPartition wanted, TopicRights rights) {
+      String topic, DeleteRecordsPartition wanted, TopicRights rights, RequestAccess access) {
     if (!rights.allow(topic)) {
       return CompletableFuture.completedFuture(failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     }
     if (TopicImage.isInternal(topic)) {
       return CompletableFuture.completedFuture(failed(ErrorCode.INVALID_TOPIC_EXCEPTION));
+    }
+    if (!access.isTrustedWith(topic)) {
+      return CompletableFuture.completedFuture(failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     }
     try {
       return partitions

@@ -22,6 +22,7 @@ import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.role.AppendRequest;
 import dev.ritsem.replication.role.AppendResult;
 import dev.ritsem.replication.role.VerificationGuard;
+import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.handler.PartitionLookup;
@@ -322,6 +323,9 @@ final class ProduceOperation {
     if (TopicImage.isInternal(topic) && !ADMIN_CLIENT_ID.equals(context.clientId())) {
       throw new WireException(
           ErrorCode.INVALID_TOPIC_EXCEPTION, "Cannot append to internal topic " + topic);
+    }
+    if (!context.access().isTrustedWith(topic)) {
+      throw RequestAccess.refusal(AclOperation.WRITE, ResourceType.TOPIC);
     }
   }
 

@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResultCollection;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
@@ -92,8 +93,8 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
 
   /**
    * The error if the client may not delete a topic, or null. The name of a topic that it may not
-   * describe is only in the response if the client has sent it. A missing topic is the controller's
-   * error.
+   * describe is only in the response if the client has sent it. A topic that is missing here goes
+   * to the controller only with the right to delete it, because the controller may know it already.
    */
   private @Nullable DeletableTopicResult denial(TopicRef topic, RequestAccess access) {
     TopicsImage known = TopicsImage.of(images.current());
@@ -101,14 +102,23 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
     TopicImage found = requested == null ? known.find(topic.id()) : known.find(requested);
     String name = found == null ? requested : found.name();
     if (name == null) {
-      return null;
+      return topic.id().equals(TopicId.ZERO) ? null : missing(topic, ErrorCode.UNKNOWN_TOPIC_ID);
     }
     if (!access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {
       return denied(requested, topic.id(), AclOperation.DESCRIBE);
     }
-    return found == null || access.allows(AclOperation.DELETE, ResourceType.TOPIC, name)
+    if (found == null) {
+      return access.allowsQuietly(AclOperation.DELETE, ResourceType.TOPIC, name)
+          ? null
+          : missing(topic, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+    return access.allows(AclOperation.DELETE, ResourceType.TOPIC, name)
         ? null
         : denied(name, topic.id(), AclOperation.DELETE);
+  }
+
+  private static DeletableTopicResult missing(TopicRef topic, ErrorCode error) {
+    return entry(topic.name(), topic.id(), error, Errors.forCode(error.code()).message());
   }
 
   private static DeletableTopicResult denied(

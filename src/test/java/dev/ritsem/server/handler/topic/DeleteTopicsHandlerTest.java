@@ -11,7 +11,10 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.security.access.AllowedOperations;
+import dev.ritsem.server.RequestServices;
 import dev.ritsem.server.handler.HandlerCalls;
+import dev.ritsem.server.handler.HandlerCalls.SomeConnection;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -113,6 +116,27 @@ class DeleteTopicsHandlerTest {
                     ? ErrorCode.INVALID_REQUEST
                     : ErrorCode.TOPIC_DELETION_DISABLED)
                 .code());
+  }
+
+  @Test
+  void aTopicThatOnlyTheControllerKnowsYetNeedsTheRightToDeleteIt() {
+    Uuid id = create("a");
+    DeleteTopicsHandler behind = new DeleteTopicsHandler(controller, new ImagePublisher());
+    SomeConnection reader =
+        new SomeConnection(
+            "PLAINTEXT", null, RequestServices.NONE.with(new AllowedOperations("DESCRIBE a")));
+
+    for (DeleteTopicState topic :
+        List.of(new DeleteTopicState().setName("a"), new DeleteTopicState().setTopicId(id))) {
+      DeleteTopicsRequestData request =
+          new DeleteTopicsRequestData().setTimeoutMs(1_000).setTopics(List.of(topic));
+      assertThat(
+              ((DeleteTopicsResponseData) HandlerCalls.respond(behind, 6, request, reader))
+                  .responses())
+          .extracting(result -> ErrorCode.of(result.errorCode()))
+          .containsAnyOf(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_ID);
+    }
+    assertThat(TopicsImage.of(controller.image()).find("a")).isNotNull();
   }
 
   private Uuid create(String name) {

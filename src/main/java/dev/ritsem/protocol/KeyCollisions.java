@@ -16,7 +16,7 @@ import org.apache.kafka.common.utils.internals.ImplicitLinkedHashMultiCollection
  * of the number of elements with equal hashes: 1.3 s for 3,000 topics of one name. Nothing can stop
  * it then, so the elements of a large array are read once before, for their hashes.
  */
-final class KeyCollisions {
+public final class KeyCollisions {
   /** Smaller arrays are not checked: growing takes 50 ms at most. */
   static final int ELEMENTS_MIN = 500;
 
@@ -83,11 +83,18 @@ final class KeyCollisions {
     }
   }
 
-  /** Places the elements as the collection does, and counts the steps by which it grows. */
-  static boolean isSlow(int[] hashes) {
-    int slots = 2 * hashes.length + 1;
-    BitSet taken = new BitSet(slots);
-    int[] distances = new int[slots];
+  /** Whether it takes long to add elements with these hashes to a collection that does not grow. */
+  public static boolean areSlowToAdd(int[] hashes, int capacity) {
+    return hashes.length >= ELEMENTS_MIN && !place(hashes, new BitSet(), new int[slots(capacity)]);
+  }
+
+  private static int slots(int capacity) {
+    return 2 * capacity + 1;
+  }
+
+  /** Places the elements as the collection does; false if they get too far from their hashes. */
+  private static boolean place(int[] hashes, BitSet taken, int[] distances) {
+    int slots = distances.length;
     long total = 0;
     for (int hash : hashes) {
       int wanted = (hash & Integer.MAX_VALUE) % slots;
@@ -97,8 +104,18 @@ final class KeyCollisions {
       distances[free] = Math.floorMod(free - wanted, slots);
       total += distances[free];
       if (total > DISTANCE_MAX) {
-        return true;
+        return false;
       }
+    }
+    return true;
+  }
+
+  /** Counts the steps by which a collection with these elements grows. */
+  static boolean isSlow(int[] hashes) {
+    BitSet taken = new BitSet(slots(hashes.length));
+    int[] distances = new int[slots(hashes.length)];
+    if (!place(hashes, taken, distances)) {
+      return true;
     }
     long steps = 0;
     for (int start = taken.nextSetBit(0); start >= 0; ) {

@@ -24,6 +24,11 @@ public record RegistryCall(
     Map<String, String> values,
     Map<String, List<String>> parameters,
     String body) {
+  /**
+   * More than HTTP lets through. Copying names with equal hashes takes the square of their number.
+   */
+  private static final int NAMES_MAX = 2_000;
+
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   /**
@@ -34,6 +39,9 @@ public record RegistryCall(
   public RegistryCall {
     Objects.requireNonNull(operation);
     Objects.requireNonNull(body);
+    if (values.size() + parameters.size() > NAMES_MAX) {
+      throw new IllegalArgumentException("more than %d values and parameters".formatted(NAMES_MAX));
+    }
     values = Map.copyOf(values);
     parameters =
         parameters.entrySet().stream()

@@ -1,6 +1,7 @@
 package dev.ritsem.server;
 
 import dev.ritsem.model.HeapExhaustion;
+import dev.ritsem.protocol.MalformedRequestException;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
@@ -37,6 +38,8 @@ public final class RequestTask {
       reply.closeConnection(
           "%s failed: %s%s".formatted(api.name, fault, trace.length == 0 ? "" : " at " + trace[0]));
       HeapExhaustion.report(fault);
+    } else if (fault instanceof MalformedRequestException) {
+      reply.closeConnection("%s is refused: %s".formatted(api.name, fault.getMessage()));
     } else {
       log.error("{} failed", api.name, fault);
       reply.closeConnection("%s failed: %s".formatted(api.name, fault));

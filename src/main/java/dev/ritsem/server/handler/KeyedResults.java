@@ -1,5 +1,11 @@
 package dev.ritsem.server.handler;
 
+import dev.ritsem.protocol.KeyCollisions;
+import dev.ritsem.protocol.MalformedRequestException;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.IntFunction;
+
 /** How large the keyed collections of Kafka's responses are made. */
 public final class KeyedResults {
   private KeyedResults() {}
@@ -11,5 +17,25 @@ public final class KeyedResults {
    */
   public static int capacity(int elements) {
     return elements + 1;
+  }
+
+  /**
+   * A collection of results whose keys no keyed collection of the request has checked.
+   *
+   * @param collection makes an empty one for a number of elements, such as its constructor
+   * @throws MalformedRequestException if so many hashes are equal that adding them takes long: that
+   *     time grows with the square of their number
+   */
+  public static <E, C extends Collection<E>> C of(List<E> results, IntFunction<C> collection) {
+    int capacity = capacity(results.size());
+    if (KeyCollisions.areSlowToAdd(
+        results.stream().mapToInt(Object::hashCode).toArray(), capacity)) {
+      throw new MalformedRequestException(
+          MalformedRequestException.Reason.MALFORMED,
+          "too many of its names and ids have the same hash");
+    }
+    C all = collection.apply(capacity);
+    all.addAll(results);
+    return all;
   }
 }

@@ -1,24 +1,35 @@
 package dev.ritsem.server.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.coordinator.group.offset.DeleteOffsets;
 import dev.ritsem.metadata.controller.CoreController;
+import dev.ritsem.protocol.MalformedRequestException;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.server.handler.group.OffsetDeleteHandler;
 import dev.ritsem.server.handler.topic.DeleteTopicsHandler;
+import dev.ritsem.server.handler.topic.DescribeTopicPartitionsHandler;
 import dev.ritsem.server.handler.topic.MetadataHandler;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.Cursor;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopicCollection;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
@@ -88,6 +99,33 @@ class KeyedResultsTest {
 
     assertThat(((OffsetDeleteResponseData) response).topics().find("t").partitions())
         .hasSize(RESULTS);
+  }
+
+  @Test
+  void refusesAnInvalidCursorForATopicThatIsNamedOften() {
+    DescribeTopicPartitionsRequestData request =
+        new DescribeTopicPartitionsRequestData()
+            .setCursor(new Cursor().setTopicName("a").setPartitionIndex(-1))
+            .setTopics(Collections.nCopies(RESULTS, new TopicRequest().setName("a")));
+
+    ApiMessage response =
+        respond(new DescribeTopicPartitionsHandler(controller.publisher()), 0, request);
+
+    assertThat(((DescribeTopicPartitionsResponseData) response).topics()).hasSize(RESULTS);
+  }
+
+  @Test
+  void veryManyResultsAreRefusedOnlyWithEqualKeys() {
+    assertThat(keyed(i -> "topic-" + i)).hasSize(300_000);
+    assertThatThrownBy(() -> keyed(i -> "topic")).isInstanceOf(MalformedRequestException.class);
+  }
+
+  private static MetadataResponseTopicCollection keyed(IntFunction<String> names) {
+    return KeyedResults.of(
+        IntStream.range(0, 300_000)
+            .mapToObj(i -> new MetadataResponseTopic().setName(names.apply(i)))
+            .toList(),
+        MetadataResponseTopicCollection::new);
   }
 
   private static List<Uuid> ids() {

@@ -60,7 +60,7 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
   public void handle(DescribeConfigsRequestData request, RequestContext context, Reply reply) {
     List<DescribeConfigsResult> results = new ArrayList<>();
     Map<List<Object>, List<DescribeConfigsResourceResult>> ofTopics = new HashMap<>();
-    Set<List<Object>> named = new HashSet<>();
+    Set<String> named = new HashSet<>();
     int repeats = 0;
     for (DescribeConfigsResource resource : request.resources()) {
       repeats += named.add(identity(resource)) ? 0 : 1;
@@ -105,11 +105,11 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
   }
 
   /** This broker's number can be written in many ways, and it describes no other broker. */
-  private static List<Object> identity(DescribeConfigsResource resource) {
+  private static String identity(DescribeConfigsResource resource) {
     byte type = resource.resourceType();
     return type == ConfigResource.Type.BROKER.id() || type == ConfigResource.Type.BROKER_LOGGER.id()
-        ? List.of(type)
-        : List.of(type, resource.resourceName());
+        ? Byte.toString(type)
+        : type + ":" + resource.resourceName();
   }
 
   private static DescribeConfigsResult refused(

@@ -70,10 +70,8 @@ public final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsReq
   }
 
   private static DeleteGroupsResponseData response(List<DeletableGroupResult> deleted) {
-    DeletableGroupResultCollection results =
-        new DeletableGroupResultCollection(KeyedResults.capacity(deleted.size()));
-    results.addAll(deleted);
-    return new DeleteGroupsResponseData().setResults(results);
+    return new DeleteGroupsResponseData()
+        .setResults(KeyedResults.of(deleted, DeletableGroupResultCollection::new));
   }
 
   private static DeletableGroupResult result(String group, Refusal refusal) {

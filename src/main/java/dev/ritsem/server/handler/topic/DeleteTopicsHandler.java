@@ -51,20 +51,17 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
     List<TopicRef> topics = new ArrayList<>();
     boolean mayDeleteAll = context.access().allowsQuietlyOnCluster(AclOperation.DELETE);
     List<TopicRef> requested = topics(request, context.version());
-    DeleteTopicsResponseData response =
-        new DeleteTopicsResponseData()
-            .setResponses(
-                new DeletableTopicResultCollection(KeyedResults.capacity(requested.size())));
+    List<DeletableTopicResult> entries = new ArrayList<>();
     for (TopicRef topic : requested) {
       DeletableTopicResult denied = mayDeleteAll ? null : denial(topic, context.access());
       if (denied == null) {
         topics.add(topic);
       } else {
-        response.responses().add(denied);
+        entries.add(denied);
       }
     }
-    if (topics.isEmpty() && !response.responses().isEmpty()) {
-      reply.send(response);
+    if (topics.isEmpty() && !entries.isEmpty()) {
+      reply.send(response(entries));
       return;
     }
     ResponseSender.sendWhenDone(
@@ -77,8 +74,8 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
                         new DeleteTopics(
                             topics, context.mutationClient(FIRST_VERSION_WITH_STRICT_QUOTA)),
                         timeout)),
-        results -> answer(response, results),
-        refusal -> refused(response, topics, refusal, context.version()),
+        results -> answer(entries, results),
+        refusal -> refused(entries, topics, refusal, context.version()),
         reply);
   }
 
@@ -128,25 +125,29 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
   }
 
   private static DeleteTopicsResponseData answer(
-      DeleteTopicsResponseData response, List<TopicResult> results) {
-    response.setThrottleTimeMs(TopicResult.throttleMs(results));
+      List<DeletableTopicResult> entries, List<TopicResult> results) {
     for (TopicResult result : results) {
-      response.responses().add(entry(result.name(), result.id(), result.error(), result.message()));
+      entries.add(entry(result.name(), result.id(), result.error(), result.message()));
     }
-    return response;
+    return response(entries).setThrottleTimeMs(TopicResult.throttleMs(results));
   }
 
   private static DeleteTopicsResponseData refused(
-      DeleteTopicsResponseData response, List<TopicRef> topics, Refusal refusal, short version) {
+      List<DeletableTopicResult> entries, List<TopicRef> topics, Refusal refusal, short version) {
     ErrorCode error =
         refusal.error() == ErrorCode.TOPIC_DELETION_DISABLED
                 && version < FIRST_VERSION_WITH_DELETION_DISABLED
             ? ErrorCode.INVALID_REQUEST
             : refusal.error();
     for (TopicRef topic : topics) {
-      response.responses().add(entry(topic.name(), topic.id(), error, refusal.message()));
+      entries.add(entry(topic.name(), topic.id(), error, refusal.message()));
     }
-    return response;
+    return response(entries);
+  }
+
+  private static DeleteTopicsResponseData response(List<DeletableTopicResult> entries) {
+    return new DeleteTopicsResponseData()
+        .setResponses(KeyedResults.of(entries, DeletableTopicResultCollection::new));
   }
 
   private static DeletableTopicResult entry(

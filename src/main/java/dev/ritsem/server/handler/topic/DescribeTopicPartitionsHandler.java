@@ -17,13 +17,13 @@ import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.AuthorizedOperations;
 import dev.ritsem.server.handler.KeyedResults;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
-import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Cursor;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
@@ -57,9 +57,6 @@ public final class DescribeTopicPartitionsHandler
       return;
     }
     Page page = new Page(images.current(), limit(request), context.access());
-    page.response.setTopics(
-        new DescribeTopicPartitionsResponseTopicCollection(
-            KeyedResults.capacity(request.topics().size())));
     for (String name : names(request, page.image)) {
       boolean atCursor = cursor != null && name.equals(cursor.topicName());
       page.add(name, atCursor ? cursor.partitionIndex() : 0, request.topics().isEmpty());
@@ -67,7 +64,7 @@ public final class DescribeTopicPartitionsHandler
         break;
       }
     }
-    reply.send(page.response);
+    reply.send(page.response.setTopics(keyed(page.topics)));
   }
 
   /** Whether the cursor names a partition of a requested topic. */
@@ -82,16 +79,21 @@ public final class DescribeTopicPartitionsHandler
 
   private static DescribeTopicPartitionsResponseData refused(
       DescribeTopicPartitionsRequestData request) {
-    DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
-    for (TopicRequest topic : request.topics()) {
-      response
-          .topics()
-          .add(
-              new DescribeTopicPartitionsResponseTopic()
-                  .setName(topic.name())
-                  .setErrorCode(ErrorCode.INVALID_REQUEST.code()));
-    }
-    return response;
+    return new DescribeTopicPartitionsResponseData()
+        .setTopics(
+            keyed(
+                request.topics().stream()
+                    .map(
+                        topic ->
+                            new DescribeTopicPartitionsResponseTopic()
+                                .setName(topic.name())
+                                .setErrorCode(ErrorCode.INVALID_REQUEST.code()))
+                    .toList()));
+  }
+
+  private static DescribeTopicPartitionsResponseTopicCollection keyed(
+      List<DescribeTopicPartitionsResponseTopic> topics) {
+    return KeyedResults.of(topics, DescribeTopicPartitionsResponseTopicCollection::new);
   }
 
   private static int limit(DescribeTopicPartitionsRequestData request) {
@@ -117,6 +119,7 @@ public final class DescribeTopicPartitionsHandler
     private final ClusterImage image;
     private final DescribeTopicPartitionsResponseData response =
         new DescribeTopicPartitionsResponseData();
+    private final List<DescribeTopicPartitionsResponseTopic> topics = new ArrayList<>();
     private final RequestAccess access;
     private int room;
 
@@ -140,12 +143,10 @@ public final class DescribeTopicPartitionsHandler
         return;
       }
       if (!all && !access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {
-        response
-            .topics()
-            .add(
-                new DescribeTopicPartitionsResponseTopic()
-                    .setName(name)
-                    .setErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()));
+        topics.add(
+            new DescribeTopicPartitionsResponseTopic()
+                .setName(name)
+                .setErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()));
         return;
       }
       TopicImage topic = TopicsImage.of(image).find(name);
@@ -154,7 +155,7 @@ public final class DescribeTopicPartitionsHandler
       } else if (topic != null) {
         addTopic(topic, firstPartition);
       } else if (!all) {
-        response.topics().add(entry(name).setErrorCode(unknown(name).code()));
+        topics.add(entry(name).setErrorCode(unknown(name).code()));
       }
     }
 
@@ -167,7 +168,7 @@ public final class DescribeTopicPartitionsHandler
       for (int partition = first; partition < end; partition++) {
         entry.partitions().add(partition(partition, topic.partitions().get(partition)));
       }
-      response.topics().add(entry);
+      topics.add(entry);
       room -= end - first;
       if (end < count) {
         response.setNextCursor(new Cursor().setTopicName(topic.name()).setPartitionIndex(end));

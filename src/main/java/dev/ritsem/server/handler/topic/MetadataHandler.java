@@ -27,6 +27,7 @@ import dev.ritsem.server.handler.ClientAddress;
 import dev.ritsem.server.handler.KeyedResults;
 import dev.ritsem.server.handler.ResponseSender;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -127,8 +128,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
   }
 
   private static MetadataResponseData refused(List<MetadataRequestTopic> wanted) {
-    MetadataResponseTopicCollection topics =
-        new MetadataResponseTopicCollection(KeyedResults.capacity(wanted.size()));
+    List<MetadataResponseTopic> topics = new ArrayList<>();
     for (MetadataRequestTopic topic : wanted) {
       topics.add(
           new MetadataResponseTopic()
@@ -136,7 +136,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
               .setTopicId(topic.topicId())
               .setErrorCode(ErrorCode.INVALID_REQUEST.code()));
     }
-    return new MetadataResponseData().setTopics(topics);
+    return new MetadataResponseData()
+        .setTopics(KeyedResults.of(topics, MetadataResponseTopicCollection::new));
   }
 
   private static List<NewTopic> missing(
@@ -194,16 +195,16 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
       RequestContext context,
       Map<String, ErrorCode> refusals) {
     ClusterImage image = images.current();
-    MetadataResponseData response =
-        cluster(image, request, context)
-            .setTopics(new MetadataResponseTopicCollection(KeyedResults.capacity(wanted.size())));
-    Set<Object> seen = new LinkedHashSet<>();
+    List<MetadataResponseTopic> topics = new ArrayList<>();
+    Set<Uuid> ids = new HashSet<>();
+    Set<String> names = new HashSet<>();
     for (MetadataRequestTopic topic : wanted) {
-      if (seen.add(isById(topic) ? topic.topicId() : topic.name())) {
-        response.topics().add(describe(topic, image, request, context, refusals));
+      if (isById(topic) ? ids.add(topic.topicId()) : names.add(topic.name())) {
+        topics.add(describe(topic, image, request, context, refusals));
       }
     }
-    return response;
+    return cluster(image, request, context)
+        .setTopics(KeyedResults.of(topics, MetadataResponseTopicCollection::new));
   }
 
   /** A client that sends the id also sends an empty name. */

@@ -13,7 +13,11 @@ import dev.ritsem.metadata.token.DelegationTokenRequest.CreateDelegationToken;
 import dev.ritsem.metadata.token.DelegationTokenRequest.RemoveExpiredTokens;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The controller's decisions about delegation tokens. */
 public final class DelegationTokenControl implements SubjectControl {
@@ -25,6 +29,9 @@ public final class DelegationTokenControl implements SubjectControl {
 
   static final int RENEWERS_MAX = 100;
 
+  /** Of the owner and the renewers together. */
+  private static final int CHARACTERS_MAX = 8_000;
+
   @Override
   public void register(Decisions decisions) {
     decisions.on(CreateDelegationToken.class, DelegationTokenControl::create);
@@ -34,19 +41,32 @@ public final class DelegationTokenControl implements SubjectControl {
 
   private static ControllerResult<Long> create(ClusterImage image, CreateDelegationToken request) {
     StoredToken token = request.token();
-    long present =
+    Map<Boolean, List<StoredToken>> byExpiry =
         DelegationTokensImage.of(image).all().stream()
             .filter(one -> one.requester().equals(token.requester()))
-            .filter(one -> !one.isExpired(token.issuedMs()))
-            .count();
-    if (present >= OF_REQUESTER_MAX || token.renewers().size() > RENEWERS_MAX) {
+            .collect(Collectors.partitioningBy(one -> one.isExpired(token.issuedMs())));
+    long characters =
+        token.owner().length() + token.renewers().stream().mapToLong(String::length).sum();
+    if (byExpiry.getOrDefault(false, List.of()).size() >= OF_REQUESTER_MAX
+        || token.renewers().size() > RENEWERS_MAX
+        || characters > CHARACTERS_MAX) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,
-          "%s may have created %d valid tokens, each with %d renewers"
-              .formatted(token.requester(), OF_REQUESTER_MAX, RENEWERS_MAX));
+          "%s may have created %d valid tokens, each with %d renewers and %d characters in its names"
+              .formatted(token.requester(), OF_REQUESTER_MAX, RENEWERS_MAX, CHARACTERS_MAX));
     }
-    return new ControllerResult<>(
-        List.of(EventWrites.checked(new DelegationTokenSet(token))), token.expiryMs());
+    // Otherwise tokens that expire at once would have no limit.
+    List<MetadataEvent> events =
+        new ArrayList<>(removals(byExpiry.getOrDefault(true, List.of()).stream()));
+    events.add(EventWrites.checked(new DelegationTokenSet(token)));
+    return new ControllerResult<>(events, token.expiryMs());
+  }
+
+  private static List<MetadataEvent> removals(Stream<StoredToken> expired) {
+    return expired
+        .limit(REMOVED_MAX)
+        .<MetadataEvent>map(token -> new DelegationTokenRemoved(token.id()))
+        .toList();
   }
 
   private static ControllerResult<Long> change(ClusterImage image, ChangeTokenExpiry request) {
@@ -79,11 +99,9 @@ public final class DelegationTokenControl implements SubjectControl {
   private static ControllerResult<Integer> removeExpired(
       ClusterImage image, RemoveExpiredTokens request) {
     List<MetadataEvent> removed =
-        DelegationTokensImage.of(image).all().stream()
-            .filter(token -> token.isExpired(request.nowMs()))
-            .limit(REMOVED_MAX)
-            .<MetadataEvent>map(token -> new DelegationTokenRemoved(token.id()))
-            .toList();
+        removals(
+            DelegationTokensImage.of(image).all().stream()
+                .filter(token -> token.isExpired(request.nowMs())));
     return new ControllerResult<>(removed, removed.size());
   }
 }

@@ -8,7 +8,9 @@ import dev.ritsem.security.TokenPasswords;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData;
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData.DescribedDelegationToken;
@@ -43,23 +45,21 @@ public final class DescribeDelegationTokenHandler
       reply.send(response.setErrorCode(error.code()));
       return;
     }
-    List<String> owners =
+    Set<String> owners =
         request.owners() == null
             ? null
             : request.owners().stream()
                 .map(
                     owner ->
                         new KafkaPrincipal(owner.principalType(), owner.principalName()).toString())
-                .toList();
+                .collect(Collectors.toCollection(HashSet::new));
     TokenPasswords known = passwords;
     reply.send(
         response.setTokens(
             DelegationTokensImage.of(images.current()).all().stream()
                 .filter(
                     token ->
-                        owners == null
-                            || owners.stream()
-                                .anyMatch(owner -> TokenAccess.isOwnerOrRenewer(token, owner)))
+                        owners == null || TokenAccess.principals(token).anyMatch(owners::contains))
                 .filter(token -> TokenAccess.mayDescribe(context, token))
                 .map(token -> described(token, known.of(token.id())))
                 .toList()));

@@ -4,6 +4,7 @@ import dev.ritsem.metadata.token.StoredToken;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.security.TokenPasswords;
 import dev.ritsem.server.RequestContext;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -39,15 +40,14 @@ final class TokenAccess {
         || context.principal().equals(KafkaPrincipal.ANONYMOUS);
   }
 
-  static boolean isOwnerOrRenewer(StoredToken token, String principal) {
-    return token.owner().equals(principal)
-        || token.requester().equals(principal)
-        || token.renewers().contains(principal);
+  /** The owner, the requester and the renewers. */
+  static Stream<String> principals(StoredToken token) {
+    return Stream.concat(Stream.of(token.owner(), token.requester()), token.renewers().stream());
   }
 
   /** Whether a client may see a token, with its password. */
   static boolean mayDescribe(RequestContext context, StoredToken token) {
-    return isOwnerOrRenewer(token, context.principal().toString())
+    return principals(token).anyMatch(context.principal().toString()::equals)
         || context
             .access()
             .allowsQuietly(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, token.id())

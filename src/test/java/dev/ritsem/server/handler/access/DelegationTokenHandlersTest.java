@@ -154,6 +154,11 @@ class DelegationTokenHandlersTest {
     assertThat(create(BOB, -1).errorCode()).isZero();
     clock.advanceMs(1_001);
     assertThat(create(ALICE, -1).errorCode()).isZero();
+    assertThat(DelegationTokensImage.of(controller.image()).all())
+        .as("without her expired ones")
+        .hasSize(2);
+    assertThat(create(ALICE, -1, "x".repeat(8_000)).errorCode())
+        .isEqualTo(ErrorCode.POLICY_VIOLATION.code());
     assertThat(
             create(ALICE, -1, Collections.nCopies(101, "bob").toArray(new String[0])).errorCode())
         .isEqualTo(ErrorCode.POLICY_VIOLATION.code());

@@ -86,6 +86,7 @@ class ArchitectureTest {
                   "model",
                   "record",
                   "schema",
+                  "transport",
                   "routing",
                   "security",
                   "log",

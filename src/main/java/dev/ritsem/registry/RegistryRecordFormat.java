@@ -17,7 +17,7 @@ import dev.ritsem.registry.RegistryEvent.SettingRemoved;
 import dev.ritsem.registry.RegistryEvent.SettingStored;
 import dev.ritsem.registry.RegistryEvent.SubjectCleared;
 import dev.ritsem.registry.RegistryEvent.SubjectDeleted;
-import dev.ritsem.server.BoundedLog;
+import dev.ritsem.transport.BoundedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,7 @@
 package dev.ritsem.server;
 
 import dev.ritsem.model.Clock;
+import dev.ritsem.transport.BoundedLog;
 import dev.ritsem.transport.RequestMemory;
 import dev.ritsem.transport.SharedBudget;
 

@@ -6,7 +6,7 @@ import akka.actor.ActorSystem;
 import akka.actor.Cancellable;
 import akka.actor.PoisonPill;
 import dev.ritsem.model.Clock;
-import dev.ritsem.server.BoundedLog;
+import dev.ritsem.transport.BoundedLog;
 import dev.ritsem.transport.SharedBudget;
 import java.time.Duration;
 import java.util.Map;

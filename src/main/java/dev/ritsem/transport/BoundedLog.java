@@ -1,4 +1,4 @@
-package dev.ritsem.server;
+package dev.ritsem.transport;
 
 import dev.ritsem.model.Clock;
 import org.slf4j.Logger;

@@ -1,6 +1,7 @@
 package dev.ritsem.transport;
 
 import dev.ritsem.model.Clock;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -24,6 +25,11 @@ public final class BoundedLog {
   }
 
   public void info(String message) {
+    info(() -> message);
+  }
+
+  /** The same for a line that takes long to make. */
+  public void info(Supplier<String> message) {
     long before;
     synchronized (this) {
       long now = clock.nanoTime();
@@ -40,9 +46,9 @@ public final class BoundedLog {
       leftOut = 0;
     }
     if (before > 0) {
-      log.info("{} ({} such lines before it were left out)", message, before);
+      log.info("{} ({} such lines before it were left out)", message.get(), before);
     } else {
-      log.info("{}", message);
+      log.info("{}", message.get());
     }
   }
 }

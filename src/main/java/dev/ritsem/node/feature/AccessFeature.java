@@ -20,7 +20,7 @@ public final class AccessFeature implements Feature {
   @Override
   public void start(NodeContext node) {
     Authorizer authorizer =
-        AccessSettings.authorizer(node.settings(), node.images(), node.controller());
+        AccessSettings.authorizer(node.settings(), node.images(), node.controller(), node.clock());
     if (authorizer != null) {
       node.configuration().plugins().add(authorizer);
       node.handlers().addService(services -> services.with(authorizer));

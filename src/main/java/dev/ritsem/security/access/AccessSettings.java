@@ -6,6 +6,7 @@ import dev.ritsem.config.SettingsCatalogue.Section;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.image.ImagePublisher;
+import dev.ritsem.model.Clock;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -61,13 +62,14 @@ public final class AccessSettings {
    * @throws SettingsException if the class cannot be used
    */
   public static @Nullable Authorizer authorizer(
-      Settings settings, ImagePublisher images, Controller controller) {
+      Settings settings, ImagePublisher images, Controller controller, Clock clock) {
     String name = settings.get(AUTHORIZER_CLASS_NAME).strip();
     if (name.isEmpty()) {
       return null;
     }
     return name.equals(STANDARD)
-        ? new AclAuthorizer(superUsers(settings), settings.get(ALLOW_EVERYONE), images, controller)
+        ? new AclAuthorizer(
+            superUsers(settings), settings.get(ALLOW_EVERYONE), images, controller, clock)
         : plugin(name, settings);
   }
 

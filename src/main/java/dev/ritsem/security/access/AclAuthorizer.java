@@ -9,6 +9,8 @@ import dev.ritsem.metadata.access.AclsImage;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.controller.RequestLimits;
 import dev.ritsem.metadata.image.ImagePublisher;
+import dev.ritsem.model.ClientNames;
+import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.ArrayList;
@@ -51,6 +53,7 @@ public final class AclAuthorizer implements Authorizer {
   private final AccessDecision withoutAcl;
   private final ImagePublisher images;
   private final Controller controller;
+  private final AuditLog audit;
   private volatile Decisions decisions = new Decisions(AclsImage.PART.empty());
 
   /**
@@ -62,7 +65,9 @@ public final class AclAuthorizer implements Authorizer {
       Set<String> superUsers,
       boolean openWithoutAcl,
       ImagePublisher images,
-      Controller controller) {
+      Controller controller,
+      Clock clock) {
+    this.audit = new AuditLog(clock);
     this.superUsers = Set.copyOf(superUsers);
     this.withoutAcl = openWithoutAcl ? AccessDecision.OPEN : AccessDecision.CLOSED;
     this.images = images;
@@ -98,7 +103,7 @@ public final class AclAuthorizer implements Authorizer {
                   action.operation(),
                   action.resourcePattern().resourceType(),
                   action.resourcePattern().name()));
-      AuditLog.add(request, action, decision);
+      audit.add(request, action, decision);
       results.add(result(decision));
     }
     return results;
@@ -128,6 +133,10 @@ public final class AclAuthorizer implements Authorizer {
 
   private AccessDecision decide(AccessQuestion question) {
     Decisions current = decisions();
+    String name = question.name();
+    if (name != null && !ClientNames.kept(name).equals(name)) {
+      return search(current.acls, question); // the cache would keep a name that is too long
+    }
     int place = place(question);
     Known known = current.known[place];
     if (known == null || !known.question.equals(question)) {

@@ -1,6 +1,12 @@
 package dev.ritsem.security.access;
 
+import dev.ritsem.model.ClientNames;
+import dev.ritsem.model.Clock;
+import dev.ritsem.transport.BoundedLog;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.slf4j.Logger;
@@ -11,16 +17,34 @@ import org.slf4j.event.Level;
  * The log of access decisions, with the name of Kafka's logger. A line consists of pairs {@code
  * key=value}; values with other characters than those of names are quoted, because clients choose
  * some of them. Denials have the level INFO, grants DEBUG, and decisions that only omit something
- * from a response TRACE.
+ * from a response TRACE. One request can have 100,000 denials, so their lines are limited.
  */
 final class AuditLog {
   private static final Logger log = LoggerFactory.getLogger("kafka.authorizer.logger");
 
-  private AuditLog() {}
+  /** Users with a limit of their own; with more, all limits begin anew. */
+  private static final int USERS_MAX = 10_000;
 
-  static void add(AuthorizableRequestContext request, Action action, AccessDecision decision) {
+  private final Clock clock;
+  private final Map<KafkaPrincipal, BoundedLog> denials = new ConcurrentHashMap<>();
+
+  AuditLog(Clock clock) {
+    this.clock = clock;
+  }
+
+  void add(AuthorizableRequestContext request, Action action, AccessDecision decision) {
     Level level = level(action, decision.allowed());
-    if (log.isEnabledForLevel(level)) {
+    if (!log.isEnabledForLevel(level)) {
+      return;
+    }
+    if (level == Level.INFO) {
+      if (denials.size() >= USERS_MAX) {
+        denials.clear();
+      }
+      denials
+          .computeIfAbsent(request.principal(), first -> new BoundedLog(log, clock))
+          .info(() -> line(request, action, decision));
+    } else {
       log.atLevel(level).log(line(request, action, decision));
     }
   }
@@ -39,10 +63,10 @@ final class AuditLog {
     add(line, "principal", request.principal().toString());
     add(line, "operation", action.operation().name());
     add(line, "resourceType", action.resourcePattern().resourceType().name());
-    add(line, "resource", action.resourcePattern().name());
+    add(line, "resource", ClientNames.kept(action.resourcePattern().name()));
     add(line, "request", ApiKeys.forId(request.requestType()).name);
     add(line, "client", request.clientAddress().getHostAddress());
-    add(line, "clientId", String.valueOf(request.clientId()));
+    add(line, "clientId", ClientNames.kept(String.valueOf(request.clientId())));
     add(line, "listener", request.listenerName());
     add(line, "rule", decision.rule());
     return line.toString();

@@ -5,6 +5,7 @@ import dev.ritsem.metadata.access.AclRecord;
 import dev.ritsem.metadata.access.AclRequest.CreateAclRecords;
 import dev.ritsem.metadata.controller.ControllerSettings;
 import dev.ritsem.metadata.controller.CoreController;
+import dev.ritsem.testing.ManualClock;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,8 @@ public class AccessBenchmark {
   private final RequestAccess access =
       new RequestAccess(
           new SomeRequest("user-0"),
-          new AclAuthorizer(Set.of(), false, controller.publisher(), controller));
+          new AclAuthorizer(
+              Set.of(), false, controller.publisher(), controller, new ManualClock(0)));
   private int topic;
 
   @Setup

@@ -9,9 +9,11 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.ritsem.config.Settings;
 import dev.ritsem.metadata.controller.ControllerSettings;
 import dev.ritsem.metadata.controller.CoreController;
+import dev.ritsem.testing.ManualClock;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
@@ -36,7 +38,8 @@ class AclAuthorizerTest {
   private final CoreController controller =
       new CoreController(ControllerSettings.of(Settings.defaults()), Settings.defaults());
   private final AclAuthorizer authorizer =
-      new AclAuthorizer(Set.of("User:admin"), false, controller.publisher(), controller);
+      new AclAuthorizer(
+          Set.of("User:admin"), false, controller.publisher(), controller, new ManualClock(0));
 
   private static AclBinding acl(
       String principal, AclOperation operation, PatternType pattern, String topic, String host) {
@@ -128,26 +131,46 @@ class AclAuthorizerTest {
 
   @Test
   void theAuditLogHasOneLinePerDecision() {
-    Logger logger = (Logger) LoggerFactory.getLogger("kafka.authorizer.logger");
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    lines.start();
-    logger.setLevel(Level.INFO);
-    logger.addAppender(lines);
-    try {
-      allows(ANN, AclOperation.WRITE, "t\n\"x");
-      new RequestAccess(ANN, authorizer)
-          .allowsQuietly(AclOperation.WRITE, ResourceType.TOPIC, "omitted");
-    } finally {
-      logger.detachAppender(lines);
-      logger.setLevel(null);
-    }
+    List<ILoggingEvent> lines =
+        logged(
+            () -> {
+              allows(ANN, AclOperation.WRITE, "t\n\"x");
+              new RequestAccess(ANN, authorizer)
+                  .allowsQuietly(AclOperation.WRITE, ResourceType.TOPIC, "omitted");
+            });
 
-    assertThat(lines.list)
+    assertThat(lines)
         .singleElement()
         .extracting(ILoggingEvent::getFormattedMessage)
         .isEqualTo(
             "access=denied principal=User:ann operation=WRITE resourceType=TOPIC"
                 + " resource=\"t\\u000a\\\"x\" request=Metadata client=127.0.0.1 clientId=client"
                 + " listener=CLIENTS rule=\"no ACL allows it\"");
+  }
+
+  @Test
+  void manyDenialsWithLongNamesMakeAFewShortLines() {
+    List<ILoggingEvent> lines =
+        logged(
+            () ->
+                IntStream.range(0, 100)
+                    .forEach(i -> allows(ANN, AclOperation.WRITE, i + "x".repeat(30_000))));
+
+    assertThat(lines).hasSize(10).allMatch(line -> line.getFormattedMessage().length() < 1_000);
+  }
+
+  private static List<ILoggingEvent> logged(Runnable decisions) {
+    Logger logger = (Logger) LoggerFactory.getLogger("kafka.authorizer.logger");
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(lines);
+    try {
+      decisions.run();
+    } finally {
+      logger.detachAppender(lines);
+      logger.setLevel(null);
+    }
+    return lines.list;
   }
 }

@@ -15,6 +15,7 @@ import dev.ritsem.replication.peer.PeerHandshake;
 import dev.ritsem.security.access.AclAuthorizer;
 import dev.ritsem.server.RawClient;
 import dev.ritsem.server.RequestServices;
+import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -244,7 +245,8 @@ class PeerSocketsTest {
             throw new UnsupportedOperationException();
           }
         };
-    AclAuthorizer noAcls = new AclAuthorizer(Set.of(), false, new ImagePublisher(), unused);
+    AclAuthorizer noAcls =
+        new AclAuthorizer(Set.of(), false, new ImagePublisher(), unused, new ManualClock(0));
     try (PeerFixture guarded =
             new PeerFixture((topicId, partition) -> null, RequestServices.NONE.with(noAcls));
         RawClient client = new RawClient(guarded.server.port("PLAINTEXT"))) {

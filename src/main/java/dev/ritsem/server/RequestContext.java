@@ -53,7 +53,7 @@ public record RequestContext(
    *     quota
    */
   public @Nullable MutationClient mutationClient(int firstStrictVersion) {
-    return connection.quota() == null
+    return services().quotas() == null
         ? null
         : new MutationClient(
             principal().getName(), clientId == null ? "" : clientId, version >= firstStrictVersion);

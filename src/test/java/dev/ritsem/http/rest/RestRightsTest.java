@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -185,6 +186,35 @@ class RestRightsTest {
     allow(AclOperation.WRITE, topic);
 
     awaitAsserted(() -> assertThat(write(topic, "forged").body()).contains("ClusterAction"));
+  }
+
+  @Test
+  void theRateOfChangesIsLimited() throws Exception {
+    allow(AclOperation.CREATE, "*");
+    admin
+        .alterClientQuotas(
+            List.of(
+                new ClientQuotaAlteration(
+                    new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "ada")),
+                    List.of(new ClientQuotaAlteration.Op("controller_mutation_rate", 0.01)))))
+        .all()
+        .get(LIMIT_S, TimeUnit.SECONDS);
+    String path =
+        "/v3/clusters/%s/topics"
+            .formatted(admin.describeCluster().clusterId().get(LIMIT_S, TimeUnit.SECONDS));
+    AtomicInteger topics = new AtomicInteger();
+
+    awaitAsserted(
+        () ->
+            assertThat(
+                    send(asAda(path)
+                            .header("Content-Type", "application/json")
+                            .POST(
+                                BodyPublishers.ofString(
+                                    "{\"topic_name\":\"t%d\"}"
+                                        .formatted(topics.incrementAndGet()))))
+                        .body())
+                .containsIgnoringCase("quota"));
   }
 
   private void allow(AclOperation operation, String topic) throws Exception {

@@ -55,7 +55,8 @@ final class ConfigValues {
     if (name.equals(REMOTE)) {
       return Boolean.parseBoolean(from) && !Boolean.parseBoolean(to);
     }
-    String policy = after.getOrDefault(POLICY, before.getOrDefault(POLICY, DELETE));
+    // The policy in force stays if its change is refused.
+    String policy = before.getOrDefault(POLICY, DELETE) + "," + after.getOrDefault(POLICY, "");
     boolean counts = !name.startsWith("retention.") || members(policy).contains(DELETE);
     return LIMITS.contains(name) && counts && (to == null || limit(to) < limit(from));
   }

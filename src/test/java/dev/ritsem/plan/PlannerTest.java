@@ -114,6 +114,7 @@ class PlannerTest {
         "max.message.bytes=9   | max.message.bytes: 1      | false",
         "cleanup.policy=compact | cleanup.policy: delete   | true",
         "cleanup.policy=compact | retention.ms: 1          | false",
+        "cleanup.policy=delete | 'cleanup.policy: compact, retention.ms: 1' | true",
         "cleanup.policy=compact | 'cleanup.policy: [compact, delete]' | true",
         "'cleanup.policy=compact,delete' | cleanup.policy: compact | false"
       })
@@ -123,7 +124,7 @@ class PlannerTest {
 
     Plan plan = plan(cluster, files, nothingAllowed());
 
-    assertThat(texts(plan.refused())).hasSize(lost ? 1 : 0);
+    assertThat(plan.refused()).hasSize(lost ? 1 : 0);
     assertThat(texts(plan.changes())).hasSize(lost ? 0 : 1);
     assertThat(plan.isFulfilled()).isFalse();
     assertThat(plan(cluster, files, allowed(null, Deletion.RECORDS)).changes()).hasSize(1);

@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -68,6 +70,7 @@ public final class ClusterFiles {
   private final Map<String, Integer> skipped = new TreeMap<>();
 
   private final List<String> problems = new ArrayList<>();
+  private int documents;
 
   private ClusterFiles(InputStream standardInput) {
     this.standardInput = standardInput;
@@ -84,7 +87,14 @@ public final class ClusterFiles {
       throws IOException {
     ClusterFiles files = new ClusterFiles(standardInput);
     for (String path : paths) {
+      int before = files.documents + files.problems.size();
       files.readPath(path);
+      if (files.documents + files.problems.size() == before) {
+        // A program that was to write them has probably failed: that must not delete all topics.
+        files.problems.add(
+            "%s: is empty; a line with --- says that nothing is wanted"
+                .formatted(path.equals(STANDARD_INPUT) ? "standard input" : path));
+      }
     }
     if (!files.problems.isEmpty()) {
       throw new InvalidFilesException(files.problems);
@@ -118,12 +128,14 @@ public final class ClusterFiles {
 
   /** Without hidden files: Git and Kubernetes keep copies in such directories. */
   private static List<Path> below(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory, DEPTH_MAX)) {
+    try (Stream<Path> files = Files.walk(directory, DEPTH_MAX, FileVisitOption.FOLLOW_LINKS)) {
       return files
           .filter(file -> ENDINGS.stream().anyMatch(file.getFileName().toString()::endsWith))
           .filter(file -> Files.isRegularFile(file) && !isHidden(directory.relativize(file)))
           .sorted()
           .toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 
@@ -143,6 +155,7 @@ public final class ClusterFiles {
     options.setMergeOnCompose(true);
     try {
       for (Node document : new Yaml(options).composeAll(text)) {
+        documents++;
         readDocument(file, document);
       }
     } catch (MarkedYAMLException e) {

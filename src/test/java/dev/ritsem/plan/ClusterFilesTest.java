@@ -306,4 +306,22 @@ class ClusterFilesTest {
         .extracting(WantedTopic::partitions, WantedTopic::replicas)
         .containsExactly(5, 2);
   }
+
+  @Test
+  void emptyInputIsAnErrorUnlessItSaysSo() {
+    assertThatThrownBy(() -> read("")).hasMessageContaining("standard input: is empty");
+    assertThat(read("---").topics()).isEmpty();
+  }
+
+  @Test
+  void aLinkedDirectoryIsRead(@TempDir Path home) throws IOException {
+    Path shared = Files.createDirectory(home.resolve("shared"));
+    Path cluster = Files.createDirectory(home.resolve("cluster"));
+    Files.writeString(shared.resolve("rides.yaml"), TOPIC + "  partitions: 1");
+    Files.createSymbolicLink(cluster.resolve("topics"), shared);
+
+    assertThat(
+            ClusterFiles.read(List.of(cluster.toString()), InputStream.nullInputStream()).topics())
+        .containsOnlyKeys("rides");
+  }
 }

@@ -35,9 +35,9 @@ final class ConnectorComparison {
       return;
     }
     if (present == null) {
-      planner.notice(
-          "Not compared: %d connectors, because no worker of Kafka Connect responds (--worker URL)"
-              .formatted(wanted.size()));
+      planner.problem(
+          wanted.values().iterator().next().place(),
+          "no worker of Kafka Connect responds: start it, name it with --worker URL, or leave out the files of connectors");
       return;
     }
     for (WantedConnector connector : wanted.values()) {

@@ -201,6 +201,10 @@ class GroupToolsTest {
     assertThat(newOffsets("--to-current")).satisfies(this::sumIs20);
     assertThat(client("groups", "--reset-offsets", "--group", "moves").exitCode())
         .isEqualTo(ExitCode.USAGE);
+    assertThat(client("groups", "--delete", "--group", "moves", "--dry-run").exitCode())
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(client("groups", "--delete", "--group", "moves", "--topic", "t").exitCode())
+        .isEqualTo(ExitCode.USAGE);
     assertThat(reset("--to-earliest", "--to-latest").exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(reset("--to-datetime", "yesterday").exitCode()).isEqualTo(ExitCode.USAGE);
   }

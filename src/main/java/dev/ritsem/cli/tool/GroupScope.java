@@ -37,6 +37,10 @@ public final class GroupScope {
   @Option(names = "--all-topics", description = "All topics with offsets of the group.")
   private boolean allTopics;
 
+  boolean namesTopics() {
+    return !topics.isEmpty();
+  }
+
   /** The groups that are meant, by name. */
   Collection<String> groups(ClientSession session) {
     if (allGroups == !groups.isEmpty()) {

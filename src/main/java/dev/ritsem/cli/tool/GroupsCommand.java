@@ -116,6 +116,7 @@ public final class GroupsCommand extends RitsemCommand {
 
   @Override
   public Integer call() {
+    checkOptions();
     try (ClientSession session = ClientSession.open(connection)) {
       if (action.list) {
         return list(session);
@@ -133,6 +134,20 @@ public final class GroupsCommand extends RitsemCommand {
         return removeMember(session, action.removedMember);
       }
       return action.delete ? delete(session) : ExitCode.USAGE;
+    }
+  }
+
+  /** Refuses options that a user would trust to limit a deletion. */
+  private void checkOptions() {
+    if (!action.resetOffsets
+        && (reset != null || export || (effect != null && effect.isDryRun()))) {
+      throw new ToolException(
+          ExitCode.USAGE, "--dry-run, --export and new offsets are options of --reset-offsets");
+    }
+    if (action.delete && scope.namesTopics()) {
+      throw new ToolException(
+          ExitCode.USAGE,
+          "--delete deletes the offsets of all topics; for some use --delete-offsets");
     }
   }
 

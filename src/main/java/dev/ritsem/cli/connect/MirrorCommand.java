@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,6 +48,9 @@ public final class MirrorCommand extends RitsemCommand {
 
   /** Of the lines that stay while records are behind. */
   private static final Duration PRINT_INTERVAL = Duration.ofMinutes(1);
+
+  /** Settings with which copies have other names than their topics. */
+  private static final Pattern RENAMING = Pattern.compile("replication\\.policy|transforms");
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
   @Mixin private DirectoryOption directory = new DirectoryOption();
@@ -111,17 +115,30 @@ public final class MirrorCommand extends RitsemCommand {
     settings.putAll(assignments);
     KafkaProgram program = new KafkaProgram(place, "mirror", MAIN_CLASS, "");
     program.claim();
-    out().printf("Copying from %s. Log: %s%n", from, program.log());
-    out().flush();
-    KeptProgram mirror = new KeptProgram(program, settings, out());
-    if (mirror.ends(INTERVAL)) {
-      throw new ToolException(
-          ExitCode.FAILED, "MirrorMaker could not start:%n%s".formatted(program.lastWords()));
-    }
     try (MirrorProgress progress = new MirrorProgress(source, target, topics)) {
+      if (assignments.keySet().stream().noneMatch(RENAMING.asPredicate())) {
+        requireNone(progress.deletedCopies());
+      }
+      out().printf("Copying from %s. Log: %s%n", from, program.log());
+      out().flush();
+      KeptProgram mirror = new KeptProgram(program, settings, out());
+      if (mirror.ends(INTERVAL)) {
+        throw new ToolException(
+            ExitCode.FAILED, "MirrorMaker could not start:%n%s".formatted(program.lastWords()));
+      }
       report(mirror, progress);
     }
     return ExitCode.OK;
+  }
+
+  private static void requireNone(List<String> deletedCopies) {
+    if (!deletedCopies.isEmpty()) {
+      throw new ToolException(
+          ExitCode.FAILED,
+          ("the copies of %s were deleted, and MirrorMaker would skip what it has copied before."
+                  + " To begin anew, delete all copied topics and %s")
+              .formatted(String.join(", ", deletedCopies), MirrorSettings.OFFSETS_TOPIC));
+    }
   }
 
   private void report(KeptProgram mirror, MirrorProgress progress)

@@ -9,11 +9,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -29,6 +31,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 /** Compares the positions of MirrorMaker with what the source has. */
 final class MirrorProgress implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(500);
+  private static final int EMPTY_POLLS_MAX = 20;
   private static final Duration CLOSE = Duration.ofSeconds(1);
   private static final String CONNECTOR = "MirrorSourceConnector";
   private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -80,13 +83,34 @@ final class MirrorProgress implements AutoCloseable {
     return Pattern.compile(String.join("|", patterns));
   }
 
+  /** Topics that the target has lost although MirrorMaker would continue in their middle. */
+  List<String> deletedCopies() throws InterruptedException {
+    readPositions();
+    Set<String> begun =
+        copied.keySet().stream()
+            .map(TopicPartition::topic)
+            .collect(Collectors.toCollection(HashSet::new));
+    if (begun.isEmpty()) {
+      return List.of();
+    }
+    begun.removeAll(positions.listTopics().keySet());
+    try {
+      return sourceTopics().stream().filter(begun::contains).sorted().toList();
+    } catch (ExecutionException e) {
+      throw ToolException.of(e);
+    }
+  }
+
+  private List<String> sourceTopics() throws ExecutionException, InterruptedException {
+    return source.listTopics().names().get().stream()
+        .filter(name -> topics.matcher(name).matches() && !excluded.matcher(name).matches())
+        .toList();
+  }
+
   Reading read() throws InterruptedException {
     readPositions();
     try {
-      List<String> names =
-          source.listTopics().names().get().stream()
-              .filter(name -> topics.matcher(name).matches() && !excluded.matcher(name).matches())
-              .toList();
+      List<String> names = sourceTopics();
       List<TopicPartition> partitions = new ArrayList<>();
       for (TopicDescription topic : source.describeTopics(names).allTopicNames().get().values()) {
         topic
@@ -116,8 +140,9 @@ final class MirrorProgress implements AutoCloseable {
     Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
     partitions.forEach(partition -> wanted.put(partition, spec));
     Map<TopicPartition, Long> offsets = new HashMap<>();
+    // Also what is behind an open transaction has to be copied.
     source
-        .listOffsets(wanted, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+        .listOffsets(wanted, new ListOffsetsOptions(IsolationLevel.READ_UNCOMMITTED))
         .all()
         .get()
         .forEach((partition, found) -> offsets.put(partition, found.offset()));
@@ -134,11 +159,18 @@ final class MirrorProgress implements AutoCloseable {
       positions.assign(all);
       positions.seekToBeginning(all);
     }
-    for (ConsumerRecords<String, String> records = positions.poll(POLL);
-        !records.isEmpty();
-        records = positions.poll(POLL)) {
+    // A slow first fetch must not look like an empty topic.
+    int empty = 0;
+    do {
+      ConsumerRecords<String, String> records = positions.poll(POLL);
       records.forEach(this::add);
-    }
+      empty += records.isEmpty() ? 1 : 0;
+    } while (empty == 0 || (empty < EMPTY_POLLS_MAX && !hasAllPositions()));
+  }
+
+  private boolean hasAllPositions() {
+    return positions.assignment().stream()
+        .allMatch(one -> positions.currentLag(one).orElse(1) == 0);
   }
 
   private void add(ConsumerRecord<String, String> position) {

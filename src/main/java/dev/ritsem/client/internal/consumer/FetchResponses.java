@@ -6,13 +6,12 @@ import dev.ritsem.protocol.WireRecords;
 import dev.ritsem.routing.Backoff;
 import dev.ritsem.transport.BrokerAddress;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
@@ -38,7 +37,7 @@ final class FetchResponses {
   private final Set<FetchedRecords> ready = new LinkedHashSet<>();
 
   /** Partitions that may have reached their end since the last check. */
-  private final Queue<PartitionReader> perhapsAtEnd = new ArrayDeque<>();
+  private final Set<PartitionReader> perhapsAtEnd = new LinkedHashSet<>();
 
   private long bytesFetched;
   private long served;
@@ -68,7 +67,9 @@ final class FetchResponses {
 
   /** A partition whose records are all delivered; once for each end. */
   @Nullable PartitionEnd takeEnd() {
-    for (PartitionReader next = perhapsAtEnd.poll(); next != null; next = perhapsAtEnd.poll()) {
+    for (Iterator<PartitionReader> each = perhapsAtEnd.iterator(); each.hasNext(); ) {
+      PartitionReader next = each.next();
+      each.remove();
       OptionalLong end = next.isDropped() ? OptionalLong.empty() : next.takeEnd();
       if (end.isPresent()) {
         return new PartitionEnd(next.partition, end.getAsLong());
@@ -97,6 +98,7 @@ final class FetchResponses {
       credit.onConsumed(fetched.sizeInBytes());
     }
     reader.forgetFetched();
+    perhapsAtEnd.remove(reader);
   }
 
   /** Retries after a pause. */

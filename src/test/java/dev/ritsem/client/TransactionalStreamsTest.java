@@ -33,6 +33,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -491,5 +492,36 @@ class TransactionalStreamsTest {
 
     assertThat(committed(way, to)).containsExactlyInAnyOrderElementsOf(values(0, 600));
     awaitOffsets(way, group, 600);
+  }
+
+  @Test
+  void aPartitionWhoseSinkFailsIsReadAgain() throws Exception {
+    Way way = Way.NODE_TCP;
+    String from = cluster.createTopic(way, 1);
+    String to = cluster.createTopic(way, 1);
+    produce(way, from, 0, 10);
+    AtomicInteger lives = new AtomicInteger();
+
+    DrainingControl<Done> member =
+        Transactional.partitionedSource(
+                cluster.member(way, "sink-fails"), Subscriptions.topics(from))
+            .mapAsync(
+                2,
+                partition -> {
+                  String target = lives.incrementAndGet() == 1 ? "no valid name" : to;
+                  return partition
+                      .second()
+                      .map(message -> copy(message, target))
+                      .runWith(
+                          Transactional.sink(cluster.producing(way), transactions("sink-fails")),
+                          cluster.system())
+                      .handle((end, failure) -> Done.getInstance());
+                })
+            .toMat(Sink.ignore(), DrainingControl::create)
+            .run(cluster.system());
+
+    awaitCommitted(way, to, 10, member);
+    get(member.drainAndShutdown(cluster.system().dispatcher()));
+    assertThat(committed(way, to)).containsExactlyInAnyOrderElementsOf(values(0, 10));
   }
 }

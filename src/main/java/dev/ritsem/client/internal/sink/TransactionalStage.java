@@ -464,11 +464,20 @@ public final class TransactionalStage<K, V>
         phase = Phase.ABORTING;
         cause = failure;
         if (!isClosed(in)) {
-          cancel(in);
+          cancelWith(failure);
         }
         core().abort(null, nowMs());
         running().pump().poll();
         finishIfEnded();
+      }
+    }
+
+    /** With a cause, the source of a partition starts again. */
+    private void cancelWith(@Nullable Throwable failure) {
+      if (failure == null) {
+        cancel(in);
+      } else {
+        cancel(in, failure);
       }
     }
 

@@ -191,4 +191,26 @@ class ProducerCoreTest {
         .hasMessageContaining("Expiring")
         .hasMessageContaining("t-0");
   }
+
+  @Test
+  void aBatchThatMayBeStoredKeepsItsSequenceWhenALaterOneIsGivenUp() {
+    core.tolerate((batch, cause) -> true);
+    answer(sendOne(), ErrorCode.NONE);
+    OutgoingRequest stored = sendOne();
+    ByteBuffer bytes = recordsOf(stored);
+    OutgoingRequest tooLarge = sendOne();
+    OutgoingRequest last = sendOne();
+
+    answer(stored, ErrorCode.REQUEST_TIMED_OUT);
+    answer(tooLarge, ErrorCode.MESSAGE_TOO_LARGE);
+    answer(last, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    nowMs += DELIVERY_TIMEOUT_MS / 2;
+
+    assertThat(produceRequests()).map(ProducerCoreTest::recordsOf).containsExactly(bytes);
+  }
+
+  private static ByteBuffer recordsOf(OutgoingRequest request) {
+    ProduceRequestData body = (ProduceRequestData) request.body();
+    return WireRecords.copyOf(body.topicData().iterator().next().partitionData().get(0).records());
+  }
 }

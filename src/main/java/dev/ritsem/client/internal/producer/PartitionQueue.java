@@ -157,6 +157,14 @@ final class PartitionQueue {
   }
 
   /**
+   * Whether a batch cannot be given up yet. An earlier one may be stored already, and would be
+   * stored again with the sequences of a new epoch.
+   */
+  boolean waitsForEarlier(PendingProducerBatch batch) {
+    return producer.isPresent() && sent.get(0) != batch;
+  }
+
+  /**
    * Removes a batch that can never be stored. Its sequences leave a gap, so later batches are sent
    * again under a new epoch.
    */

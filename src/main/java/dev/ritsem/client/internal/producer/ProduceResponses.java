@@ -123,7 +123,7 @@ final class ProduceResponses {
         if (batch.recordCount() > 1) {
           queues.of(batch).onSplit(batch, batch.split());
         } else {
-          reject(batch, error, exception(error, batch, result));
+          reject(batch, error, exception(error, batch, result), nowMs);
         }
       }
       default -> {
@@ -131,20 +131,22 @@ final class ProduceResponses {
           metadata.markStale();
           retry(batch, exception(error, batch, result), nowMs);
         } else {
-          reject(batch, error, exception(error, batch, result));
+          reject(batch, error, exception(error, batch, result), nowMs);
         }
       }
     }
   }
 
   /** Processes a batch that the broker never accepts. */
-  private void reject(PendingProducerBatch batch, ErrorCode error, ApiException cause) {
+  private void reject(PendingProducerBatch batch, ErrorCode error, ApiException cause, long nowMs) {
     boolean aboutRecords = ABOUT_RECORDS.contains(error);
     if (rejections == null || !(aboutRecords || ABOUT_TOPICS.contains(error))) {
       failure = cause;
     } else if (aboutRecords && batch.recordCount() > 1) {
       // Some records are invalid: the batch is split until only these are left.
       queues.of(batch).onSplit(batch, batch.split());
+    } else if (queues.of(batch).waitsForEarlier(batch)) {
+      retry(batch, cause, nowMs);
     } else if (rejections.onRejected(batch, cause)) {
       queues.onRejected(batch);
       batch.onRejected(cause);

@@ -36,6 +36,7 @@ import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -411,5 +412,33 @@ class PartitionedStreamsTest {
                 cluster.system());
 
     assertThat(get(heard)).contains("Error deserializing VALUE for partition " + topic + "-0");
+  }
+
+  @Test
+  void aPartitionThatFailsBeforeItsFirstCommitRestartsWhereItBegan() throws Exception {
+    Way way = Way.NODE_TCP;
+    String topic = cluster.createTopic(way, 1);
+    cluster.produceEach(way, topic, 1, 60, "");
+    AtomicInteger lives = new AtomicInteger();
+
+    String first =
+        get(
+            Consumer.committablePartitionedSource(
+                    cluster.member(way, "fails-at-once").withAutoOffsetReset("latest"),
+                    Subscriptions.assignmentWithOffset(new TopicPartition(topic, 0), 50))
+                .mapAsync(
+                    1,
+                    partition -> {
+                      int life = lives.incrementAndGet();
+                      return partition
+                          .second()
+                          .map(message -> failOnce(message, life).record().value())
+                          .runWith(Sink.head(), cluster.system())
+                          .exceptionally(failure -> "");
+                    })
+                .filterNot(String::isEmpty)
+                .runWith(Sink.head(), cluster.system()));
+
+    assertThat(first).isEqualTo("0:50");
   }
 }

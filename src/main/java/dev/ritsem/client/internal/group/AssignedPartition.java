@@ -1,6 +1,8 @@
 package dev.ritsem.client.internal.group;
 
 import dev.ritsem.client.internal.consumer.PartitionAssignment;
+import dev.ritsem.client.internal.consumer.Position;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -46,6 +48,7 @@ public final class AssignedPartition implements PartitionAssignment {
   private boolean transactionReported;
   private Phase phase;
   private long committed = NONE;
+  private long firstOffset = NONE;
   private long drainUntilMs = Long.MAX_VALUE;
   private long blockedAt = NONE;
   private long blockedSinceMs;
@@ -94,6 +97,7 @@ public final class AssignedPartition implements PartitionAssignment {
   /** Notes a record that is delivered. */
   public DeliveredRecord delivered(long offset) {
     window.delivered(offset);
+    firstOffset = firstOffset == NONE ? offset : firstOffset;
     return new DeliveredRecord(this, offset, handedOut++);
   }
 
@@ -182,9 +186,15 @@ public final class AssignedPartition implements PartitionAssignment {
     phase = Phase.STARTING;
   }
 
-  /** Delays the start at the committed offset, after a failure of the stream. */
-  void startNotBefore(long timeMs) {
+  /** Starts the earlier assignment again, after a failure of its stream and not before a time. */
+  void restartAfter(AssignedPartition before, long timeMs) {
+    firstOffset = before.firstOffset;
     startNotBeforeMs = timeMs;
+  }
+
+  /** The first record that was delivered, also before a restart. */
+  Optional<Position> first() {
+    return firstOffset == NONE ? Optional.empty() : Optional.of(new Position.Known(firstOffset));
   }
 
   long startNotBeforeMs() {

@@ -149,7 +149,7 @@ public final class GroupConsumerCore implements SourceCore {
   public void restart(PartitionAssignment assignment, long next, long nowMs) {
     AssignedPartition before = owned.get(assignment.partition());
     if (before != null && before == assignment && !before.isEnding()) {
-      owned.renew(before).startNotBefore(nowMs + limits.retryBackoffMaxMs());
+      owned.renew(before).restartAfter(before, nowMs + limits.retryBackoffMaxMs());
       commits.settle();
     }
   }

@@ -19,7 +19,8 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The start positions of new partitions: the committed offset, or else {@code auto.offset.reset}.
+ * The start positions of new partitions: the committed offset, or else where a failed stream began,
+ * or {@code auto.offset.reset}.
  */
 final class StartOffsets {
   private static final long NEVER = Long.MAX_VALUE;
@@ -135,8 +136,9 @@ final class StartOffsets {
     Position begin =
         committed >= 0
             ? new Position.Known(committed)
-            : limits
-                .reset()
+            : partition
+                .first()
+                .or(limits::reset)
                 .orElseThrow(
                     () -> new NoOffsetForPartitionException(Set.of(partition.partition())));
     fetch.assign(partition.partition(), begin);

@@ -368,4 +368,19 @@ class GroupStreamsTest {
           .isInstanceOf(GroupIdNotFoundException.class);
     }
   }
+
+  @Test
+  void offsetsAreCommittedAfterAResetToALowerOne() throws Exception {
+    Way way = Way.NODE_TCP;
+    String topic = cluster.createTopic(way, 1);
+    TopicPartition only = new TopicPartition(topic, 0);
+    produce(way, topic, 0, 10);
+    try (Admin admin = cluster.admin(way)) {
+      get(admin.alterConsumerGroupOffsets("too-far", Map.of(only, new OffsetAndMetadata(1_000))));
+
+      assertThat(read(way, "too-far", topic, 10)).hasSize(10);
+
+      assertThat(committed(get(admin.listConsumerGroupOffsets("too-far")), only)).isEqualTo(10);
+    }
+  }
 }

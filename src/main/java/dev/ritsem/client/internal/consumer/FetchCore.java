@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -98,6 +99,16 @@ public final class FetchCore implements ClientCore {
     drop(reader);
     readers.replace(reader, position);
     return true;
+  }
+
+  /** The positions of partitions that were out of range and continue at a lower offset. */
+  public Map<TopicPartition, Position> resetBackwards() {
+    return readers.all().stream()
+        .filter(PartitionReader::wentBack)
+        .collect(
+            Collectors.toMap(
+                PartitionReader::partition,
+                reader -> new Position.Known(reader.deliveredPosition())));
   }
 
   /** Pauses a partition; its fetched records are kept. */

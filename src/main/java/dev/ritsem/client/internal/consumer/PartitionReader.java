@@ -33,6 +33,7 @@ final class PartitionReader implements PartitionAssignment {
   private boolean dropped;
   private boolean paused;
   private boolean dismissed;
+  private boolean wentBack;
 
   /** The number of the last response with records of this partition. */
   private long servedAt;
@@ -100,7 +101,13 @@ final class PartitionReader implements PartitionAssignment {
     settle();
   }
 
+  /** Whether a position out of range was replaced by a lower one. */
+  boolean wentBack() {
+    return wentBack;
+  }
+
   private void moveTo(long offset) {
+    wentBack |= offset < deliveredPosition;
     fetchPosition = offset;
     deliveredPosition = offset;
   }

@@ -386,6 +386,10 @@ public final class GroupConsumerCore implements SourceCore {
   public void onResponse(OutgoingRequest request, ApiMessage response, long nowMs) {
     if (!(request.context() instanceof GroupCall call)) {
       fetch.onResponse(request, response, nowMs);
+      if (request.api() == ApiKeys.LIST_OFFSETS) {
+        // The commits of an assignment only go forward.
+        fetch.resetBackwards().forEach(this::seek);
+      }
       fail(fetch.failure());
       return;
     }

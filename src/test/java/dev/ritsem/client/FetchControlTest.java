@@ -34,6 +34,8 @@ class FetchControlTest {
   private final Random random = Seeds.random(11);
   private final SimulatedCluster cluster = new SimulatedCluster(random, 2);
 
+  private int valueBytes = 100;
+
   private FetchCore core(int partitions) {
     return core(partitions, RECORDS);
   }
@@ -66,7 +68,7 @@ class FetchControlTest {
     SimulatedPartition partition = cluster.partition(name);
     for (int i = 0; i < records; i++) {
       BatchBuilder batch = new BatchBuilder(Compression.NONE);
-      batch.append(partition.endOffset(), null, ByteBuffer.allocate(100), List.of());
+      batch.append(partition.endOffset(), null, ByteBuffer.allocate(valueBytes), List.of());
       partition.append(batch.build(), Integer.MAX_VALUE, false);
     }
   }
@@ -199,6 +201,24 @@ class FetchControlTest {
 
     assertThat(ends).last().isEqualTo(new PartitionEnd(only, RECORDS + 3));
     assertThat(core.lag()).containsEntry(only, 0L);
+  }
+
+  /** As with flatMapConcat. */
+  @Test
+  void partitionsWithLargeBatchesCanBeReadOneAfterAnother() {
+    valueBytes = 5_000;
+    FetchCore core = core(40, 5);
+
+    for (TopicPartition partition : cluster.partitions.keySet()) {
+      int[] taken = new int[1];
+      until(
+          core,
+          () -> {
+            taken[0] += takeAll(core, partition);
+            assertThat(core.bufferedBytes()).isLessThan(2 * PREFETCH_BYTES);
+            return taken[0] == 5;
+          });
+    }
   }
 
   private static boolean tookTo(

@@ -40,6 +40,10 @@ public final class FetchCore implements ClientCore {
   private final FetchResponses responses;
   private final long resolveBeforeMs;
   private boolean everResolved;
+
+  /** Whether one stream reads all partitions. */
+  private boolean isReadAsWhole;
+
   private long polledMs;
 
   /** The last result of {@link #ready()}; null if it has to be determined again. */
@@ -157,6 +161,7 @@ public final class FetchCore implements ClientCore {
    * caller delivers all of them and then calls {@link #onConsumed}.
    */
   public @Nullable FetchedRecords ready() {
+    isReadAsWhole = true;
     if (first == null) {
       first = firstReady();
     }
@@ -175,7 +180,11 @@ public final class FetchCore implements ClientCore {
   /** The oldest fetched records of a partition; null if there are none or it is paused. */
   public @Nullable FetchedRecords ready(TopicPartition partition) {
     PartitionReader reader = readers.get(partition);
-    return reader == null || reader.isPaused() ? null : reader.fetched().peek();
+    if (reader == null) {
+      return null;
+    }
+    reader.onAskedByStream();
+    return reader.isPaused() ? null : reader.fetched().peek();
   }
 
   /** Returns the credit of delivered records. */
@@ -233,9 +242,12 @@ public final class FetchCore implements ClientCore {
     }
     Map<BrokerAddress, List<PartitionReader>> lookups = new LinkedHashMap<>();
     Map<BrokerAddress, List<PartitionReader>> fetchable = new LinkedHashMap<>();
+    long unreadBytes = 0;
     for (PartitionReader reader : readers.all()) {
       sort(reader, nowMs, lookups, fetchable);
+      unreadBytes += isRead(reader) ? 0 : reader.bufferedBytes();
     }
+    credit.unread(unreadBytes);
     lookups.forEach((leader, asked) -> lookUp(leader, asked, out));
     fetchable.forEach((leader, asked) -> fetch(leader, asked, out));
     metadata.poll(nowMs, out);
@@ -261,7 +273,9 @@ public final class FetchCore implements ClientCore {
       Map<BrokerAddress, List<PartitionReader>> fetchable) {
     boolean wants =
         reader.lookup() != null
-            || (reader.wantsMore() && credit.roomFor(reader, readers.all().size()) > 0);
+            || (reader.wantsMore()
+                && (isRead(reader) || credit.isPlenty())
+                && credit.roomFor(reader, readers.all().size()) > 0);
     if (reader.isAsked() || !wants || nowMs < reader.retryAtMs()) {
       return;
     }
@@ -273,6 +287,10 @@ public final class FetchCore implements ClientCore {
     } else {
       fetchable.computeIfAbsent(leader, any -> new ArrayList<>()).add(reader);
     }
+  }
+
+  private boolean isRead(PartitionReader reader) {
+    return !reader.isPaused() && (isReadAsWhole || reader.hasStream());
   }
 
   private void lookUp(

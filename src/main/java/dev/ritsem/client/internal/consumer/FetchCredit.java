@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * fetched and not delivered is left out of fetches, so that paused or slow streams do not use up
  * the credit of others.
  *
+ * <p>Batches may be larger than a share. So partitions that nobody reads, because they are paused
+ * or their stream has not begun, are not fetched from the last quarter, and never count against it.
+ *
  * <p>Each broker has one long poll in flight, and a short fetch beside it for partitions that can
  * take more meanwhile.
  */
@@ -33,6 +36,7 @@ final class FetchCredit {
   private final Map<BrokerAddress, Set<ConnectionPurpose>> busy = new HashMap<>();
   private long bufferedBytes;
   private long askedBytes;
+  private long unreadBytes;
 
   /** The limits of one fetch. */
   record Grant(ConnectionPurpose purpose, int maxBytes, int maxWaitMs) {}
@@ -65,9 +69,17 @@ final class FetchCredit {
    * Whether there is credit beyond the shares. Then a partition can exceed its share: a share can
    * be smaller than a batch, and a response contains only one batch that is larger than requested.
    */
-  private boolean isPlenty() {
-    long claimed = limits.prefetchBytes() / SHARES_PART;
-    return bufferedBytes + askedBytes <= limits.prefetchBytes() - claimed;
+  boolean isPlenty() {
+    return bufferedBytes + askedBytes <= beyondShares();
+  }
+
+  private long beyondShares() {
+    return limits.prefetchBytes() - limits.prefetchBytes() / SHARES_PART;
+  }
+
+  /** Notes the fetched bytes of partitions that nobody reads. */
+  void unread(long bytes) {
+    unreadBytes = bytes;
   }
 
   /**
@@ -82,7 +94,8 @@ final class FetchCredit {
         purposes.contains(ConnectionPurpose.LONG_POLL)
             ? ConnectionPurpose.CATCH_UP
             : ConnectionPurpose.LONG_POLL;
-    long left = limits.prefetchBytes() - bufferedBytes - askedBytes;
+    long counted = bufferedBytes - Math.max(0, unreadBytes - beyondShares());
+    long left = limits.prefetchBytes() - counted - askedBytes;
     if (purposes.contains(purpose) || left <= 0) {
       return null;
     }

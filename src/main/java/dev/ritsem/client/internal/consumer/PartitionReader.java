@@ -34,6 +34,7 @@ final class PartitionReader implements PartitionAssignment {
   private boolean paused;
   private boolean dismissed;
   private boolean wentBack;
+  private boolean hasStream;
 
   /** The number of the last response with records of this partition. */
   private long servedAt;
@@ -191,6 +192,15 @@ final class PartitionReader implements PartitionAssignment {
   /** Whether nothing is delivered, and nothing more is fetched. */
   boolean isPaused() {
     return paused;
+  }
+
+  /** A stream has asked for the records of this partition alone. */
+  void onAskedByStream() {
+    hasStream = true;
+  }
+
+  boolean hasStream() {
+    return hasStream;
   }
 
   void paused(boolean value) {

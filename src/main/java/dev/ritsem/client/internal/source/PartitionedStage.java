@@ -265,6 +265,8 @@ public final class PartitionedStage<K, V, A, E>
         source.request();
         if (source.isRequesting() && feed(source)) {
           pump().poll();
+        } else if (source.isRequesting()) {
+          pump().requestPoll(); // its partition may not have been fetched, as nobody read it
         }
         if (source.assignment.isExhausted()) {
           endAs(source, new Finish<>());

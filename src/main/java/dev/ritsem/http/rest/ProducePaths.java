@@ -88,16 +88,13 @@ record ProducePaths(
       HttpCall call, @Nullable Integer partition, SchemaType type) {
     SchemaFields schemas = SchemaFields.of(call.body());
     List<RecordToWrite> records = ProduceBody.parse(call.body(), EmbeddedFormat.JSON, partition);
-    return topics
-        .toWrite(call.access(), call.part("topic"))
-        .thenCompose(
-            topic ->
-                waiting.during(
-                    call.owner(),
-                    call.body().length,
-                    () ->
-                        encoder.encode(
-                            call.access(), call.owner(), topic.name(), type, schemas, records)))
+    String topic = call.part("topic");
+    UserTopics.requireWrite(call.access(), topic);
+    return waiting
+        .during(
+            call.owner(),
+            call.body().length,
+            () -> encoder.encode(call.access(), call.owner(), topic, type, schemas, records))
         .thenCompose(
             encoded ->
                 write(call, encoded.records(), call.body().length)
@@ -151,7 +148,13 @@ record ProducePaths(
   CompletionStage<List<WrittenRecord>> write(
       HttpCall call, List<RecordToWrite> records, int sentBytes) {
     long stored = records.stream().mapToLong(RecordToWrite::bytes).sum();
-    int bytes = (int) Math.min(Integer.MAX_VALUE, Math.max(sentBytes, stored));
+    if (stored > BODY_BYTES_MAX) {
+      throw new HttpFault(
+          TOO_LONG,
+          "The keys and values have more than %,d bytes together: send fewer at once"
+              .formatted(BODY_BYTES_MAX));
+    }
+    int bytes = (int) Math.max(sentBytes, stored);
     return topics
         .toWrite(call.access(), call.part("topic"))
         .thenCompose(

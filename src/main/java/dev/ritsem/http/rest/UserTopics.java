@@ -28,12 +28,7 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
    * @return fails with an {@link HttpFault}
    */
   CompletionStage<TopicImage> toWrite(RequestAccess user, String name) {
-    if (!user.allows(AclOperation.WRITE, ResourceType.TOPIC, name)) {
-      throw HttpFault.missingRight(user, "Write on the topic", "--write " + name);
-    }
-    if (!user.isTrustedWith(name)) {
-      throw HttpFault.missingRight(user, "ClusterAction", "--cluster cluster-action");
-    }
+    requireWrite(user, name);
     TopicImage known = find(name);
     if (known != null || !mayCreate(user, name)) {
       return CompletableFuture.completedFuture(existing(name));
@@ -46,6 +41,16 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
                 .setAllowAutoTopicCreation(true)
                 .setTopics(List.of(new MetadataRequestTopic().setName(name))))
         .thenApply(response -> existing(name));
+  }
+
+  /** Throws an {@link HttpFault} unless the user may write to the topic. */
+  static void requireWrite(RequestAccess user, String name) {
+    if (!user.allows(AclOperation.WRITE, ResourceType.TOPIC, name)) {
+      throw HttpFault.missingRight(user, "Write on the topic", "--write " + name);
+    }
+    if (!user.isTrustedWith(name)) {
+      throw HttpFault.missingRight(user, "ClusterAction", "--cluster cluster-action");
+    }
   }
 
   /**

@@ -53,19 +53,21 @@ public final class ShareFetchHandler implements RequestHandler<ShareFetchRequest
     ShareVersion.requireMemberId(request.memberId());
     boolean opens = request.shareSessionEpoch() == ShareSessions.OPEN_EPOCH;
     check(request, opens);
-    ShareSession session;
+    ShareFetchOperation operation;
     try {
-      session =
+      ShareSession session =
           opens
               ? parts.sessions().open(request.groupId(), request.memberId(), context.connection())
               : parts
                   .sessions()
                   .require(request.groupId(), request.memberId(), request.shareSessionEpoch());
+      operation = new ShareFetchOperation(request, session, context, reply, parts);
+      operation.addPartitions();
     } catch (WireException e) {
       refuse(e, request, context, reply);
       return;
     }
-    new ShareFetchOperation(request, session, context, reply, parts).start();
+    operation.start();
   }
 
   /** A client that finds no room tries again at once, so its response waits. */

@@ -65,6 +65,8 @@ final class ShareFetchOperation {
   private final int maxBytes;
   private final int minBytes;
 
+  private final Map<SharePartitionKey, FetchPartition> named = new LinkedHashMap<>();
+
   /** What the response has of each partition. */
   private final Map<SharePartitionKey, PartitionData> answers = new LinkedHashMap<>();
 
@@ -100,13 +102,20 @@ final class ShareFetchOperation {
     this.minBytes = Math.min(request.minBytes(), maxBytes);
   }
 
-  void start() {
-    boolean isFinal = request.shareSessionEpoch() == ShareSessions.FINAL_EPOCH;
-    Map<SharePartitionKey, FetchPartition> named = new LinkedHashMap<>();
+  /**
+   * Adds the partitions of the request to its session; the first call.
+   *
+   * @throws WireException as {@link ShareSessions#add}
+   */
+  void addPartitions() {
     for (FetchTopic topic : request.topics()) {
       topic.partitions().forEach(one -> named.put(key(topic.topicId(), one.partitionIndex()), one));
     }
     parts.sessions().add(session, named.keySet());
+  }
+
+  void start() {
+    boolean isFinal = request.shareSessionEpoch() == ShareSessions.FINAL_EPOCH;
     named.forEach(
         (key, partition) -> {
           if (!partition.acknowledgementBatches().isEmpty()) {

@@ -221,6 +221,31 @@ class FetchControlTest {
     }
   }
 
+  @Test
+  void partitionsThatArePausedOneAfterAnotherStayWithinTheCreditAndLoseNothing() {
+    valueBytes = 5_000;
+    FetchCore core = core(40, 5);
+    for (TopicPartition partition : cluster.partitions.keySet()) {
+      until(core, () -> core.ready(partition) != null);
+      assertThat(take(core, partition)).isNotNull();
+      core.pause(partition);
+      assertThat(core.bufferedBytes()).isLessThan(2 * PREFETCH_BYTES);
+    }
+
+    for (TopicPartition partition : cluster.partitions.keySet()) {
+      core.resume(partition);
+      List<Long> offsets = new ArrayList<>();
+      until(
+          core,
+          () -> {
+            Optional.ofNullable(take(core, partition))
+                .ifPresent(record -> offsets.add(record.offset()));
+            return offsets.size() == 4;
+          });
+      assertThat(offsets).containsExactly(1L, 2L, 3L, 4L);
+    }
+  }
+
   private static boolean tookTo(
       FetchCore core, TopicPartition partition, int[] taken, int wanted, List<PartitionEnd> ends) {
     taken[0] += takeAll(core, partition);

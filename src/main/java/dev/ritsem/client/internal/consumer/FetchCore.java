@@ -115,7 +115,7 @@ public final class FetchCore implements ClientCore {
                 reader -> new Position.Known(reader.deliveredPosition())));
   }
 
-  /** Pauses a partition; its fetched records are kept. */
+  /** Pauses a partition; its fetched records are kept unless others need their credit. */
   public void pause(TopicPartition partition) {
     readers.pause(partition, true);
     first = null;
@@ -242,12 +242,10 @@ public final class FetchCore implements ClientCore {
     }
     Map<BrokerAddress, List<PartitionReader>> lookups = new LinkedHashMap<>();
     Map<BrokerAddress, List<PartitionReader>> fetchable = new LinkedHashMap<>();
-    long unreadBytes = 0;
+    dropUnreadSurplus();
     for (PartitionReader reader : readers.all()) {
       sort(reader, nowMs, lookups, fetchable);
-      unreadBytes += isRead(reader) ? 0 : reader.bufferedBytes();
     }
-    credit.unread(unreadBytes);
     lookups.forEach((leader, asked) -> lookUp(leader, asked, out));
     fetchable.forEach((leader, asked) -> fetch(leader, asked, out));
     metadata.poll(nowMs, out);
@@ -274,7 +272,7 @@ public final class FetchCore implements ClientCore {
     boolean wants =
         reader.lookup() != null
             || (reader.wantsMore()
-                && (isRead(reader) || credit.isPlenty())
+                && (isRead(reader) || (credit.isPlenty() && !reader.wasRewound()))
                 && credit.roomFor(reader, readers.all().size()) > 0);
     if (reader.isAsked() || !wants || nowMs < reader.retryAtMs()) {
       return;
@@ -286,6 +284,25 @@ public final class FetchCore implements ClientCore {
       lookups.computeIfAbsent(leader, any -> new ArrayList<>()).add(reader);
     } else {
       fetchable.computeIfAbsent(leader, any -> new ArrayList<>()).add(reader);
+    }
+  }
+
+  /** Frees credit for the partitions that are read; the records are fetched again later. */
+  private void dropUnreadSurplus() {
+    if (credit.bufferedBytes() <= credit.beyondShares()) {
+      return;
+    }
+    long unreadBytes = 0;
+    for (PartitionReader reader : readers.all()) {
+      unreadBytes += isRead(reader) ? 0 : reader.bufferedBytes();
+      if (unreadBytes > credit.beyondShares()
+          && !isRead(reader)
+          && !reader.isAsked()
+          && reader.bufferedBytes() > 0) {
+        unreadBytes -= reader.bufferedBytes();
+        drop(reader);
+        reader.rewind();
+      }
     }
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the credit of others.
  *
  * <p>Batches may be larger than a share. So partitions that nobody reads, because they are paused
- * or their stream has not begun, are not fetched from the last quarter, and never count against it.
+ * or their stream has not begun, get nothing of the last quarter ({@link #beyondShares}).
  *
  * <p>Each broker has one long poll in flight, and a short fetch beside it for partitions that can
  * take more meanwhile.
@@ -36,7 +36,6 @@ final class FetchCredit {
   private final Map<BrokerAddress, Set<ConnectionPurpose>> busy = new HashMap<>();
   private long bufferedBytes;
   private long askedBytes;
-  private long unreadBytes;
 
   /** The limits of one fetch. */
   record Grant(ConnectionPurpose purpose, int maxBytes, int maxWaitMs) {}
@@ -73,13 +72,9 @@ final class FetchCredit {
     return bufferedBytes + askedBytes <= beyondShares();
   }
 
-  private long beyondShares() {
+  /** The credit that is not divided among the partitions. */
+  long beyondShares() {
     return limits.prefetchBytes() - limits.prefetchBytes() / SHARES_PART;
-  }
-
-  /** Notes the fetched bytes of partitions that nobody reads. */
-  void unread(long bytes) {
-    unreadBytes = bytes;
   }
 
   /**
@@ -94,8 +89,7 @@ final class FetchCredit {
         purposes.contains(ConnectionPurpose.LONG_POLL)
             ? ConnectionPurpose.CATCH_UP
             : ConnectionPurpose.LONG_POLL;
-    long counted = bufferedBytes - Math.max(0, unreadBytes - beyondShares());
-    long left = limits.prefetchBytes() - counted - askedBytes;
+    long left = limits.prefetchBytes() - bufferedBytes - askedBytes;
     if (purposes.contains(purpose) || left <= 0) {
       return null;
     }

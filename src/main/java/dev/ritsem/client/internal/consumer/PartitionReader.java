@@ -35,6 +35,7 @@ final class PartitionReader implements PartitionAssignment {
   private boolean dismissed;
   private boolean wentBack;
   private boolean hasStream;
+  private boolean wasRewound;
 
   /** The number of the last response with records of this partition. */
   private long servedAt;
@@ -173,6 +174,16 @@ final class PartitionReader implements PartitionAssignment {
   void forgetFetched() {
     fetched.clear();
     bufferedBytes = 0;
+  }
+
+  /** Continues at the first record that was not delivered, after the fetched ones were dropped. */
+  void rewind() {
+    fetchPosition = deliveredPosition;
+    wasRewound = true;
+  }
+
+  boolean wasRewound() {
+    return wasRewound;
   }
 
   /** Increases with each response that has records of this partition. */

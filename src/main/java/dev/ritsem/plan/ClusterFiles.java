@@ -5,14 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
-import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -126,26 +125,31 @@ public final class ClusterFiles {
     }
   }
 
-  /** Without hidden files: Git and Kubernetes keep copies in such directories. */
+  /** Each file once, also behind links. Not hidden ones: Git and Kubernetes keep copies there. */
   private static List<Path> below(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory, DEPTH_MAX, FileVisitOption.FOLLOW_LINKS)) {
-      return files
-          .filter(file -> ENDINGS.stream().anyMatch(file.getFileName().toString()::endsWith))
-          .filter(file -> Files.isRegularFile(file) && !isHidden(directory.relativize(file)))
-          .sorted()
-          .toList();
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
+    List<Path> found = new ArrayList<>();
+    collect(directory, DEPTH_MAX, new HashSet<>(), found);
+    return found.stream().sorted().toList();
   }
 
-  private static boolean isHidden(Path file) {
-    for (Path part : file) {
-      if (part.toString().startsWith(".")) {
-        return true;
+  private static void collect(Path path, int depth, Set<Path> seen, List<Path> found)
+      throws IOException {
+    if (Files.isRegularFile(path)) {
+      if (ENDINGS.stream().anyMatch(path.getFileName().toString()::endsWith)
+          && seen.add(path.toRealPath())) {
+        found.add(path);
+      }
+    } else if (depth > 0 && Files.isDirectory(path) && seen.add(path.toRealPath())) {
+      try (Stream<Path> entries = Files.list(path)) {
+        for (Path entry :
+            entries
+                .filter(one -> !one.getFileName().toString().startsWith("."))
+                .sorted()
+                .toList()) {
+          collect(entry, depth - 1, seen, found);
+        }
       }
     }
-    return false;
   }
 
   private void read(String file, Reader text) throws IOException {

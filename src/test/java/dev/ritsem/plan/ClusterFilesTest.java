@@ -314,11 +314,12 @@ class ClusterFilesTest {
   }
 
   @Test
-  void aLinkedDirectoryIsRead(@TempDir Path home) throws IOException {
+  void aLinkedDirectoryIsReadOnce(@TempDir Path home) throws IOException {
     Path shared = Files.createDirectory(home.resolve("shared"));
     Path cluster = Files.createDirectory(home.resolve("cluster"));
     Files.writeString(shared.resolve("rides.yaml"), TOPIC + "  partitions: 1");
     Files.createSymbolicLink(cluster.resolve("topics"), shared);
+    Files.createSymbolicLink(cluster.resolve("loop"), home);
 
     assertThat(
             ClusterFiles.read(List.of(cluster.toString()), InputStream.nullInputStream()).topics())

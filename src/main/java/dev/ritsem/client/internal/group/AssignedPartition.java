@@ -5,6 +5,7 @@ import dev.ritsem.client.internal.consumer.Position;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partition from its assignment to this member until its revocation. Assigned again, it is
@@ -186,13 +187,17 @@ public final class AssignedPartition implements PartitionAssignment {
     phase = Phase.STARTING;
   }
 
-  /** Starts the earlier assignment again, after a failure of its stream and not before a time. */
-  void restartAfter(AssignedPartition before, long timeMs) {
-    firstOffset = before.firstOffset;
+  /**
+   * Starts the earlier assignment again, after a failure of its stream and not before a time.
+   *
+   * @param position of the earlier one; null if it had none
+   */
+  void restartAfter(AssignedPartition before, @Nullable Long position, long timeMs) {
+    firstOffset = before.firstOffset == NONE && position != null ? position : before.firstOffset;
     startNotBeforeMs = timeMs;
   }
 
-  /** The first record that was delivered, also before a restart. */
+  /** Where the delivery began, also before a restart. */
   Optional<Position> first() {
     return firstOffset == NONE ? Optional.empty() : Optional.of(new Position.Known(firstOffset));
   }

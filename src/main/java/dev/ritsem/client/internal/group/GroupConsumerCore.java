@@ -149,7 +149,8 @@ public final class GroupConsumerCore implements SourceCore {
   public void restart(PartitionAssignment assignment, long next, long nowMs) {
     AssignedPartition before = owned.get(assignment.partition());
     if (before != null && before == assignment && !before.isEnding()) {
-      owned.renew(before).restartAfter(before, nowMs + limits.retryBackoffMaxMs());
+      Long position = fetch.positions().get(before.partition());
+      owned.renew(before).restartAfter(before, position, nowMs + limits.retryBackoffMaxMs());
       commits.settle();
     }
   }

@@ -1,6 +1,8 @@
 package dev.ritsem.coordinator.transaction;
 
 import dev.ritsem.coordinator.transaction.record.TransactionState;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +23,9 @@ public record TransactionFilter(
   public static final TransactionFilter ALL = new TransactionFilter(Set.of(), Set.of(), -1L, null);
 
   public TransactionFilter {
-    producerIds = Set.copyOf(producerIds);
-    states = Set.copyOf(states);
+    // The copies of Set and Map are slow with the equal hashes that a client can choose.
+    producerIds = Collections.unmodifiableSet(new HashSet<>(producerIds));
+    states = Collections.unmodifiableSet(new HashSet<>(states));
   }
 
   /** The requested states that do not exist. */

@@ -5,19 +5,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.coordinator.group.offset.DeleteOffsets;
 import dev.ritsem.metadata.controller.CoreController;
+import dev.ritsem.model.ErrorCode;
 import dev.ritsem.protocol.MalformedRequestException;
+import dev.ritsem.security.access.AllowedOperations;
 import dev.ritsem.server.RequestHandler;
+import dev.ritsem.server.RequestServices;
 import dev.ritsem.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.server.handler.group.OffsetDeleteHandler;
 import dev.ritsem.server.handler.topic.DeleteTopicsHandler;
 import dev.ritsem.server.handler.topic.DescribeTopicPartitionsHandler;
 import dev.ritsem.server.handler.topic.MetadataHandler;
+import dev.ritsem.server.handler.transaction.AddPartitionsToTxnHandler;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
@@ -118,6 +125,38 @@ class KeyedResultsTest {
   void veryManyResultsAreRefusedOnlyWithEqualKeys() {
     assertThat(keyed(i -> "topic-" + i)).hasSize(300_000);
     assertThatThrownBy(() -> keyed(i -> "topic")).isInstanceOf(MalformedRequestException.class);
+  }
+
+  @Test
+  void refusesAStrangersPartitionThatIsNamedOften() {
+    AddPartitionsToTxnRequestData request =
+        new AddPartitionsToTxnRequestData().setV3AndBelowTransactionalId("t");
+    request
+        .v3AndBelowTopics()
+        .add(
+            new AddPartitionsToTxnTopic()
+                .setName("a")
+                .setPartitions(Collections.nCopies(RESULTS, 0)));
+    @SuppressWarnings("NullAway") // it is not reached
+    RequestHandler<?> handler = new AddPartitionsToTxnHandler(null, controller.publisher());
+
+    ApiMessage response =
+        HandlerCalls.respond(
+            handler,
+            3,
+            request,
+            new SomeConnection(
+                "PLAINTEXT", null, RequestServices.NONE.with(new AllowedOperations())));
+
+    assertThat(
+            ((AddPartitionsToTxnResponseData) response)
+                .resultsByTopicV3AndBelow()
+                .find("a")
+                .resultsByPartition())
+        .hasSize(RESULTS)
+        .allMatch(
+            one ->
+                one.partitionErrorCode() == ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
   }
 
   private static MetadataResponseTopicCollection keyed(IntFunction<String> names) {

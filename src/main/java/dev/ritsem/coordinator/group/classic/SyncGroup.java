@@ -3,6 +3,8 @@ package dev.ritsem.coordinator.group.classic;
 import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.group.record.Bytes;
 import dev.ritsem.coordinator.group.type.GroupRequest;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ public record SyncGroup(
     ResponseCallback<SyncGroupResult> reply)
     implements GroupRequest {
   public SyncGroup {
-    assignments = Map.copyOf(assignments);
+    // Map.copyOf is slow with the equal hashes that a client can choose.
+    assignments = Collections.unmodifiableMap(new HashMap<>(assignments));
   }
 }

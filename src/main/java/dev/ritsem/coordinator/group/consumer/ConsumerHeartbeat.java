@@ -3,6 +3,8 @@ package dev.ritsem.coordinator.group.consumer;
 import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.group.modern.ModernHeartbeat;
 import dev.ritsem.model.TopicId;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -50,7 +52,11 @@ public record ConsumerHeartbeat(
     implements ModernHeartbeat {
   public ConsumerHeartbeat {
     subscribedTopicNames = subscribedTopicNames == null ? null : List.copyOf(subscribedTopicNames);
-    ownedPartitions = ownedPartitions == null ? null : Map.copyOf(ownedPartitions);
+    // Map.copyOf is slow with the equal hashes that a client can choose.
+    ownedPartitions =
+        ownedPartitions == null
+            ? null
+            : Collections.unmodifiableMap(new HashMap<>(ownedPartitions));
   }
 
   /** The same heartbeat after its regular expression was matched. */

@@ -67,9 +67,7 @@ public final class OffsetDeleteHandler implements RequestHandler<OffsetDeleteReq
       for (OffsetDeleteRequestTopic topic : request.topics()) {
         TopicImage known = TopicsImage.of(image).find(topic.name());
         boolean allowed = access.allows(AclOperation.READ, ResourceType.TOPIC, topic.name());
-        OffsetDeleteResponsePartitionCollection answers =
-            new OffsetDeleteResponsePartitionCollection(
-                KeyedResults.capacity(topic.partitions().size()));
+        List<OffsetDeleteResponsePartition> answers = new ArrayList<>();
         for (OffsetDeleteRequestPartition partition : topic.partitions()) {
           OffsetDeleteResponsePartition place =
               new OffsetDeleteResponsePartition().setPartitionIndex(partition.partitionIndex());
@@ -85,7 +83,11 @@ public final class OffsetDeleteHandler implements RequestHandler<OffsetDeleteReq
         }
         response
             .topics()
-            .add(new OffsetDeleteResponseTopic().setName(topic.name()).setPartitions(answers));
+            .add(
+                new OffsetDeleteResponseTopic()
+                    .setName(topic.name())
+                    .setPartitions(
+                        KeyedResults.of(answers, OffsetDeleteResponsePartitionCollection::new)));
       }
     }
 

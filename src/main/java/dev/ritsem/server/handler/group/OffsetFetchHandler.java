@@ -7,6 +7,7 @@ import dev.ritsem.coordinator.group.offset.FetchOffsets.TopicOffsets;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicRef;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
@@ -107,9 +108,9 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
     if (topics == null) {
       return false;
     }
-    Set<Object> seen = new HashSet<>();
+    Set<TopicRef> seen = new HashSet<>();
     for (OffsetFetchRequestTopics topic : topics) {
-      if (!seen.add(List.of(topic.name(), topic.topicId()))
+      if (!seen.add(new TopicRef(topic.name(), WireIds.topicId(topic.topicId())))
           || new HashSet<>(topic.partitionIndexes()).size() < topic.partitionIndexes().size()) {
         return true;
       }

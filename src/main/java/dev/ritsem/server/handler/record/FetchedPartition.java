@@ -6,6 +6,7 @@ import dev.ritsem.replication.BrokerTopicMetrics;
 import dev.ritsem.replication.BrokerTopicMetrics.Event;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionRead;
+import java.util.Comparator;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -24,7 +25,18 @@ final class FetchedPartition {
    * @param topic null if the request names ids
    * @param topicId {@link TopicId#ZERO} if the request names topics
    */
-  record Key(@Nullable String topic, TopicId topicId, int partition) {}
+  record Key(@Nullable String topic, TopicId topicId, int partition) implements Comparable<Key> {
+    private static final Comparator<Key> ORDER =
+        Comparator.comparing(Key::topicId)
+            .thenComparing(Key::topic, Comparator.nullsFirst(Comparator.naturalOrder()))
+            .thenComparingInt(Key::partition);
+
+    /** With an order, hash tables stay fast although clients choose the hashes. */
+    @Override
+    public int compareTo(Key other) {
+      return ORDER.compare(this, other);
+    }
+  }
 
   private final Key key;
   private int maxBytes;

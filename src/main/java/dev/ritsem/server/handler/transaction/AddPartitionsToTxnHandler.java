@@ -13,6 +13,7 @@ import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.KeyedResults;
 import dev.ritsem.server.handler.ResponseParts;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -70,6 +71,15 @@ public final class AddPartitionsToTxnHandler
           transaction.topics());
     }
 
+    /** Of its partitions, with repetitions. */
+    long count() {
+      long count = 0;
+      for (AddPartitionsToTxnTopic topic : topics) {
+        count += topic.partitions().size();
+      }
+      return count;
+    }
+
     Set<TopicPartition> partitions() {
       Set<TopicPartition> partitions = new HashSet<>();
       topics.forEach(
@@ -89,14 +99,7 @@ public final class AddPartitionsToTxnHandler
   @Override
   public void handle(AddPartitionsToTxnRequestData request, RequestContext context, Reply reply) {
     short version = context.version();
-    if (version < FIRST_VERSION_OF_BROKERS) {
-      context
-          .access()
-          .require(
-              AclOperation.WRITE,
-              ResourceType.TRANSACTIONAL_ID,
-              request.v3AndBelowTransactionalId());
-    } else {
+    if (version >= FIRST_VERSION_OF_BROKERS) {
       context.access().requireOnCluster(AclOperation.CLUSTER_ACTION);
     }
     List<Requested> all =
@@ -122,11 +125,21 @@ public final class AddPartitionsToTxnHandler
       ResponseParts<AddPartitionsToTxnResult> results,
       RequestContext context) {
     short version = context.version();
+    if (version < FIRST_VERSION_OF_BROKERS
+        && !context
+            .access()
+            .allows(
+                AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, requested.transactionalId())) {
+      // Kafka's own response to a refusal takes long for a partition that is named often.
+      results.put(
+          place, result(requested, partition -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+      return;
+    }
     Set<String> refused =
         version < FIRST_VERSION_OF_BROKERS ? refused(requested, context) : Set.of();
     Set<TopicPartition> partitions = requested.partitions();
     Set<TopicPartition> missing = missing(requested, images.current());
-    if (partitions.size() > PARTITIONS_MAX) {
+    if (requested.count() > PARTITIONS_MAX) {
       results.put(place, result(requested, partition -> ErrorCode.INVALID_REQUEST));
     } else if (!refused.isEmpty() || !missing.isEmpty() || namesImpossiblePartition(requested)) {
       results.put(
@@ -209,9 +222,7 @@ public final class AddPartitionsToTxnHandler
       Requested requested, Function<TopicPartition, ErrorCode> errors) {
     AddPartitionsToTxnTopicResultCollection topics = new AddPartitionsToTxnTopicResultCollection();
     for (AddPartitionsToTxnTopic topic : requested.topics()) {
-      AddPartitionsToTxnPartitionResultCollection partitions =
-          new AddPartitionsToTxnPartitionResultCollection(
-              KeyedResults.capacity(topic.partitions().size()));
+      List<AddPartitionsToTxnPartitionResult> partitions = new ArrayList<>();
       for (int partition : topic.partitions()) {
         ErrorCode error =
             partition < 0
@@ -225,7 +236,8 @@ public final class AddPartitionsToTxnHandler
       topics.add(
           new AddPartitionsToTxnTopicResult()
               .setName(topic.name())
-              .setResultsByPartition(partitions));
+              .setResultsByPartition(
+                  KeyedResults.of(partitions, AddPartitionsToTxnPartitionResultCollection::new)));
     }
     return new AddPartitionsToTxnResult()
         .setTransactionalId(requested.transactionalId())

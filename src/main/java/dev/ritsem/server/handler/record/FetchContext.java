@@ -1,5 +1,6 @@
 package dev.ritsem.server.handler.record;
 
+import dev.ritsem.metadata.topic.TopicNames;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.protocol.WireIds;
 import java.util.ArrayList;
@@ -46,7 +47,9 @@ record FetchContext(
           FetchSession.partitionsOf(request, usesTopicIds);
       List<FetchedPartition> order = new ArrayList<>(partitions.values());
       FetchSession session =
-          epoch == FULL ? sessions.create(usesTopicIds, partitions, nowMs) : null;
+          epoch == FULL && hasValidNames(request)
+              ? sessions.create(usesTopicIds, partitions, nowMs)
+              : null;
       return new FetchContext(ErrorCode.NONE, sessions, session, false, order);
     }
     return incremental(request, usesTopicIds, sessions, nowMs);
@@ -58,15 +61,26 @@ record FetchContext(
     if (session == null) {
       return failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, sessions);
     }
+    int before = session.size();
     ErrorCode refusal = session.advance(request, usesTopicIds, nowMs);
     if (refusal != ErrorCode.NONE) {
       return failed(refusal, sessions);
+    }
+    if (!hasValidNames(request) || (session.size() > before && !sessions.hasRoomFor(0, nowMs))) {
+      sessions.remove(session.id());
+      return failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, sessions);
     }
     if (session.size() == 0) {
       sessions.remove(session.id());
       return new FetchContext(ErrorCode.NONE, sessions, null, false, List.of());
     }
     return new FetchContext(ErrorCode.NONE, sessions, session, true, session.snapshot());
+  }
+
+  /** A session would keep a name that is too long for a topic. */
+  private static boolean hasValidNames(FetchRequestData request) {
+    return request.topics().stream()
+        .allMatch(topic -> topic.topic().length() <= TopicNames.LENGTH_MAX);
   }
 
   private static FetchContext failed(ErrorCode error, FetchSessions sessions) {

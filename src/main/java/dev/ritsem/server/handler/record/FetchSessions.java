@@ -85,7 +85,7 @@ final class FetchSessions implements MetricsSource {
   synchronized @Nullable FetchSession create(
       boolean usesTopicIds, Map<FetchedPartition.Key, FetchedPartition> partitions, long nowMs) {
     int size = partitions.size();
-    if (size == 0 || sessionsMax == 0 || totalPartitions() + size > PARTITIONS_MAX) {
+    if (size == 0 || sessionsMax == 0 || !hasRoomFor(size, nowMs)) {
       return null;
     }
     if (sessions.size() >= sessionsMax && !evict(size, nowMs)) {
@@ -95,6 +95,17 @@ final class FetchSessions implements MetricsSource {
     FetchSession session = new FetchSession(id, usesTopicIds, partitions, nowMs);
     sessions.put(id, session);
     return session;
+  }
+
+  /** Whether the partitions of all sessions, and more, are within the limit without unused ones. */
+  synchronized boolean hasRoomFor(int partitions, long nowMs) {
+    if (totalPartitions() + partitions <= PARTITIONS_MAX) {
+      return true;
+    }
+    int before = sessions.size();
+    sessions.values().removeIf(session -> nowMs - session.lastUsedMs() > EVICTION_MS);
+    evictions.add(before - sessions.size());
+    return totalPartitions() + partitions <= PARTITIONS_MAX;
   }
 
   private synchronized long totalPartitions() {

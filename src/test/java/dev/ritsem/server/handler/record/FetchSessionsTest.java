@@ -120,6 +120,35 @@ class FetchSessionsTest {
             bean + "incrementalfetchsessionevictions_total 1");
   }
 
+  @Test
+  void unusedSessionsMakeRoomForPartitions() {
+    assertThat(sessions.create(false, new Sized(FetchSessions.PARTITIONS_MAX), 0)).isNotNull();
+
+    assertThat(sessions.create(false, partitions(1), 0)).isNull();
+    assertThat(sessions.create(false, partitions(1), LONG_MS)).isNotNull();
+  }
+
+  @Test
+  void aSessionThatGrowsBeyondTheLimitEnds() {
+    assertThat(sessions.create(false, new Sized(FetchSessions.PARTITIONS_MAX - 1), 0)).isNotNull();
+    FetchSession growing = create(1, 0);
+
+    FetchContext.of(
+        request(2).setSessionId(growing.id()).setSessionEpoch(1), (short) 12, sessions, 0);
+
+    assertThat(sessions.find(growing.id())).isNull();
+  }
+
+  @Test
+  void aNameThatIsTooLongGetsNoSession() {
+    FetchRequestData request = request(1).setSessionEpoch(0);
+    request.topics().get(0).setTopic("x".repeat(250));
+
+    FetchContext.of(request, (short) 12, sessions, 0);
+
+    assertThat(sessions.count()).isZero();
+  }
+
   private FetchSession create(int size, long nowMs) {
     return Objects.requireNonNull(sessions.create(false, partitions(size), nowMs));
   }

@@ -38,6 +38,9 @@ final class TopologyResolver {
   /** Names in a status detail; the others are counted. */
   private static final int NAMES_MAX = 3;
 
+  /** An assignment has several objects for each task. */
+  private static final int TASKS_MAX = 100_000;
+
   private final StreamsTopology topology;
   private final ToIntFunction<String> existing;
   private final SortedMap<String, Integer> decided = new TreeMap<>();
@@ -101,9 +104,19 @@ final class TopologyResolver {
       decideChangelogs();
       failure = differentExisting();
     }
+    if (failure == null) {
+      failure = tooManyTasks();
+    }
     return failure == null
         ? resolved()
         : ResolvedTopology.unresolved(Code.INCORRECTLY_PARTITIONED_TOPICS, failure);
+  }
+
+  private @Nullable String tooManyTasks() {
+    long tasks = topology.subtopologies().stream().mapToLong(one -> largest(one.inputs())).sum();
+    return tasks > TASKS_MAX
+        ? "The topology has %d tasks; the limit is %d.".formatted(tasks, TASKS_MAX)
+        : null;
   }
 
   private ResolvedTopology resolved() {

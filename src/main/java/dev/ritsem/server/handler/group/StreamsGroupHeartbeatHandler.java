@@ -64,6 +64,12 @@ public final class StreamsGroupHeartbeatHandler
   /** The same while tasks wait for the end of a restoration. */
   private static final int TASK_OFFSET_INTERVAL_OF_WARMUPS_MS = 5_000;
 
+  /** The time to resolve a topology, on an event loop, grows with these times its topics. */
+  private static final int SUBTOPOLOGIES_MAX = 1_000;
+
+  /** Of a topology, with repetitions. */
+  private static final int TOPICS_MAX = 10_000;
+
   private final GroupCoordinator groups;
   private final MemberConnections connections;
   private final InternalTopicCreation topics;
@@ -105,8 +111,10 @@ public final class StreamsGroupHeartbeatHandler
     access.require(AclOperation.READ, ResourceType.GROUP, request.groupId());
     Topology topology = request.topology();
     if (topology != null) {
-      Set<String> names = topicsOf(topology);
-      GroupLimits.checkCount(names, GroupLimits.SUBSCRIPTION_MAX, "topics");
+      GroupLimits.checkCount(topology.subtopologies(), SUBTOPOLOGIES_MAX, "subtopologies");
+      List<String> references = topicsOf(topology);
+      GroupLimits.checkCount(references, TOPICS_MAX, "topics");
+      Set<String> names = new TreeSet<>(references);
       refuseIf(
           names.stream().filter(TopicImage::isInternal).toList(),
           "Use of Kafka internal topics %s in a Kafka Streams topology is prohibited.");
@@ -118,8 +126,8 @@ public final class StreamsGroupHeartbeatHandler
     }
   }
 
-  private static Set<String> topicsOf(Topology topology) {
-    Set<String> names = new TreeSet<>();
+  private static List<String> topicsOf(Topology topology) {
+    List<String> names = new ArrayList<>();
     for (Subtopology subtopology : topology.subtopologies()) {
       names.addAll(subtopology.sourceTopics());
       names.addAll(subtopology.repartitionSinkTopics());

@@ -113,6 +113,15 @@ class TopologyResolverTest {
     assertInvalid("names a missing topic", reading("0", "a").together(BOTH_SOURCES).build());
   }
 
+  @Test
+  void tasksAreLimited() {
+    StreamsTopology twice = topology(reading("0", "a").build(), reading("1", "a").build());
+
+    assertThat(resolve(twice, Map.of("a", 50_000)).isReady()).isTrue();
+    assertThat(status(resolve(twice, Map.of("a", 50_001))))
+        .isEqualTo(Code.INCORRECTLY_PARTITIONED_TOPICS);
+  }
+
   private static void assertInvalid(String message, Subtopology... subtopologies) {
     assertThatThrownBy(() -> TopologyResolver.check(topology(subtopologies)))
         .isInstanceOfSatisfying(

@@ -251,7 +251,9 @@ final class GroupMembers {
   }
 
   private static long bytes(List<ClassicProtocol> protocols) {
-    return protocols.stream().mapToLong(protocol -> protocol.metadata().length()).sum();
+    return protocols.stream()
+        .mapToLong(protocol -> (long) protocol.name().length() + protocol.metadata().length())
+        .sum();
   }
 
   /** Whether all members support one of these protocols. */

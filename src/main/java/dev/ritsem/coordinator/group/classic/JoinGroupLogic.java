@@ -4,6 +4,7 @@ import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.StateMachineOutput;
 import dev.ritsem.coordinator.group.record.Bytes;
 import dev.ritsem.coordinator.group.record.GroupEvent;
+import dev.ritsem.model.ClientNames;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
 import java.util.HashMap;
@@ -115,7 +116,7 @@ final class JoinGroupLogic {
       return;
     }
     String prefix = request.instanceId() == null ? request.clientId() : request.instanceId();
-    String memberId = prefix + "-" + ids.nextUuid();
+    String memberId = ClientNames.kept(prefix) + "-" + ids.nextUuid();
     ClassicMember holder = groupMembers.findStatic(request.instanceId());
     if (holder != null) {
       replaceStaticMember(holder, memberId, request, nowMs, output);

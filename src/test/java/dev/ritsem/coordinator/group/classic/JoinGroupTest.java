@@ -275,7 +275,8 @@ class JoinGroupTest {
 
   @Test
   void theMetadataOfAllMembersIsLimited() {
-    ClassicProtocol large = protocol("range", "m".repeat(GroupMembers.METADATA_BYTES_MAX / 2));
+    ClassicProtocol large =
+        protocol("range", "m".repeat(GroupMembers.METADATA_BYTES_MAX / 2 - "range".length()));
     Answer<JoinGroupResult> first = group.tell(join().with(large));
     Answer<JoinGroupResult> second = group.tell(join().with(large));
     assertThat(group.tell(join().with("range")).response().error())
@@ -304,7 +305,8 @@ class JoinGroupTest {
 
   @Test
   void aStaticMemberThatStartsAgainDoesNotCountTwice() {
-    ClassicProtocol large = protocol("range", "m".repeat(GroupMembers.METADATA_BYTES_MAX));
+    ClassicProtocol large =
+        protocol("range", "m".repeat(GroupMembers.METADATA_BYTES_MAX - "range".length()));
     group.stable(join().instance("i").with(large));
 
     assertThat(group.tell(join().instance("i").with(large)).response().error())

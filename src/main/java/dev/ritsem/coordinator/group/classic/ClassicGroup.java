@@ -264,10 +264,7 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
       boolean rebalance,
       long nowMs,
       StateMachineOutput<GroupEvent> output) {
-    recovery.takeOver(members, nowMs, output);
-    if (rebalance) {
-      rebalances.prepare("the group came from the consumer protocol", nowMs, output);
-    }
+    recovery.takeOver(members, rebalance, nowMs, output);
   }
 
   private void describe(DescribeClassicGroup request, StateMachineOutput<GroupEvent> output) {

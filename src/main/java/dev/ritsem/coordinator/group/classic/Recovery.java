@@ -2,6 +2,7 @@ package dev.ritsem.coordinator.group.classic;
 
 import dev.ritsem.coordinator.StateMachineOutput;
 import dev.ritsem.coordinator.group.record.Bytes;
+import dev.ritsem.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
 import dev.ritsem.coordinator.group.record.ClassicGroupEvent.Member;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.model.ErrorCode;
@@ -38,9 +39,14 @@ final class Recovery {
   /** All records are replayed: each member's session starts anew. */
   void begin(long nowMs, StateMachineOutput<GroupEvent> output) {
     group.restore();
+    Assignments logged = group.logged();
     group.groupMembers().members().forEach(member -> group.touch(member, nowMs, output));
     if (group.groupMembers().size() > settings.sizeMax()) {
       rebalances.prepare("the group is larger than allowed", nowMs, output);
+    } else if (logged != null
+        && !logged.byMember().isEmpty()
+        && logged.metadata().leader() == null) {
+      rebalances.prepare("the group came from the consumer protocol", nowMs, output);
     }
   }
 
@@ -120,8 +126,17 @@ final class Recovery {
     return logged == null ? Bytes.EMPTY : logged.of(member.memberId());
   }
 
-  /** Takes over the members of a group that returns to the classic protocol. */
-  void takeOver(GroupMigration migration, long nowMs, StateMachineOutput<GroupEvent> output) {
+  /**
+   * Takes over the members of a group that returns to the classic protocol.
+   *
+   * @param rebalance whether partitions lack an owner. Then the record has no leader, which tells
+   *     the next coordinator so
+   */
+  void takeOver(
+      GroupMigration migration,
+      boolean rebalance,
+      long nowMs,
+      StateMachineOutput<GroupEvent> output) {
     Map<String, Bytes> assignments = new HashMap<>();
     List<ClassicMember> members = new ArrayList<>();
     for (GroupMigration.Member member : migration.members()) {
@@ -139,7 +154,11 @@ final class Recovery {
     group.become(
         migration.generation(), migration.protocolType(), migration.protocol(), members, nowMs);
     takenOver = true;
-    output.append(group.metadata(assignments));
+    ClassicGroupMetadata metadata = group.metadata(assignments);
+    output.append(rebalance ? metadata.withoutLeader() : metadata);
     members.forEach(member -> group.touch(member, nowMs, output));
+    if (rebalance) {
+      rebalances.prepare("the group came from the consumer protocol", nowMs, output);
+    }
   }
 }

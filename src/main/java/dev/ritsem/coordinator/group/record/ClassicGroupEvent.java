@@ -28,6 +28,11 @@ public sealed interface ClassicGroupEvent extends GroupEvent {
     public ClassicGroupMetadata {
       members = List.copyOf(members);
     }
+
+    public ClassicGroupMetadata withoutLeader() {
+      return new ClassicGroupMetadata(
+          groupId, protocolType, generation, protocol, null, currentStateTimestampMs, members);
+    }
   }
 
   record ClassicGroupRemoved(String groupId) implements ClassicGroupEvent {}

@@ -171,6 +171,15 @@ class RecoveryTest {
   }
 
   @Test
+  void theNextCoordinatorKnowsThatTheyHaveToRejoin() {
+    group.act((classic, nowMs, output) -> classic.takeOver(migration(2), true, nowMs, output));
+
+    group.driver.reload();
+
+    assertThat(group.heartbeat("m0", 7)).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS);
+  }
+
+  @Test
   void membersThatCannotBeConvertedAreRemoved() {
     group.driver.holdAppends();
     group.act((classic, nowMs, output) -> classic.takeOver(migration(2), false, nowMs, output));

@@ -195,6 +195,21 @@ class KafkaReleaseTest {
         .noneMatch(line -> line.contains("hidden"));
   }
 
+  @Test
+  void aTopicWhoseNameBeginsLikeRitsemsFilesStays() throws Exception {
+    KafkaData.STOPPED.unpackTo(data);
+    approve();
+    start().close();
+    Path records =
+        Files.createDirectory(data.resolve("a/ritsem-test-0")).resolve("00000000000000000000.log");
+    Files.writeString(records, "records");
+
+    release();
+
+    assertThat(records).hasContent("records");
+    assertThat(data.resolve("a/ritsem-metadata")).doesNotExist();
+  }
+
   private static List<String> missing(Map<String, String> settings) throws IOException {
     return new KafkaRelease(SystemResources.REAL, NodeSettings.of(settings)).missingSettings();
   }

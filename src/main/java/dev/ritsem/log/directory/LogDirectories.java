@@ -226,12 +226,20 @@ public final class LogDirectories implements AutoCloseable {
     }
   }
 
+  /**
+   * Whether only Ritsem has such an entry in a first directory. The name of a topic may have the
+   * same prefix, but the directory of a partition has a number behind it.
+   */
+  public static boolean isOwn(Disk.Entry entry) {
+    return entry.name().startsWith(OWN_FILES)
+        && !(entry.directory() && entry.name().chars().anyMatch(Character::isDigit));
+  }
+
   /** The cluster's metadata would not know such partitions, so the node would remove them. */
   private static void refuseForeign(Disk disk, Path path, Path first) {
     try {
       boolean formatted = disk.exists(path.resolve(MetaProperties.FILE_NAME));
-      boolean firstStart =
-          disk.list(first).stream().noneMatch(file -> file.name().startsWith(OWN_FILES));
+      boolean firstStart = disk.list(first).stream().noneMatch(LogDirectories::isOwn);
       Optional<String> refusal = ForeignPartitions.whyNotUsable(disk, path, formatted, firstStart);
       if (refusal.isPresent()) {
         throw new LogDirectoryException(path, refusal.get(), null);

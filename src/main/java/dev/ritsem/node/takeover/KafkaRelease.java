@@ -55,9 +55,6 @@ public final class KafkaRelease {
   private static final Endpoint KAFKAS_CONTROLLER =
       new Endpoint("CONTROLLER", "PLAINTEXT", "localhost", 9093);
 
-  /** The beginning of a node's own files. */
-  private static final String OWN = "ritsem-";
-
   private final SystemResources machine;
   private final Settings settings;
   private final BrokerId self;
@@ -188,7 +185,7 @@ public final class KafkaRelease {
   private void removeOwnFiles(Path first) throws IOException {
     Set<String> kept = Set.of(MARK, ReleasedMetadata.FILE_NAME);
     for (Disk.Entry entry : disk.list(first)) {
-      if (entry.name().startsWith(OWN) && !kept.contains(entry.name())) {
+      if (LogDirectories.isOwn(entry) && !kept.contains(entry.name())) {
         if (entry.directory()) {
           PartitionFiles.removeAll(disk, entry.path());
         } else {

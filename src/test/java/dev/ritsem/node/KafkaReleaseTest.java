@@ -210,6 +210,28 @@ class KafkaReleaseTest {
     assertThat(data.resolve("a/ritsem-metadata")).doesNotExist();
   }
 
+  @Test
+  void aNodeThatHasJoinedAndIsNoVoterBecomesABroker() throws IOException {
+    Files.writeString(data.resolve("quorum-voters"), "1@localhost:9093");
+
+    assertThat(
+            missing(
+                Map.of(
+                    "node.id",
+                    "4",
+                    "process.roles",
+                    "broker,controller",
+                    "log.dirs",
+                    data.toString(),
+                    "controller.quorum.bootstrap.servers",
+                    "localhost:9093",
+                    "controller.listener.names",
+                    "CONTROLLER",
+                    "listeners",
+                    "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9094")))
+        .containsExactly("process.roles=broker");
+  }
+
   private static List<String> missing(Map<String, String> settings) throws IOException {
     return new KafkaRelease(SystemResources.REAL, NodeSettings.of(settings)).missingSettings();
   }

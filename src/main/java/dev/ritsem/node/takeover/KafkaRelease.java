@@ -101,10 +101,11 @@ public final class KafkaRelease {
   /** What Kafka needs in its settings, besides those of this node. */
   public List<String> missingSettings() {
     List<String> missing = new ArrayList<>();
-    boolean controls = ClusterSettings.mayControl(settings, self);
+    boolean controls = keepsMetadata();
     Map<BrokerId, Endpoint> voters = ClusterSettings.controllerEndpoints(settings, self);
     Endpoint own = voters.getOrDefault(self, KAFKAS_CONTROLLER);
-    if (settings.get(ClusterSettings.PROCESS_ROLES).isEmpty()) {
+    if (settings.get(ClusterSettings.PROCESS_ROLES).isEmpty()
+        || controls != ClusterSettings.mayControl(settings, self)) {
       missing.add(ClusterSettings.PROCESS_ROLES + (controls ? "=broker,controller" : "=broker"));
     }
     if (SocketServerSettings.controllerProtocols(settings).isEmpty()) {
@@ -119,6 +120,13 @@ public final class KafkaRelease {
     }
     missing.addAll(TierForKafka.missingSettings(settings));
     return missing;
+  }
+
+  /** A node that has joined may become a voter, but has no metadata as long as it is none. */
+  private boolean keepsMetadata() {
+    Set<BrokerId> voters = ClusterSettings.controllerEndpoints(settings, self).keySet();
+    return ClusterSettings.mayControl(settings, self)
+        && (voters.isEmpty() || voters.contains(self));
   }
 
   /** The other nodes that keep the cluster's metadata. */
@@ -141,7 +149,7 @@ public final class KafkaRelease {
     try (LogDirectories locked = LogDirectories.lock(disk, directories, self)) {
       List<Finding> findings = List.of();
       boolean released = isReleased(disk, first);
-      if (ClusterSettings.mayControl(settings, self)) {
+      if (keepsMetadata()) {
         VoterRelease voter = new VoterRelease(machine, settings, locked, released);
         if (fromOther != null) {
           voter.accept(fromOther);

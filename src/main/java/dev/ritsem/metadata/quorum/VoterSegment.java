@@ -84,6 +84,7 @@ final class VoterSegment extends JournalFile {
    *
    * @param previousEpoch of the entry before the first
    * @return whether the file contains nothing else
+   * @throws BrokenLogException if an entry is damaged that later ones know as committed
    */
   boolean recover(int previousEpoch, List<Found> found) throws IOException {
     ByteBuffer all = readAll();
@@ -102,8 +103,26 @@ final class VoterSegment extends JournalFile {
       lastEpoch = next.entry().epoch();
       index++;
     }
+    if (hasEntryAfterCommitOf(index, all, position)) {
+      throw corrupt(position);
+    }
     recovered(position);
     return position == all.limit();
+  }
+
+  /**
+   * Whether an entry behind a position was written after one with this index was committed and
+   * flushed here. Then the bytes at the position are damaged, and not the rest of a write.
+   */
+  private static boolean hasEntryAfterCommitOf(long index, ByteBuffer all, int position) {
+    for (int next = position + 1; next <= all.limit() - PREFIX_BYTES - FIXED_BYTES; next++) {
+      long distance = all.getLong(next + PREFIX_BYTES) - index;
+      Found found = distance > 0 && distance <= next - position ? at(all, next, next) : null;
+      if (found != null && found.committed() >= index) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Reads an entry and checks it again, because data on disk may decay. */

@@ -150,6 +150,24 @@ class VoterLogTest {
     assertThatThrownBy(() -> log.vote(2, WRITER)).isInstanceOf(BrokenLogException.class);
   }
 
+  @Test
+  void damageToACommittedEntryOfTheLastSegmentIsNoTornEnd() throws IOException {
+    VoterLog log = open();
+    for (long index = 1; index <= 2; index++) {
+      log.append(
+          List.of(new QuorumEntry(index, 1, Kind.WHOLE, ByteBuffer.allocate(20))), index - 1);
+      log.force();
+    }
+    disk.corrupt(
+        disk.files().stream()
+            .filter(file -> file.toString().endsWith(".entries"))
+            .findFirst()
+            .orElseThrow(),
+        40);
+
+    assertThatThrownBy(this::open).isInstanceOf(BrokenLogException.class);
+  }
+
   private VoterLog open() throws IOException {
     return VoterLog.open(disk, DIRECTORY, ids, SEGMENT_BYTES);
   }

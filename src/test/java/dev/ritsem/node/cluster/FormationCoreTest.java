@@ -168,6 +168,11 @@ class FormationCoreTest {
     Seeds.forEach(FormationCoreTest.class, 60, seed -> new World(seed).run());
   }
 
+  @Test
+  void aReplacedVoterGetsNoVote() {
+    assertThat(greeted(core(3, 3), 0, announcement(4, false, 0), true).vote()).isFalse();
+  }
+
   private static FormationCore.Verdict greeted(
       FormationCore core, long nowMs, NodeAnnouncement from, boolean asks) {
     return core.onGreeting(nowMs, MembershipView.OUTSIDE, null, from, asks);

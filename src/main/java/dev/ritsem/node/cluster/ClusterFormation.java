@@ -212,6 +212,11 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   }
 
   private Behavior<Command> onAnswer(Answer answer) {
+    if (answer.refusal() != null && joined.isDone()) {
+      // The other node is the stranger, and nodes that start need this one's answers.
+      logger.warn("The node at {} does not belong to this cluster", answer.from().address());
+      return this;
+    }
     if (answer.refusal() != null) {
       ClusterRefusedException refused = answer.refused();
       logger.error(refused.getMessage());

@@ -236,7 +236,10 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     shutdown.onSystemLeft(() -> LocalJournalSetup.plugins(system));
     shutdown.onSystemLeft(control::actors);
     String clusterId = await(control.join());
-    new KafkaTakeover(disk, settings).finish();
+    // Directories of another cluster are refused next, and have to stay usable for Kafka.
+    if (locked.clusterId().orElse(clusterId).equals(clusterId)) {
+      new KafkaTakeover(disk, settings).finish();
+    }
     List<LogDirectory> directories = openDirectories(locked, clusterId);
     Replicas replicas =
         LocalReplicas.start(

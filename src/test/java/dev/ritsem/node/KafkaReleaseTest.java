@@ -203,10 +203,12 @@ class KafkaReleaseTest {
     Path records =
         Files.createDirectory(data.resolve("a/ritsem-test-0")).resolve("00000000000000000000.log");
     Files.writeString(records, "records");
+    Path backup = Files.createDirectory(data.resolve("a/ritsem-backup"));
 
     release();
 
     assertThat(records).hasContent("records");
+    assertThat(backup).exists();
     assertThat(data.resolve("a/ritsem-metadata")).doesNotExist();
   }
 

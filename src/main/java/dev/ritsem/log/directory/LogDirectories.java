@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +28,10 @@ import org.slf4j.LoggerFactory;
 public final class LogDirectories implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectories.class);
 
-  /** Prefix of Ritsem's own files in the first directory. */
-  private static final String OWN_FILES = "ritsem-";
+  /** Ritsem's own entries in the first directory. Topics and operators may use their prefix. */
+  private static final Pattern OWN =
+      Pattern.compile(
+          "ritsem-(added|decisions|image|left|metadata|metadata-for-kafka|released|takeover)(\\.tmp)?");
 
   private final Disk disk;
   private final BrokerId nodeId;
@@ -226,13 +229,9 @@ public final class LogDirectories implements AutoCloseable {
     }
   }
 
-  /**
-   * Whether only Ritsem has such an entry in a first directory. The name of a topic may have the
-   * same prefix, but the directory of a partition has a number behind it.
-   */
+  /** Whether only Ritsem has such an entry in a first directory. */
   public static boolean isOwn(Disk.Entry entry) {
-    return entry.name().startsWith(OWN_FILES)
-        && !(entry.directory() && entry.name().chars().anyMatch(Character::isDigit));
+    return OWN.matcher(entry.name()).matches();
   }
 
   /** The cluster's metadata would not know such partitions, so the node would remove them. */

@@ -83,6 +83,9 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   private static final Pattern FUTURE =
       Pattern.compile("(.+)-(\\d{1,9})\\.[0-9a-f]{32}[0-9a-f]+-future");
 
+  private static final Pattern DELETED =
+      Pattern.compile(".+-\\d{1,10}\\.[0-9a-f]{32,}" + LogFileNames.DELETED_DIRECTORY);
+
   private static final String PROBE = ".probe" + LogFileNames.TEMPORARY;
 
   /** Bytes that must fit on the disk for the directory to be usable. */
@@ -455,7 +458,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   private void findPendingDeletions() throws IOException {
     for (Disk.Entry entry : disk.list(path)) {
       boolean deleted =
-          entry.name().endsWith(LogFileNames.DELETED_DIRECTORY)
+          DELETED.matcher(entry.name()).matches()
               && !ForeignPartitions.isForeign(disk, entry.path());
       Matcher future = FUTURE.matcher(entry.name());
       if (entry.directory() && (deleted || future.matches())) {

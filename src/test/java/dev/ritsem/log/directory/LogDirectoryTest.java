@@ -416,6 +416,7 @@ class LogDirectoryTest {
     disk.createDirectories(DATA.resolve("a-1" + hash + "-stray"));
     disk.createDirectories(DATA.resolve("a-2" + hash + "-delete").resolve("below"));
     disk.createDirectories(DATA.resolve("a-3" + hash + "-future"));
+    disk.createDirectories(DATA.resolve("do-not-delete"));
     disk.put(
         DATA.resolve("a-4" + hash + "-delete/partition.metadata"),
         "version: 0\ntopic_id: 2gFHTdPpQb6UUezXATQ1Cw".getBytes(StandardCharsets.UTF_8));
@@ -426,7 +427,10 @@ class LogDirectoryTest {
     directory.removeStrays(0);
     assertThat(disk.list(DATA).stream().filter(Disk.Entry::directory).map(Disk.Entry::name))
         .containsExactlyInAnyOrder(
-            "a-1" + hash + "-stray", "a-3" + hash + "-future", "a-4" + hash + "-delete");
+            "a-1" + hash + "-stray",
+            "a-3" + hash + "-future",
+            "a-4" + hash + "-delete",
+            "do-not-delete");
   }
 
   @Test

@@ -93,7 +93,7 @@ public final class PartitionFiles {
     try {
       Path topicId = directory.resolve(LogFileNames.PARTITION_METADATA);
       for (Disk.Entry entry : disk.list(directory)) {
-        if (entry.directory()) {
+        if (entry.directory() && !disk.isLink(entry.path())) {
           removeAll(disk, entry.path());
         } else if (!entry.path().equals(topicId)) {
           disk.delete(entry.path());

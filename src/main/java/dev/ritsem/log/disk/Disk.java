@@ -85,6 +85,11 @@ public interface Disk {
    */
   record Space(long totalBytes, long usableBytes) {}
 
+  /** Whether a path is a symbolic link; {@link #list} shows what it leads to. */
+  default boolean isLink(Path path) {
+    return false;
+  }
+
   /**
    * An entry of a directory.
    *

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.OpenState;
+import dev.ritsem.log.PartitionFiles;
 import dev.ritsem.log.TestBatches;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
@@ -127,5 +128,19 @@ class NioDiskTest {
       read.records().release();
     }
     again.close();
+  }
+
+  @Test
+  void removingADirectoryLeavesWhatItsLinksLeadTo() throws IOException {
+    Path kept =
+        Files.writeString(
+            Files.createDirectory(directory.resolve("archive")).resolve("old"), "kept");
+    Path partition = Files.createDirectory(directory.resolve("t-0"));
+    Files.createSymbolicLink(partition.resolve("archive"), directory.resolve("archive"));
+
+    PartitionFiles.removeAll(disk, partition);
+
+    assertThat(partition).doesNotExist();
+    assertThat(kept).exists();
   }
 }

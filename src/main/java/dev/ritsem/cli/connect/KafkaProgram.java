@@ -17,6 +17,8 @@ import java.util.Properties;
 
 /** A program of Apache Kafka that runs with the libraries of a {@link ConnectDirectory}. */
 final class KafkaProgram {
+  private static final String WRITTEN = "Written at each start.";
+
   /** More options of the JVM, for example its heap. */
   private static final String JVM_OPTIONS = "RITSEM_CONNECT_OPTS";
 
@@ -97,10 +99,18 @@ final class KafkaProgram {
   Process start(Map<String, String> settings) throws IOException {
     logBytesBefore = Files.exists(log()) ? Files.size(log()) : 0;
     Path file = directory.root().resolve(name + ".properties");
+    if (Files.exists(file)
+        && !Files.readString(file, StandardCharsets.ISO_8859_1).contains(WRITTEN)
+        && Files.size(file) > 0) {
+      throw new ToolException(
+          ExitCode.FAILED,
+          "%s would be overwritten: move it, and name it with --config, or choose another --dir"
+              .formatted(file));
+    }
     Properties properties = new Properties();
     properties.putAll(settings);
     try (Writer text = Files.newBufferedWriter(file)) {
-      properties.store(text, "Written at each start. Change settings with --set or --config.");
+      properties.store(text, WRITTEN + " Change settings with --set or --config.");
     }
     Process process =
         new ProcessBuilder(command(file))
@@ -116,7 +126,7 @@ final class KafkaProgram {
   }
 
   private List<String> command(Path settings) throws IOException {
-    Path logging = Files.writeString(directory.root().resolve("log4j2.properties"), LOG);
+    Path logging = Files.writeString(directory.root().resolve("ritsem-log4j2.properties"), LOG);
     List<String> command =
         new ArrayList<>(
             List.of(

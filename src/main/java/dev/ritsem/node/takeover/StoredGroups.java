@@ -38,7 +38,7 @@ final class StoredGroups {
     for (Path directory : logDirectories) {
       for (Disk.Entry partition :
           disk.exists(directory) ? disk.list(directory) : List.<Disk.Entry>of()) {
-        if (partition.directory() && partition.name().startsWith(PARTITIONS)) {
+        if (partition.directory() && partition.name().matches(PARTITIONS + "\\d+")) {
           stored.read(partition.path());
         }
       }

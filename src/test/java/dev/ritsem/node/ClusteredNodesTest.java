@@ -1,6 +1,7 @@
 package dev.ritsem.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import dev.ritsem.config.Settings;
@@ -25,6 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
@@ -107,6 +109,7 @@ class ClusteredNodesTest {
         future.get(LIMIT_S, TimeUnit.SECONDS);
       }
 
+      assertADamagedJournalIsNamed(2);
       start(2);
       assertThat(clusterId(2)).isEqualTo(clusterId);
       for (Future<RecordMetadata> future : send(producer, 900, 1_000)) {
@@ -271,6 +274,22 @@ class ClusteredNodesTest {
 
   private String clusterId(int id) {
     return Objects.requireNonNull(running.get(id)).node().clusterId();
+  }
+
+  /** The journal is whole again afterwards. */
+  private void assertADamagedJournalIsNamed(int id) throws IOException {
+    Path segment;
+    try (Stream<Path> files = Files.walk(data.resolve("node-" + id).resolve("ritsem-metadata"))) {
+      segment =
+          files.filter(file -> file.toString().endsWith(".entries")).findFirst().orElseThrow();
+    }
+    byte[] whole = Files.readAllBytes(segment);
+    byte[] damaged = whole.clone();
+    damaged[20] ^= 1;
+    Files.write(segment, damaged);
+    assertThatThrownBy(() -> start(id))
+        .hasMessageContaining("move the directory ritsem-metadata away");
+    Files.write(segment, whole);
   }
 
   private void stop(int id) {

@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.quorum;
 
+import akka.Done;
 import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -57,12 +58,14 @@ public final class QuorumNode implements Extension {
     }
   }
 
+  private final CompletableFuture<Done> opened = new CompletableFuture<>();
+
   private QuorumNode(ActorSystem<?> system) {
     this.setup = QuorumSetup.of(Adapter.toClassic(system));
     this.sender = new MessageSender(system);
     this.voter =
         system.systemActorOf(
-            QuorumVoter.create(new OpenedVoterLog(setup, sender), this::nowMs),
+            QuorumVoter.create(new OpenedVoterLog(setup, sender, opened), this::nowMs),
             VOTER,
             DispatcherSelector.fromConfig(VOTER_DISPATCHER));
     WriterCore core =
@@ -142,6 +145,11 @@ public final class QuorumNode implements Extension {
     writer.tell(new QuorumWriter.Resign());
   }
 
+  /** Completes when this node's log is open; fails with the reason if it cannot be used. */
+  public CompletionStage<Done> opened() {
+    return opened;
+  }
+
   /** Registers a persistent actor that starts recovery. */
   void addUser(akka.actor.ActorRef user) {
     users.add(user);
@@ -188,18 +196,27 @@ public final class QuorumNode implements Extension {
   private static final class OpenedVoterLog implements QuorumVoter.Opening {
     private final QuorumSetup setup;
     private final QuorumMessageSink out;
+    private final CompletableFuture<Done> opened;
     private @Nullable VoterLog log;
 
-    OpenedVoterLog(QuorumSetup setup, QuorumMessageSink out) {
+    OpenedVoterLog(QuorumSetup setup, QuorumMessageSink out, CompletableFuture<Done> opened) {
+      this.opened = opened;
       this.setup = setup;
       this.out = out;
     }
 
     @Override
     public VoterCore open() throws IOException {
-      VoterLog opened = VoterLog.open(setup.disk(), setup.directory(), setup.ids(), SEGMENT_BYTES);
-      log = opened;
-      return new VoterCore(opened, setup.self(), out, QuorumLimits.DEFAULT);
+      try {
+        VoterLog found = VoterLog.open(setup.disk(), setup.directory(), setup.ids(), SEGMENT_BYTES);
+        log = found;
+        VoterCore core = new VoterCore(found, setup.self(), out, QuorumLimits.DEFAULT);
+        opened.complete(Done.getInstance());
+        return core;
+      } catch (IOException | RuntimeException e) {
+        opened.completeExceptionally(e);
+        throw e;
+      }
     }
 
     @Override

@@ -41,10 +41,12 @@ import dev.ritsem.metadata.topic.LogConfigRules;
 import dev.ritsem.metadata.voter.VotersImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.WireException;
 import dev.ritsem.node.NodeIdentity;
+import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.StartObserver;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
@@ -182,7 +184,7 @@ public final class ClusteredControl implements NodeControl {
             parts.loops(),
             parts.clock());
     this.otherBrokers = interBrokerClient();
-    this.joined =
+    CompletionStage<Done> formed =
         ClusterFormation.start(
             system,
             new ClusterFormation.Parts(
@@ -196,11 +198,14 @@ public final class ClusteredControl implements NodeControl {
                 parts.observer()::waitingFor));
     LastToLeave.watchWhenLeaving(system);
     Consumer<List<Voter>> journal = unused -> {};
+    CompletionStage<Done> usable = CompletableFuture.completedFuture(Done.getInstance());
     if (cluster.controls()) {
       QuorumNode quorum = QuorumNode.start(system);
       quorum.findOthersBy(new VoterCandidates(system)::find);
       journal = quorum::votersAre;
+      usable = quorum.opened().exceptionally(ClusteredControl::unusableJournal);
     }
+    this.joined = usable.thenCompose(open -> formed);
     this.named =
         new NamedVoters(
             parts.images(), journal, new KnownVoters(parts.disk(), parts.settings()), blockingIo);
@@ -223,6 +228,15 @@ public final class ClusteredControl implements NodeControl {
     heartbeats.renew(session);
     session.lost().thenAccept(this::onSessionLost);
     DiskWatch.start(system, parts.directories().paths().get(0), () -> session.leave(LEAVE_LIMIT));
+  }
+
+  /** Such a node might become the oldest member, and so get a controller that cannot recover. */
+  private static Done unusableJournal(Throwable failure) {
+    throw new NodeStartException(
+        ("The metadata journal cannot be opened: %s. If the other voters have the metadata, move the"
+                + " directory ritsem-metadata away and start again: this node then copies them")
+            .formatted(CompletionCause.of(failure).getMessage()),
+        failure);
   }
 
   private InterBrokerClient interBrokerClient() {

@@ -88,13 +88,17 @@ record ProducePaths(
       HttpCall call, @Nullable Integer partition, SchemaType type) {
     SchemaFields schemas = SchemaFields.of(call.body());
     List<RecordToWrite> records = ProduceBody.parse(call.body(), EmbeddedFormat.JSON, partition);
-    String topic = call.part("topic");
-    UserTopics.requireWrite(call.access(), topic);
-    return waiting
-        .during(
-            call.owner(),
-            call.body().length,
-            () -> encoder.encode(call.access(), call.owner(), topic, type, schemas, records))
+    // First the topic: encoding may register a schema for it.
+    return topics
+        .toWrite(call.access(), call.part("topic"))
+        .thenCompose(
+            topic ->
+                waiting.during(
+                    call.owner(),
+                    call.body().length,
+                    () ->
+                        encoder.encode(
+                            call.access(), call.owner(), topic.name(), type, schemas, records)))
         .thenCompose(
             encoded ->
                 write(call, encoded.records(), call.body().length)

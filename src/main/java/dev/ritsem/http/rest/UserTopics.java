@@ -44,7 +44,7 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
   }
 
   /** Throws an {@link HttpFault} unless the user may write to the topic. */
-  static void requireWrite(RequestAccess user, String name) {
+  private static void requireWrite(RequestAccess user, String name) {
     if (!user.allows(AclOperation.WRITE, ResourceType.TOPIC, name)) {
       throw HttpFault.missingRight(user, "Write on the topic", "--write " + name);
     }

@@ -50,8 +50,8 @@ public interface Control {
 
   /**
    * Pauses partitions: the source emits and fetches nothing more of them, and keeps what it has
-   * fetched. They stay paused when they are revoked and assigned again. Partitions that are not
-   * assigned can be paused too.
+   * fetched as far as the credit allows. They stay paused when they are revoked and assigned again.
+   * Partitions that are not assigned can be paused too.
    *
    * @return completes when they are paused; records emitted before continue downstream
    */

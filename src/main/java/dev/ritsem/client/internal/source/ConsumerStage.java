@@ -52,6 +52,8 @@ public final class ConsumerStage<K, V, E>
     /** Whether a record waits for its commit before it is emitted. */
     private boolean holding;
 
+    private boolean wasPulled;
+
     Logic() {
       super(shape, config.client(), cores);
     }
@@ -59,6 +61,10 @@ public final class ConsumerStage<K, V, E>
     @Override
     public void onPull() {
       emit();
+      if (!wasPulled) {
+        wasPulled = true;
+        pump().requestPoll(); // records may have been dropped while nobody read them
+      }
       if (isAvailable(out)) {
         completeIfDone();
       }

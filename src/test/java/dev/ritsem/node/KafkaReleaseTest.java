@@ -231,7 +231,8 @@ class KafkaReleaseTest {
                     "CONTROLLER",
                     "listeners",
                     "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9094")))
-        .containsExactly("process.roles=broker");
+        .containsExactly(
+            "process.roles=broker", "not in listeners and advertised.listeners: CONTROLLER");
   }
 
   private static List<String> missing(Map<String, String> settings) throws IOException {

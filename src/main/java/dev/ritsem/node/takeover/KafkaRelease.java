@@ -115,6 +115,12 @@ public final class KafkaRelease {
             "in listeners: %s://%s:%d".formatted(own.listenerName(), own.host(), own.port()));
       }
     }
+    if (!controls) {
+      SocketServerSettings.controllerListener(settings)
+          .ifPresent(
+              listener ->
+                  missing.add("not in listeners and advertised.listeners: " + listener.name()));
+    }
     if (settings.get(ClusterSettings.VOTERS).isEmpty() && voters.isEmpty()) {
       missing.add("%s=%s@%s:%d".formatted(ClusterSettings.VOTERS, self, own.host(), own.port()));
     }

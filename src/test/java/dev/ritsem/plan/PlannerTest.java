@@ -393,4 +393,17 @@ class PlannerTest {
             "Not compared: schemas, because this cluster has no registry of its own",
             "Not compared: ACLs, because this cluster checks no rights (authorizer.class.name)");
   }
+
+  @Test
+  void aConnectorWithoutAWorkerIsAProblem() {
+    PresentCluster alone =
+        new PresentCluster(new TreeMap<>(), Set.of(), Map.of(), null, null, null);
+
+    Plan plan = Planner.compare(read(connector("running", "rides")), alone, nothingAllowed());
+
+    assertThat(plan.problems())
+        .singleElement()
+        .asString()
+        .contains("no worker of Kafka Connect responds");
+  }
 }

@@ -217,6 +217,17 @@ class RestRightsTest {
                 .containsIgnoringCase("quota"));
   }
 
+  @Test
+  void aKeyCountsForEachLineAgainstTheLimitOfARequest() throws Exception {
+    allow(AclOperation.WRITE, "orders");
+    HttpRequest.Builder request =
+        asAda("/topics/orders/records?key=" + "k".repeat(4_000))
+            .header("Content-Type", "application/x-ndjson")
+            .POST(BodyPublishers.ofString("1\n".repeat(3_000)));
+
+    awaitAsserted(() -> assertThat(send(request).statusCode()).isEqualTo(413));
+  }
+
   private void allow(AclOperation operation, String topic) throws Exception {
     admin.createAcls(List.of(right(operation, topic))).all().get(LIMIT_S, TimeUnit.SECONDS);
   }

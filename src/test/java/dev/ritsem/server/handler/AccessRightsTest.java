@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.metadata.balance.BalanceRequest.Command;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
+import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.protocol.RequestEncoder;
 import dev.ritsem.server.BalancerCommand;
 import dev.ritsem.server.RawClient;
@@ -480,5 +481,19 @@ class AccessRightsTest {
   @Test
   void anAuthorizerGetsItsOwnSettings() {
     assertThat(ScriptedAuthorizer.ownSetting()).isEqualTo("passed on");
+  }
+
+  @Test
+  void recordsOfTheBrokersOwnTopicsNeedClusterAction() throws IOException {
+    try (RawClient client = node.connect()) {
+      node.createTopic(client, TopicImage.REMOTE_LOG_METADATA);
+
+      ScriptedAuthorizer.allow(right -> right.operation() != CLUSTER_ACTION);
+
+      assertThat(
+              WireNode.produce(client, TopicImage.REMOTE_LOG_METADATA, WireNode.batch(1))
+                  .errorCode())
+          .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+    }
   }
 }

@@ -32,7 +32,10 @@ class ConnectGuideIT {
   private static final Pattern BLOCK =
       Pattern.compile("(?s)`(\\w+\\.json)`:\n\n```json\n(.*?)```|```sh\n(.*?)```");
 
-  @RegisterExtension final RealCluster cluster = RealCluster.of(3);
+  @RegisterExtension
+  final RealCluster cluster =
+      RealCluster.of(3).with(NodeOptions.defaults().with("default.replication.factor", "3"));
+
   @TempDir Path directory;
   private final int port = FreePorts.next();
 

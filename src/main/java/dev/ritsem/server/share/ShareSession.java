@@ -64,8 +64,10 @@ public final class ShareSession {
    *
    * @throws WireException INVALID_REQUEST if it would have too many; then it gets none
    */
-  void addAll(Set<SharePartitionKey> keys) {
-    if (size + keys.stream().filter(key -> !partitions.contains(key)).count() > PARTITIONS_MAX) {
+  void addAll(List<SharePartitionKey> keys) {
+    // The count comes first: a client can choose keys with equal hashes.
+    if (keys.size() > PARTITIONS_MAX
+        || size + keys.stream().filter(key -> !partitions.contains(key)).count() > PARTITIONS_MAX) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST,
           "More than %d partitions in a share session.".formatted(PARTITIONS_MAX));

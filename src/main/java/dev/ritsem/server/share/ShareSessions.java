@@ -4,6 +4,7 @@ import dev.ritsem.coordinator.share.SharePartitionKey;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.server.Connection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -94,7 +95,7 @@ public final class ShareSessions {
    * @throws WireException INVALID_REQUEST if it has too many; SHARE_SESSION_LIMIT_REACHED if all
    *     have too many, and it is ended
    */
-  public void add(ShareSession session, Set<SharePartitionKey> keys) {
+  public void add(ShareSession session, List<SharePartitionKey> keys) {
     int before = session.size();
     session.addAll(keys);
     if (session.size() > before && partitionCount() > PARTITIONS_MAX) {

@@ -416,6 +416,18 @@ class ShareRequestsTest {
         .isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
   }
 
+  @Test
+  void aPartitionThatIsNamedTwiceKeepsItsAcknowledgements() throws IOException {
+    create("twice");
+    long offset = partition(ask(request("twice", 0, 1))).acquiredRecords().get(0).firstOffset();
+    ShareFetchRequestData twice = accepting(request("twice", 1, 0), offset + 5);
+    twice.topics().iterator().next().partitions().add(new FetchPartition().setPartitionIndex(0));
+
+    assertThat(partition(ask(twice)).acknowledgeErrorCode())
+        .as("the member does not hold that record")
+        .isNotZero();
+  }
+
   private static ReadStateSummaryResult summary(String group, ReadStateSummaryData topic)
       throws IOException {
     return ((ReadShareGroupStateSummaryResponseData)

@@ -8,16 +8,15 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
 import dev.ritsem.server.handler.ClosableConnection;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ShareSessionsTest {
-  private static final Set<SharePartitionKey> MANY =
+  private static final List<SharePartitionKey> MANY =
       IntStream.range(0, ShareSession.PARTITIONS_MAX)
           .mapToObj(partition -> new SharePartitionKey("g", new TopicId(1, 1), partition))
-          .collect(Collectors.toSet());
+          .toList();
 
   @SuppressWarnings("NullAway") // no partition is loaded
   private final ShareSessions sessions = new ShareSessions(new SharePartitions(null), 2_000);

@@ -65,8 +65,6 @@ final class ShareFetchOperation {
   private final int maxBytes;
   private final int minBytes;
 
-  private final Map<SharePartitionKey, FetchPartition> named = new LinkedHashMap<>();
-
   /** What the response has of each partition. */
   private final Map<SharePartitionKey, PartitionData> answers = new LinkedHashMap<>();
 
@@ -108,20 +106,22 @@ final class ShareFetchOperation {
    * @throws WireException as {@link ShareSessions#add}
    */
   void addPartitions() {
+    List<SharePartitionKey> keys = new ArrayList<>();
     for (FetchTopic topic : request.topics()) {
-      topic.partitions().forEach(one -> named.put(key(topic.topicId(), one.partitionIndex()), one));
+      topic.partitions().forEach(one -> keys.add(key(topic.topicId(), one.partitionIndex())));
     }
-    parts.sessions().add(session, named.keySet());
+    parts.sessions().add(session, keys);
   }
 
   void start() {
     boolean isFinal = request.shareSessionEpoch() == ShareSessions.FINAL_EPOCH;
-    named.forEach(
-        (key, partition) -> {
-          if (!partition.acknowledgementBatches().isEmpty()) {
-            acknowledge(key, partition);
-          }
-        });
+    for (FetchTopic topic : request.topics()) {
+      for (FetchPartition partition : topic.partitions()) {
+        if (!partition.acknowledgementBatches().isEmpty()) {
+          acknowledge(key(topic.topicId(), partition.partitionIndex()), partition);
+        }
+      }
+    }
     request
         .forgottenTopicsData()
         .forEach(

@@ -3,10 +3,10 @@ package dev.ritsem.server.share;
 import dev.ritsem.coordinator.share.SharePartitionKey;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
-import dev.ritsem.log.RemoteLog;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.Compression;
@@ -82,10 +82,31 @@ public final class DeadLetterQueue {
         target.copiesRecords() ? copies(source, letters) : new HashMap<>();
     int count = target.copiesRecords() ? copies.size() : letters.size();
     if (count == 0) {
-      RemoteLog remote = source.view().leaderLog(PartitionRead.NO_EPOCH).remote();
-      return remote.fetch(letters.get(0).offset(), 1).thenApply(downloaded -> 0);
+      return download(source, letters.get(0).offset());
     }
     return send(key, source.id().topicPartition(), topic, letters.subList(0, count), copies);
+  }
+
+  /**
+   * Completes with no letter done; fails if the record is still missing, so that the sender pauses.
+   */
+  private static CompletionStage<Integer> download(Partition source, long offset) {
+    LogView log = source.view().leaderLog(PartitionRead.NO_EPOCH);
+    return log.remote()
+        .fetch(offset, 1)
+        .thenApply(
+            downloaded -> {
+              LogRead read = log.read(offset, 1, true, log.highWatermark());
+              boolean isMissing = read.isEmpty();
+              read.records().release();
+              if (isMissing) {
+                throw new WireException(
+                    ErrorCode.KAFKA_STORAGE_ERROR,
+                    "The remote storage has not returned offset %d of %s"
+                        .formatted(offset, source.id()));
+              }
+              return 0;
+            });
   }
 
   private CompletionStage<Integer> drop(

@@ -213,8 +213,11 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
 
   private Behavior<Command> onAnswer(Answer answer) {
     if (answer.refusal() != null && joined.isDone()) {
-      // The other node is the stranger, and nodes that start need this one's answers.
-      logger.warn("The node at {} does not belong to this cluster", answer.from().address());
+      // A member keeps running: starting nodes need its responses.
+      logger.warn(
+          "The node at {} rejects this member: {}. Check the settings and data directories of both",
+          answer.from().address(),
+          answer.refusal());
       return this;
     }
     if (answer.refusal() != null) {

@@ -57,7 +57,7 @@ public record TopicImage(
     return INTERNAL.contains(name);
   }
 
-  /** Whether brokers act on the records of a topic, without asking who wrote them. */
+  /** Whether brokers trust the records of a topic as their own state. */
   public static boolean hasStateOfBrokers(String name) {
     return isInternal(name) || name.equals(REMOTE_LOG_METADATA);
   }

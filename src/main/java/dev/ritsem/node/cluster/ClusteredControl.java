@@ -230,7 +230,7 @@ public final class ClusteredControl implements NodeControl {
     DiskWatch.start(system, parts.directories().paths().get(0), () -> session.leave(LEAVE_LIMIT));
   }
 
-  /** Such a node might become the oldest member, and so get a controller that cannot recover. */
+  /** Fails the start: as the oldest member this node would run a controller that cannot recover. */
   private static Done unusableJournal(Throwable failure) {
     throw new NodeStartException(
         ("The metadata journal cannot be opened: %s. If the other voters have the metadata, move the"

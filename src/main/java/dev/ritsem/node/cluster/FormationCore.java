@@ -144,7 +144,7 @@ final class FormationCore {
     boolean votes =
         requestsVote
             && free
-            && isVoter(from) // one that was replaced while it was down does not know that
+            && isVoter(from) // a voter that was replaced while down still requests votes
             && from.mayShareCluster(announcement(view, clusterId))
             && voteFor(nowMs, announcement(view, clusterId), from);
     return new Verdict(votes, refusal);

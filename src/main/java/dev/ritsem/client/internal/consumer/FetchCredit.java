@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * fetched and not delivered is left out of fetches, so that paused or slow streams do not use up
  * the credit of others.
  *
- * <p>Batches may be larger than a share. So partitions that nobody reads, because they are paused
- * or their stream has not begun, get nothing of the last quarter ({@link #beyondShares}).
+ * <p>A batch may be larger than a share. So paused partitions, and partitions whose stream has not
+ * started, get no credit of the last quarter ({@link #beyondShares}).
  *
  * <p>Each broker has one long poll in flight, and a short fetch beside it for partitions that can
  * take more meanwhile.

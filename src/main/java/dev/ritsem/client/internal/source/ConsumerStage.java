@@ -63,7 +63,7 @@ public final class ConsumerStage<K, V, E>
       emit();
       if (!wasPulled) {
         wasPulled = true;
-        pump().requestPoll(); // records may have been dropped while nobody read them
+        pump().requestPoll(); // the core may have dropped records before the first pull
       }
       if (isAvailable(out)) {
         completeIfDone();

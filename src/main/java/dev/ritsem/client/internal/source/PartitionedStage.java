@@ -266,7 +266,7 @@ public final class PartitionedStage<K, V, A, E>
         if (source.isRequesting() && feed(source)) {
           pump().poll();
         } else if (source.isRequesting()) {
-          pump().requestPoll(); // its partition may not have been fetched, as nobody read it
+          pump().requestPoll(); // the core may have skipped the partition until now
         }
         if (source.assignment.isExhausted()) {
           endAs(source, new Finish<>());

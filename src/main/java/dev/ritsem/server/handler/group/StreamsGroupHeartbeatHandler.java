@@ -64,7 +64,7 @@ public final class StreamsGroupHeartbeatHandler
   /** The same while tasks wait for the end of a restoration. */
   private static final int TASK_OFFSET_INTERVAL_OF_WARMUPS_MS = 5_000;
 
-  /** The time to resolve a topology, on an event loop, grows with these times its topics. */
+  /** Resolving a topology runs on an event loop, and takes subtopologies times topics steps. */
   private static final int SUBTOPOLOGIES_MAX = 1_000;
 
   /** Of a topology, with repetitions. */

@@ -68,7 +68,7 @@ final class ShareFetchOperation {
   /** What the response has of each partition. */
   private final Map<SharePartitionKey, PartitionData> answers = new LinkedHashMap<>();
 
-  /** Those that it has waited for. */
+  /** The share partitions for which this request has waited. */
   private final Map<SharePartitionKey, SharePartition> awaited = new HashMap<>();
 
   private final List<Waiter> waiters = new ArrayList<>();
@@ -293,9 +293,7 @@ final class ShareFetchOperation {
     }
   }
 
-  /**
-   * One that failed to load is kept: another one would try again at once, as long as this waits.
-   */
+  /** Keeps a share partition whose load has failed: a new one would load again without a pause. */
   private SharePartition share(SharePartitionKey key) {
     SharePartition before = awaited.get(key);
     return before != null && before.hasFailedToLoad() ? before : parts.shares().of(key, find(key));

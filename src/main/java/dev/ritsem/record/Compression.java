@@ -6,7 +6,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
 import org.apache.kafka.common.compress.Lz4Compression;
 import org.apache.kafka.common.compress.ZstdCompression;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -92,8 +91,7 @@ public enum Compression {
       case NONE -> new ByteBufferInputStream(input);
       case GZIP ->
           new BufferedInputStream(
-              new GZIPInputStream(new ByteBufferInputStream(input), GZIP_INPUT_BYTES),
-              GZIP_OUTPUT_BYTES);
+              new GzipInput(new ByteBufferInputStream(input), GZIP_INPUT_BYTES), GZIP_OUTPUT_BYTES);
       case SNAPPY -> new SnappyInput(input);
       case LZ4 ->
           new Lz4Compression.Builder()

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -363,5 +364,29 @@ class HostileBatchTest {
 
   private static long allocatedBytes() {
     return ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getCurrentThreadAllocatedBytes();
+  }
+
+  @Test
+  void aMegabyteOfEmptyGzipMembersIsRejected() throws IOException {
+    ByteArrayOutputStream member = new ByteArrayOutputStream();
+    new GZIPOutputStream(member).close();
+    ByteBuffer sent = ByteBuffer.allocate(RecordBatch.HEADER_BYTES + 50_000 * member.size());
+    try (BatchBuilder header = new BatchBuilder(Compression.GZIP)) {
+      header.append(RandomRecords.NOW_MS, null, null, List.of());
+      sent.put(header.build().limit(RecordBatch.HEADER_BYTES));
+    }
+    while (sent.hasRemaining()) {
+      sent.put(member.toByteArray());
+    }
+    sent.flip().putInt(RecordBatch.LENGTH_AT, sent.limit() - RecordBatch.LOG_OVERHEAD_BYTES);
+    RecordBatch.at(sent, 0).writeCrc();
+
+    assertThat(
+            catchThrowableOfType(
+                BatchRejected.class,
+                () ->
+                    BatchValidator.validate(
+                        sent, BatchRules.DEFAULTS, RandomRecords.NOW_MS, Origin.CLIENT)))
+        .isNotNull();
   }
 }

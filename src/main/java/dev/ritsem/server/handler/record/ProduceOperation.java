@@ -209,7 +209,7 @@ final class ProduceOperation {
       part.reject(e);
     } catch (WireException e) {
       part.reject(e.error(), null, List.of());
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       log.error(
           "Producing to partition {} of {} failed", part.response.index(), part.topic.name(), e);
       part.reject(ErrorCode.UNKNOWN_SERVER_ERROR, null, List.of());

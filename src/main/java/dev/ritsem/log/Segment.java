@@ -268,7 +268,7 @@ final class Segment {
       try {
         offsetIndex.append(lastOffset, position);
         indexEntries++;
-        timeIndex.appendIfNewer(maxTimestamp, offsetOfMaxTimestamp);
+        indexMaxTimestamp();
       } catch (IOException e) {
         // A missing index entry makes reads slower, not wrong.
         return;
@@ -277,6 +277,12 @@ final class Segment {
       }
     }
     bytesSinceIndexEntry += size;
+  }
+
+  private void indexMaxTimestamp() throws IOException {
+    if (maxTimestamp >= 0) {
+      timeIndex.appendIfNewer(maxTimestamp, offsetOfMaxTimestamp);
+    }
   }
 
   /**
@@ -352,9 +358,7 @@ final class Segment {
 
   /** Writes the indexes as a closed segment has them: the last time entry is the largest one. */
   void writeIndexes() throws IOException {
-    if (maxTimestamp >= 0) {
-      timeIndex.appendIfNewer(maxTimestamp, offsetOfMaxTimestamp);
-    }
+    indexMaxTimestamp();
     offsetIndex.file().write();
     timeIndex.file().write();
     if (transactionIndex.isPresent()) {

@@ -1,0 +1,25 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** Searches by time in logs that change, or whose records are unusual. */
+class TimeLookupTest extends LogFixture {
+  @Test
+  void aSegmentWithoutTimestampsHasAValidIndex() throws IOException {
+    for (int i = 0; i < 10; i++) {
+      log.appendAsLeader(TestBatches.validated(TestBatches.placed(0, 0, -1, "value"), NOW_MS), 0);
+    }
+    log.roll();
+
+    assertThat(lookup().largestIndexedTimestamp(0)).hasValue(RecordBatch.NO_TIMESTAMP);
+    assertThat(log.hasDamagedIndexes()).isFalse();
+  }
+
+  private TimeLookup lookup() {
+    return new TimeLookup((PublishedView) log.view());
+  }
+}

@@ -114,7 +114,7 @@ final class TimeLookup {
       return largestFrom(index, file, view.logStartOffset());
     }
     TimeIndex.Entries times = segment.timeEntries();
-    int last = times.count() - 1;
+    int last = inView(index, times, times.count() - 1);
     if (!isConfirmed(index, file, times, last)) {
       return largestFrom(index, file, segment.baseOffset());
     }
@@ -163,7 +163,7 @@ final class TimeLookup {
     }
     Segment segment = view.segments().get(index);
     TimeIndex.Entries times = segment.timeEntries();
-    int below = times.lastBelow(timestampMs);
+    int below = inView(index, times, times.lastBelow(timestampMs));
     long indexed =
         isConfirmed(index, file, times, below) ? times.offset(below) : segment.baseOffset();
     int limit = view.bytesOf(index);
@@ -184,6 +184,15 @@ final class TimeLookup {
     return Optional.empty();
   }
 
+  /** The entry, or the last one before it: the active segment's index may be ahead of the view. */
+  private int inView(int index, TimeIndex.Entries times, int entry) {
+    int found = entry;
+    while (!isClosed(index) && found >= 0 && times.offset(found) >= view.logEndOffset()) {
+      found--;
+    }
+    return found;
+  }
+
   /** Whether there is such an entry, and the batch that it is about has its timestamp. */
   private boolean isConfirmed(int index, DiskFile file, TimeIndex.Entries times, int entry)
       throws IOException {
@@ -195,7 +204,6 @@ final class TimeLookup {
       return true;
     }
     if (isClosed(index)) {
-      // Of the active segment the index may be further than the view.
       segment.indexIsDamaged();
     }
     return false;

@@ -19,6 +19,18 @@ class TimeLookupTest extends LogFixture {
     assertThat(log.hasDamagedIndexes()).isFalse();
   }
 
+  @Test
+  void appendsDuringASearchDoNotMakeTheIndexLookDamaged() {
+    fill(5);
+    TimeLookup begun = lookup();
+    fill(7);
+    assertThat(segmentCount()).isOne();
+
+    assertThat(begun.newest()).map(TimestampAndOffset::offset).hasValue(4L);
+    assertThat(begun.firstAtOrAfter(Long.MAX_VALUE)).isEmpty();
+    assertThat(((PublishedView) log.view()).segments().get(0).hasDamagedIndex()).isFalse();
+  }
+
   private TimeLookup lookup() {
     return new TimeLookup((PublishedView) log.view());
   }

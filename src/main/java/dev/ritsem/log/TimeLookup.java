@@ -140,7 +140,27 @@ final class TimeLookup {
     if (start != SegmentLookup.NOT_FOUND) {
       BatchScanner batches = SegmentLookup.scanner(file, start, limit);
       while (batches.next()) {
-        largest = Math.max(largest, batches.batch().newestRecordTimestamp());
+        boolean isPartlyDeleted =
+            offset == view.logStartOffset() && batches.batch().baseOffset() < offset;
+        largest =
+            Math.max(
+                largest,
+                isPartlyDeleted
+                    ? largestInBatch(batches.wholeBatch())
+                    : batches.batch().newestRecordTimestamp());
+      }
+    }
+    return largest;
+  }
+
+  private long largestInBatch(RecordBatch batch) {
+    long largest = RecordBatch.NO_TIMESTAMP;
+    try (RecordIterator records = RecordIterator.outlines(batch)) {
+      while (records.hasNext()) {
+        LogRecord record = records.next();
+        if (record.offset() >= view.logStartOffset()) {
+          largest = Math.max(largest, record.timestamp());
+        }
       }
     }
     return largest;

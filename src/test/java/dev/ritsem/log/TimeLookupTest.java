@@ -2,8 +2,11 @@ package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.Compression;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Searches by time in logs that change, or whose records are unusual. */
@@ -29,6 +32,19 @@ class TimeLookupTest extends LogFixture {
     assertThat(begun.newest()).map(TimestampAndOffset::offset).hasValue(4L);
     assertThat(begun.firstAtOrAfter(Long.MAX_VALUE)).isEmpty();
     assertThat(((PublishedView) log.view()).segments().get(0).hasDamagedIndex()).isFalse();
+  }
+
+  @Test
+  void theNewestRecordIsOneThatWasNotDeleted() {
+    try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
+      batch.append(NOW_MS + 2, null, null, List.of());
+      batch.append(NOW_MS + 1, null, null, List.of());
+      log.appendAsLeader(TestBatches.validated(batch.build(), NOW_MS), 0);
+    }
+    log.advanceHighWatermark(2);
+    log.deleteRecordsBefore(1);
+
+    assertThat(lookup().newest()).map(TimestampAndOffset::offset).hasValue(1L);
   }
 
   private TimeLookup lookup() {

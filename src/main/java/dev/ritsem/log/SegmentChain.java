@@ -121,7 +121,7 @@ final class SegmentChain {
     Segment old = active();
     writeActiveIndexes();
     Segment next = Segment.create(disk, directory, baseOffset, nowMs);
-    DiskFile nextFile = next.openForAppends();
+    DiskFile nextFile = openNew(next);
     endAppends();
     List<Segment> withNext = new ArrayList<>(segments);
     withNext.add(next);
@@ -129,6 +129,16 @@ final class SegmentChain {
     activeFile = nextFile;
     closedBytes += old.sizeInBytes();
     old.unloadIndexes();
+  }
+
+  /** An empty file that stayed would hide the records that the old segment gets at its offset. */
+  private static DiskFile openNew(Segment created) throws IOException {
+    try {
+      return created.openForAppends();
+    } catch (IOException e) {
+      created.deleteFiles();
+      throw e;
+    }
   }
 
   /**

@@ -107,7 +107,10 @@ public final class LogTiering {
       NavigableSet<Long> snapshots = PartitionFiles.snapshots(disk, log.directory());
       if (!snapshots.contains(offset)) {
         ProducerStates producers = new ProducerStates(log.id().topicPartition());
-        new ProducerReplay(disk, log.directory(), producers, view.segments(), Long.MAX_VALUE)
+        List<Segment> before =
+            view.segments()
+                .subList(0, view.floor(Math.max(offset - 1, view.localLogStartOffset())) + 1);
+        new ProducerReplay(disk, log.directory(), producers, before, Long.MAX_VALUE)
             .upTo(offset, snapshots);
         ProducerSnapshotFile.write(disk, snapshot, producers.all());
       }

@@ -36,6 +36,7 @@ final class BatchCleaner {
   private final CompressionLevels levels;
   private final long expiredUpToMs;
   private final long deleteHorizonMs;
+  private long inflatedBytes;
 
   /**
    * @param deleteRetentionMs how long tombstones stay after they are cleaned first
@@ -86,6 +87,7 @@ final class BatchCleaner {
     BatchFilter filter =
         BatchFilter.apply(
             batch, (offset, key, tombstone) -> keeps(offset, key, tombstone && horizonReached));
+    inflatedBytes += Math.max(0, filter.readBytes() - batch.sizeInBytes());
     if (filter.keepsNone()) {
       return mustStay ? emptied(batch) : null;
     }
@@ -93,6 +95,11 @@ final class BatchCleaner {
       return filter.writeWithHorizon(levels, deleteHorizonMs);
     }
     return filter.keepsAll() ? batch : filter.write(levels);
+  }
+
+  /** By how many bytes the records that were read so far are larger than their batches. */
+  long inflatedBytes() {
+    return inflatedBytes;
   }
 
   private boolean keeps(long offset, @Nullable ByteBuffer key, boolean outlived) {

@@ -40,7 +40,7 @@ final class KeyScan {
   /**
    * Reads the next part.
    *
-   * @return the approximate number of read bytes
+   * @return the approximate number of read bytes, without compression
    */
   long run(long bytesMax) throws IOException {
     long bytes = 0;
@@ -49,8 +49,7 @@ final class KeyScan {
       if (batch == null) {
         finished = true;
       } else {
-        bytes += batch.sizeInBytes();
-        note(batch);
+        bytes += note(batch);
       }
     }
     return bytes;
@@ -88,16 +87,21 @@ final class KeyScan {
     return null;
   }
 
-  private void note(RecordBatch batch) {
+  /** Returns the bytes of the batch, or those of its records if they were decompressed. */
+  private long note(RecordBatch batch) {
+    long bytes = batch.sizeInBytes();
     if (batch.isControl()) {
       transactions.meet(batch, EndTransactionMarker.in(batch));
     } else if (!transactions.isAborted(batch)) {
-      BatchFilter.apply(
-          batch, (offset, key, tombstone) -> note(offset, key, target.firstDirtyOffset()));
+      BatchFilter read =
+          BatchFilter.apply(
+              batch, (offset, key, tombstone) -> note(offset, key, target.firstDirtyOffset()));
+      bytes = Math.max(bytes, read.readBytes());
     }
     if (!full) {
       newest.advanceTo(batch.lastOffset());
     }
+    return bytes;
   }
 
   private boolean note(long offset, @Nullable ByteBuffer key, long firstDirtyOffset) {

@@ -81,7 +81,7 @@ final class SegmentCopy {
   /**
    * Copies the next part.
    *
-   * @return about how many bytes were read and written
+   * @return about how many bytes were read, without compression, and written
    */
   long run(long bytesMax) throws IOException {
     long bytes = 0;
@@ -93,7 +93,9 @@ final class SegmentCopy {
         if (batch == null) {
           endSource();
         } else {
+          long inflated = cleaner.inflatedBytes();
           bytes += batch.sizeInBytes() + copy(batch, reading.isAtEnd());
+          bytes += cleaner.inflatedBytes() - inflated;
         }
       }
     }

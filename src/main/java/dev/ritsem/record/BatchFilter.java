@@ -38,6 +38,7 @@ public final class BatchFilter {
   private final Compression codec;
   private final BitSet kept = new BitSet();
   private boolean keepsTombstones;
+  private long readBytes;
   private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
 
   private BatchFilter(RecordBatch batch) {
@@ -64,6 +65,11 @@ public final class BatchFilter {
         RecordBatch.ATTRIBUTES_AT, (short) (empty.attributes() & ~RecordBatch.DELETE_HORIZON_FLAG));
     header.putLong(RecordBatch.BASE_TIMESTAMP_AT, RecordBatch.NO_TIMESTAMP);
     return finish(header, RecordBatch.HEADER_BYTES, 0);
+  }
+
+  /** The size of the records, without compression. */
+  public long readBytes() {
+    return readBytes;
   }
 
   public boolean keepsAll() {
@@ -137,6 +143,7 @@ public final class BatchFilter {
         maxTimestamp = Math.max(maxTimestamp, batch.baseTimestamp() + timestampDelta);
       }
     }
+    readBytes = records.consumed();
   }
 
   private RecordBatch write(CompressionLevels levels, long baseTimestamp) {

@@ -65,7 +65,8 @@ public final class CleanerSettings {
           .dynamic()
           .atLeast(0.0)
           .unit("bytes/s")
-          .documentation("Maximum rate at which all compactions together read and write.")
+          .documentation(
+              "Maximum rate at which all compactions together read and write. Records that are read count without compression.")
           .addTo(DECLARED);
 
   /** All settings of compaction. */

@@ -3,6 +3,7 @@ package dev.ritsem.insight;
 import dev.ritsem.insight.schema.SchemaDecoder;
 import dev.ritsem.record.LogRecord;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -21,8 +22,14 @@ public record FoundRecord(
     DecodedBytes key,
     DecodedBytes value,
     List<Header> headers) {
+  private static final int HEADER_CHARACTERS_MIN = 256;
+
   /** A header. */
-  public record Header(String name, DecodedBytes value) {}
+  public record Header(String name, DecodedBytes value) {
+    private int characters() {
+      return name.length() + value.text().length();
+    }
+  }
 
   /** As {@link DecodedBytes#of(ByteBuffer, SchemaDecoder, Collection)}. */
   public static FoundRecord of(
@@ -42,9 +49,27 @@ public record FoundRecord(
             .toList());
   }
 
-  /** The same with shorter texts. */
+  /**
+   * The same with shorter texts: of the key, of the value, and of all headers together. Each header
+   * keeps its beginning.
+   */
   FoundRecord cut(int max) {
+    List<Header> kept = new ArrayList<>();
+    int left = max;
+    for (Header header : headers) {
+      int room = Math.max(left, HEADER_CHARACTERS_MIN);
+      String name = header.name().substring(0, Math.min(room, header.name().length()));
+      kept.add(new Header(name, header.value().cut(room)));
+      left -= header.characters();
+    }
     return new FoundRecord(
-        topic, partition, offset, timestamp, key.cut(max), value.cut(max), headers);
+        topic, partition, offset, timestamp, key.cut(max), value.cut(max), List.copyOf(kept));
+  }
+
+  /** The length of all its texts. */
+  public long characters() {
+    return headers.stream().mapToLong(Header::characters).sum()
+        + key.text().length()
+        + value.text().length();
   }
 }

@@ -173,7 +173,7 @@ public final class RecordResender {
         while (all.hasNext()) {
           LogRecord record = all.next();
           if (record.offset() == place.offset()) {
-            if (!RecordIterator.isWhole(record, VALUE_BYTES_MAX)) {
+            if (all.isCut()) {
               throw new InvalidRequestException(
                   "The record at %s is too large to be written again.".formatted(place));
             }

@@ -42,6 +42,9 @@ public final class RecordSearch {
   /** Of each value; a single record can be requested whole. */
   private static final int TEXT_MAX = 20_000;
 
+  /** Of the matches of one step; a megabyte of compressed records can hold far more. */
+  private static final int STEP_CHARACTERS = 4_000_000;
+
   /** How long a search waits for the new leader of a partition. */
   private static final long LEADER_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
@@ -311,6 +314,7 @@ public final class RecordSearch {
     long fromMs = query.fromMs() == 0 ? Long.MIN_VALUE : query.fromMs();
     long position = range.position();
     long size = 0;
+    long characters = 0;
     for (RecordBatch batch : BatchIterator.over(records.buffer())) {
       if (position >= range.end() || found + matches.size() >= query.max()) {
         break;
@@ -326,7 +330,12 @@ public final class RecordSearch {
                 && record.timestamp() <= query.toMs()) {
               FoundRecord one = FoundRecord.of(partition, record, schemas, unread);
               if (query.filter().accepts(one)) {
-                matches.add(one.cut(TEXT_MAX));
+                FoundRecord shown = one.cut(TEXT_MAX);
+                matches.add(shown);
+                characters += shown.characters();
+              }
+              if (characters >= STEP_CHARACTERS) {
+                return new Matches(matches, record.offset() + 1, size);
               }
             }
           }

@@ -27,6 +27,9 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
 
   private static final int OUTLINE_HEADERS_MAX = 1_000;
 
+  /** Of all headers of a record together; later headers are left out. */
+  private static final int OUTLINE_HEADER_BYTES_MAX = 2 * 1024 * 1024;
+
   private final boolean outline;
   private final int valueBytesMax;
   private final RecordBatch batch;
@@ -69,19 +72,6 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
   /** The same with the beginnings of values. */
   public static RecordIterator outlines(RecordBatch batch, int valueBytesMax) {
     return over(batch, valueBytesMax);
-  }
-
-  /** Whether a record of {@link #outlines(RecordBatch, int)} has all of its bytes. */
-  public static boolean isWhole(LogRecord outline, int valueBytesMax) {
-    return isBelow(outline.value(), valueBytesMax)
-        && isBelow(outline.key(), OUTLINE_BYTES_MAX)
-        && outline.headers().size() < OUTLINE_HEADERS_MAX
-        && outline.headers().stream()
-            .allMatch(header -> isBelow(header.value(), OUTLINE_BYTES_MAX));
-  }
-
-  private static boolean isBelow(@Nullable ByteBuffer bytes, int max) {
-    return bytes == null || bytes.remaining() < max;
   }
 
   private static RecordIterator over(RecordBatch batch, int valueBytesMax) {
@@ -195,19 +185,22 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
       throw new MalformedRecordsException("a record announces " + headerCount + " headers");
     }
     List<RecordHeader> headers = new ArrayList<>();
+    long keptBytes = 0;
     for (int i = 0; i < headerCount; i++) {
       int keyLength = records.readVarint();
       if (keyLength < 0) {
         throw new MalformedRecordsException("a header's key announces " + keyLength + " bytes");
       }
-      if (outline && i >= OUTLINE_HEADERS_MAX) {
+      if (outline && (i >= OUTLINE_HEADERS_MAX || keptBytes >= OUTLINE_HEADER_BYTES_MAX)) {
         isCut = true;
         records.skip(keyLength);
         records.skip(records.readVarint());
         continue;
       }
       String key = StandardCharsets.UTF_8.decode(read(keyLength, partMax())).toString();
-      headers.add(new RecordHeader(key, readBytes(partMax())));
+      ByteBuffer value = readBytes(partMax());
+      headers.add(new RecordHeader(key, value));
+      keptBytes += key.length() + (value == null ? 0 : value.remaining());
     }
     return headers;
   }

@@ -7,6 +7,7 @@ import dev.ritsem.insight.RecordSearch.Step;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.testing.ManualClock;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -51,6 +54,7 @@ class RecordSearchTest {
   private long start;
   private long end = 2;
   private boolean searchesByTimeFail;
+  private Header[] headers = {};
 
   @Test
   void newRecordsAreFoundAfterTheLeaderHasMoved() throws Exception {
@@ -97,6 +101,16 @@ class RecordSearchTest {
 
     assertThat(begun.progress().done()).isTrue();
     assertThat(begun.progress().total()).isZero();
+  }
+
+  @Test
+  void theHeadersOfAMatchAreShortenedTogether() throws Exception {
+    headers = new Header[100];
+    Arrays.fill(headers, new RecordHeader("zeros", new byte[60_000]));
+    RecordSearch search = search(false);
+    next(search);
+
+    assertThat(next(search).records()).hasSize(2).allMatch(one -> one.characters() < 50_000);
   }
 
   private RecordSearch search(boolean follow) {
@@ -183,7 +197,10 @@ class RecordSearchTest {
     } else {
       SimpleRecord[] records =
           LongStream.range(from, end)
-              .mapToObj(offset -> new SimpleRecord(TIME_MS, String.valueOf(offset).getBytes(UTF_8)))
+              .mapToObj(
+                  offset ->
+                      new SimpleRecord(
+                          TIME_MS, null, String.valueOf(offset).getBytes(UTF_8), headers))
               .toArray(SimpleRecord[]::new);
       partition.setRecords(MemoryRecords.withRecords(from, Compression.NONE, records));
     }

@@ -197,7 +197,7 @@ final class TopicFollower {
       LogRecord record = read.records().get(found.size()).record();
       FoundRecord one = FoundRecord.of(partition, record, topic.schemas(), missing);
       found.add(one);
-      characters += one.key().text().length() + one.value().text().length();
+      characters += one.characters();
     }
     return found;
   }

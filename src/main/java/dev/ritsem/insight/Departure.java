@@ -4,10 +4,12 @@ import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.insight.DepartureStep.AddVoter;
 import dev.ritsem.insight.DepartureStep.Cordon;
 import dev.ritsem.insight.DepartureStep.Forget;
+import dev.ritsem.insight.DepartureStep.HiddenReplicas;
 import dev.ritsem.insight.DepartureStep.MoveReplicas;
 import dev.ritsem.insight.DepartureStep.RemoveVoter;
 import dev.ritsem.insight.DepartureStep.Stop;
 import dev.ritsem.insight.DepartureStep.View;
+import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.Quorum.Member;
 import dev.ritsem.insight.ReplicaMover.Ongoing;
 import dev.ritsem.metadata.balance.BalanceRequest.Command;
@@ -69,7 +71,24 @@ public final class Departure {
             (view, voters) ->
                 DepartureStep.next(
                     new View(state, view.cordoned(), view.moving(), voters, view.controllers()),
-                    node));
+                    node))
+        .thenCompose(
+            step ->
+                state.isUp(node) && followsMoves(step)
+                    ? ifEmpty(state, step)
+                    : CompletableFuture.completedFuture(step));
+  }
+
+  private static boolean followsMoves(DepartureStep step) {
+    return step instanceof AddVoter || step instanceof RemoveVoter || step instanceof Stop;
+  }
+
+  /** Log directories also show the topics that the user may not describe. */
+  private CompletionStage<DepartureStep> ifEmpty(ClusterState state, DepartureStep step) {
+    return cluster
+        .logDirectories(node)
+        .thenApply(own -> new LogDirectories(own, new TreeMap<>()))
+        .thenApply(own -> own.hasOtherTopics(node, state) ? new HiddenReplicas() : step);
   }
 
   /** The nodes that have the role of a controller, with their failures. */

@@ -33,6 +33,9 @@ public sealed interface DepartureStep {
   /** Some replicas cannot move, because all other nodes have one of the same partition. */
   record Stuck(int replicas, TopicPartition example) implements DepartureStep {}
 
+  /** The node has replicas of topics that the user may not see, and so has not moved. */
+  record HiddenReplicas() implements DepartureStep {}
+
   /** Have another node keep the metadata. */
   record AddVoter(int node) implements DepartureStep {}
 

@@ -133,7 +133,7 @@ public record Health(
                 + ", and all replicas are in sync"
             : problems.get(0).text(),
         List.copyOf(problems),
-        state.brokers().values().stream().map(broker -> node(state, broker)).toList(),
+        state.brokers().values().stream().map(broker -> node(state, directories, broker)).toList(),
         state.topics().size(),
         (int) state.partitions().count(),
         state.controller());
@@ -443,7 +443,7 @@ public record Health(
         severity, kind, names.size(), text, names.stream().limit(EXAMPLES).toList(), next);
   }
 
-  private static Node node(ClusterState state, Broker broker) {
+  private static Node node(ClusterState state, LogDirectories directories, Broker broker) {
     return new Node(
         broker.id(),
         broker.host() + ":" + broker.port(),
@@ -451,7 +451,7 @@ public record Health(
         broker.id() == state.controller(),
         count(state.partitions(), one -> one.partition().leader() == broker.id()),
         count(state.partitions(), one -> one.partition().replicas().contains(broker.id())),
-        RestartCheck.of(state, broker.id()));
+        RestartCheck.of(state, directories, broker.id()));
   }
 
   private static int count(Stream<Located> partitions, Predicate<Located> test) {

@@ -61,6 +61,12 @@ public final class LogDirectoryReader {
       return partitions.values().stream().mapToLong(bytes -> bytes).sum();
     }
 
+    private LogDirectory of(Set<String> topics) {
+      Map<TopicPartition, Long> kept = new HashMap<>(partitions);
+      kept.keySet().removeIf(partition -> !topics.contains(partition.topic()));
+      return new LogDirectory(broker, path, failed, cordoned, usableBytes, kept, details);
+    }
+
     /** Whether little is left, also compared with what the partitions need. */
     public boolean isNearlyFull() {
       return usableBytes >= 0
@@ -81,6 +87,21 @@ public final class LogDirectoryReader {
     public LogDirectories {
       known = List.copyOf(known);
       missing = Collections.unmodifiableSortedMap(new TreeMap<>(missing));
+    }
+
+    /** The same without the partitions of other topics, such as those that were deleted since. */
+    public LogDirectories of(Set<String> topics) {
+      return new LogDirectories(known.stream().map(one -> one.of(topics)).toList(), missing);
+    }
+
+    /**
+     * Whether a broker has replicas of topics that a state lacks, as for a user with few rights.
+     */
+    boolean hasOtherTopics(int broker, ClusterState state) {
+      return known.stream()
+          .filter(directory -> directory.broker() == broker)
+          .flatMap(directory -> directory.partitions().keySet().stream())
+          .anyMatch(partition -> !state.topics().containsKey(partition.topic()));
     }
 
     /** The size of a partition's largest replica: one that is being copied has less. */

@@ -2,6 +2,7 @@ package dev.ritsem.insight;
 
 import dev.ritsem.insight.ClusterState.Located;
 import dev.ritsem.insight.ClusterState.Voter;
+import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -19,7 +20,7 @@ public record RestartCheck(boolean allowed, String reason) {
    * Judges the restart of a node. Partitions whose replicas are no more than min.insync.replicas
    * cannot survive any restart, so they forbid none.
    */
-  public static RestartCheck of(ClusterState state, int node) {
+  public static RestartCheck of(ClusterState state, LogDirectories directories, int node) {
     if (!state.brokers().containsKey(node)) {
       return new RestartCheck(false, "there is no node " + node);
     }
@@ -42,6 +43,9 @@ public record RestartCheck(boolean allowed, String reason) {
       return new RestartCheck(
           false,
           "not known: you may not read min.insync.replicas of %s".formatted(Health.list(unknown)));
+    }
+    if (directories.hasOtherTopics(node, state)) {
+      return new RestartCheck(false, "not known: it has replicas of topics that you may not see");
     }
     List<String> blocked =
         affected(state, node).filter(one -> wouldFallBelow(one, node)).map(Located::name).toList();

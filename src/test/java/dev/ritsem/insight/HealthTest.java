@@ -207,15 +207,29 @@ class HealthTest {
   void aRestartThatWouldStopWritesIsForbidden() {
     ClusterState state = cluster(List.of(1, 2), partition(1, 1, 2));
 
-    assertThat(RestartCheck.of(state, 1))
+    assertThat(RestartCheck.of(state, LogDirectories.NONE, 1))
         .isEqualTo(new RestartCheck(false, "orders-0 would fall below min.insync.replicas"));
-    assertThat(RestartCheck.of(state, 3).allowed()).isTrue();
-    assertThat(RestartCheck.of(state, 9).reason()).isEqualTo("there is no node 9");
+    assertThat(RestartCheck.of(state, LogDirectories.NONE, 3).allowed()).isTrue();
+    assertThat(RestartCheck.of(state, LogDirectories.NONE, 9).reason())
+        .isEqualTo("there is no node 9");
+  }
+
+  @Test
+  void aRestartIsNotAllowedWithoutKnowingAllTopicsOfTheNode() {
+    ClusterState state = cluster(ALL, partition(1, 1, 2, 3));
+    Map<TopicPartition, Long> hidden = Map.of(new TopicPartition("secret", 0), 1L);
+    LogDirectories disks =
+        directories(new LogDirectory(2, "/data", false, false, 0, hidden, NO_DETAILS));
+
+    assertThat(RestartCheck.of(state, disks, 1).allowed()).isTrue();
+    assertThat(RestartCheck.of(state, disks, 2))
+        .isEqualTo(
+            new RestartCheck(false, "not known: it has replicas of topics that you may not see"));
   }
 
   @Test
   void aRestartThatWouldLeaveNoMajorityOfVotersIsForbidden() {
-    assertThat(RestartCheck.of(cluster(List.of(1, 2)), 1).reason())
+    assertThat(RestartCheck.of(cluster(List.of(1, 2)), LogDirectories.NONE, 1).reason())
         .startsWith("the other voters are no majority");
   }
 
@@ -223,7 +237,7 @@ class HealthTest {
   void aPartitionThatNoRestartCanSurviveForbidsNone() {
     ClusterState state = cluster(ALL, new Partition(0, 2, List.of(2), List.of(2)));
 
-    assertThat(RestartCheck.of(state, 2))
+    assertThat(RestartCheck.of(state, LogDirectories.NONE, 2))
         .isEqualTo(
             new RestartCheck(
                 true, "1 partition without further replicas will be offline meanwhile"));
@@ -240,9 +254,9 @@ class HealthTest {
     assertThat(health.problems().get(0).examples()).containsExactly("orders-0");
     assertThat(health.problems().get(0).next())
         .endsWith("'ritsem configs --alter --topic orders --add-config min.insync.replicas=1'");
-    assertThat(RestartCheck.of(state, 2).reason())
+    assertThat(RestartCheck.of(state, LogDirectories.NONE, 2).reason())
         .startsWith("but writes with acks=all to orders-0 fail meanwhile");
-    assertThat(RestartCheck.of(state, 1).reason())
+    assertThat(RestartCheck.of(state, LogDirectories.NONE, 1).reason())
         .isEqualTo("all its partitions have other replicas in sync");
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.insight;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.RestartCheck;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -22,7 +23,9 @@ public final class CanRestartCommand extends InsightCommand {
 
   @Override
   int run(ToolCluster cluster) {
-    RestartCheck check = RestartCheck.of(cluster.state(), node);
+    ClusterState state = cluster.state();
+    RestartCheck check =
+        RestartCheck.of(state, cluster.await(cluster.reader().logDirectories(state)), node);
     if (printsTable()) {
       out().printf("%s: %s%n", check.allowed() ? "yes" : "no", check.reason());
     } else {

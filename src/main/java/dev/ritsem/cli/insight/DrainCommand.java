@@ -112,7 +112,9 @@ public final class DrainCommand extends InsightCommand {
       state = cluster.state();
     }
     int leads = new DrainPlan(state, node).led();
-    Result result = new Result(node, moves.size(), leads, RestartCheck.of(state, node));
+    RestartCheck restart =
+        RestartCheck.of(state, cluster.await(cluster.reader().logDirectories(state)), node);
+    Result result = new Result(node, moves.size(), leads, restart);
     if (printsTable()) {
       out()
           .printf(

@@ -12,6 +12,7 @@ import dev.ritsem.insight.DepartureStep.AwaitCopies;
 import dev.ritsem.insight.DepartureStep.Cordon;
 import dev.ritsem.insight.DepartureStep.Forget;
 import dev.ritsem.insight.DepartureStep.Gone;
+import dev.ritsem.insight.DepartureStep.HiddenReplicas;
 import dev.ritsem.insight.DepartureStep.MoveReplicas;
 import dev.ritsem.insight.DepartureStep.OnlyVoter;
 import dev.ritsem.insight.DepartureStep.RemoveVoter;
@@ -157,6 +158,11 @@ public final class LeaveCommand extends InsightCommand {
           ("%d replicas cannot move: all other nodes that take new ones have a replica of %s already."
                   + " Add a node first ('%s')")
               .formatted(stuck.replicas(), stuck.example(), Launcher.commandLine("join")));
+    } else if (step instanceof HiddenReplicas) {
+      throw new ToolException(
+          ExitCode.FAILED,
+          "node %d has replicas of topics that you may not see. Repeat this as a user with the right Describe on all topics"
+              .formatted(node));
     } else if (step instanceof AddVoter voter) {
       report("Node %d keeps the metadata in its place.".formatted(voter.node()));
     } else if (step instanceof RemoveVoter) {

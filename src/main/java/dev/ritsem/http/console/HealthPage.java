@@ -63,13 +63,19 @@ final class HealthPage {
     CompletionStage<Connectors> connected =
         ClusterReadings.soon(readings.connectors, Connectors.NONE);
     return readings
-        .visibleState(call)
+        .state
+        .get()
         .thenCompose(
-            known ->
+            whole ->
                 readings
-                    .disks(known)
+                    .disks(whole)
+                    // They are read less often than the topics.
+                    .thenApply(disks -> disks.of(whole.topics().keySet()))
                     .thenCombine(
-                        lags, (disks, all) -> health(known, disks, VisibleParts.of(call, all))))
+                        lags,
+                        (disks, all) ->
+                            health(
+                                VisibleParts.of(call, whole), disks, VisibleParts.of(call, all))))
         .thenCombine(connected, HealthView::with)
         .thenCombine(
             readings.balancer.get(), (view, report) -> view.with(VisibleParts.of(call, report)));

@@ -31,20 +31,20 @@ function Refusal({ title, reason, close }) {
     <footer><button type="button" class="plain" autofocus onClick=${close}>Close</button></footer><//>`;
 }
 
-// The answer at a path, or why there is none. Without a path, nothing is asked.
-export function useAnswer(path) {
+// The answer at a path, or why there is none. Without a path, nothing is asked. It is read again when `version` changes; until then it `isOld`.
+export function useAnswer(path, version) {
   const [answer, setAnswer] = useState({});
   useEffect(() => {
     if (!path) { setAnswer({}); return; }
     let isLatest = true;
-    const set = next => isLatest && setAnswer(next);
+    const set = next => isLatest && setAnswer({ ...next, path, version });
     request(path).then(async response => {
       const body = await response.json();
       set(response.ok ? { data: body } : { error: body.error || body.message });
     }).catch(() => set({ error: 'The node does not respond.' }));
     return () => { isLatest = false; };
-  }, [path]);
-  return answer;
+  }, [path, version]);
+  return { ...answer, isOld: answer.path !== path || answer.version !== version };
 }
 
 // ---- Dialogs

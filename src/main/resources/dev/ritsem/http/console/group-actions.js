@@ -21,13 +21,13 @@ function Reset({ group, close }) {
   const [shift, setShift] = useState('-100');
   const value = to === 'time' ? (time && new Date(time).toISOString()) : to === 'shift' ? shift : '';
   const isComplete = value || !/time|shift/.test(to);
-  const { data, error } = useAnswer(isComplete && `${of(group.group)}/offsets?${new URLSearchParams({ to, value, topic })}`);
+  const { data, error, isOld } = useAnswer(isComplete && `${of(group.group)}/offsets?${new URLSearchParams({ to, value, topic })}`, group.state);
   const changed = (data || []).filter(one => one.from !== one.to);
   const topics = [...new Set(group.partitions.map(one => one.topic))].sort();
   // Partitions without an offset cannot be shifted, so the command names the others.
   const shifted = [...new Set((data || []).map(one => one.topic))].map(name => ['--topic', `${name}:${data.filter(one => one.topic === name).map(one => one.partition)}`]);
   return html`<${ActionDialog} title=${'Reset offsets of ' + group.group} verb=${changed.length ? `Reset ${plural(changed.length, 'offset')}` : 'Reset offsets'} close=${close}
-    ready=${isIdle(group) && changed.length > 0} request=${{ method: 'POST', path: of(group.group) + '/offsets', body: { offsets: changed } }}
+    ready=${isIdle(group) && !isOld && changed.length > 0} request=${{ method: 'POST', path: of(group.group) + '/offsets', body: { offsets: changed } }}
     command=${['ritsem groups --reset-offsets', option('--group', group.group),
       to === 'shift' && data ? shifted : topic ? option('--topic', topic) : '--all-topics',
       to === 'time' ? option('--to-datetime', value || 'TIME') : to === 'shift' ? option('--shift-by', value) : '--to-' + to, '--execute']}>
@@ -38,7 +38,7 @@ function Reset({ group, close }) {
       ${to === 'shift' && html`<${Field} label="Records" value=${shift} set=${setShift} required pattern="-?[0-9]+" title="A whole number" hint="Negative: back" />`}
       <${Field} label="In" value=${topic} set=${setTopic} options=${[['', 'all topics'], ...topics.map(name => [name, name])]} />
     </div>
-    <${Preview} steps=${data} error=${error} />
+    <${Preview} steps=${isOld ? undefined : data} error=${error} />
   <//>`;
 }
 

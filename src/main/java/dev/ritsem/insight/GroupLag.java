@@ -129,7 +129,20 @@ public record GroupLag(
             null,
             shown,
             heldBy == null || visible.test(heldBy.topic()) ? heldBy : null,
-            Objects.requireNonNullElse(unknown, "it also reads topics that you may not see"));
+
+            // The reason of the whole group may name hidden topics.
+            sum(shown) == null
+                ? "some of its partitions cannot be read now"
+                : "it also reads topics that you may not see");
+  }
+
+  /** The same without the id of the transaction that holds it, if the user may not see that. */
+  public GroupLag showingTransactions(Predicate<String> visible) {
+    return heldBy == null
+            || heldBy.transactionalId() == null
+            || visible.test(heldBy.transactionalId())
+        ? this
+        : withHolder(heldBy.withoutId());
   }
 
   /** One sentence for operators. */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The first open transaction of a partition. Consumers that read only committed records get none
  * behind its start.
  *
- * @param transactionalId null if no coordinator names it
+ * @param transactionalId null if no coordinator names it, or the user may not see it
  * @param seconds since it began; null if not known
  * @param endsInSeconds until its coordinator aborts it; null if not known
  */
@@ -19,6 +19,11 @@ public record HoldingTransaction(
     @Nullable String transactionalId,
     @Nullable Long seconds,
     @Nullable Long endsInSeconds) {
+
+  HoldingTransaction withoutId() {
+    return new HoldingTransaction(
+        topic, partition, startOffset, producerId, null, seconds, endsInSeconds);
+  }
 
   /** For example {@code the open transaction billing-1 for 8 min}. */
   public String describe() {

@@ -48,8 +48,15 @@ final class VisibleParts {
     return group ->
         mayDescribe(call, group)
             ? Stream.of(
-                group.showing(
-                    topic -> topics.computeIfAbsent(topic, name -> mayDescribe(call, name))))
+                group
+                    .showing(
+                        topic -> topics.computeIfAbsent(topic, name -> mayDescribe(call, name)))
+                    .showingTransactions(id -> mayDescribeTransaction(call, id)))
             : Stream.empty();
+  }
+
+  private static boolean mayDescribeTransaction(HttpCall call, String transactionalId) {
+    return call.access()
+        .allowsQuietly(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, transactionalId);
   }
 }

@@ -10,6 +10,7 @@ import dev.ritsem.insight.GroupLags;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
 import dev.ritsem.insight.TopicRates;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -206,8 +207,24 @@ final class TopicViews {
                                       .get(new TopicPartition(topic.name(), one.index()))))
                       .toList(),
                   readers(topic.name(), VisibleParts.of(call, lags)),
-                  lags.missing());
+                  missingReaders(call, topic.name(), lags));
             });
+  }
+
+  /** Why the user may not know all groups that read a topic. */
+  private static List<String> missingReaders(HttpCall call, String topic, GroupLags lags) {
+    List<String> missing = new ArrayList<>(lags.missing());
+    if (lags.groups().stream().anyMatch(one -> one.partitions().isEmpty() && one.lag() == null)) {
+      missing.add("coordinators that have not sent their offsets");
+    }
+    if (lags.groups().stream()
+        .anyMatch(
+            one ->
+                !VisibleParts.mayDescribe(call, one)
+                    && one.partitions().stream().anyMatch(read -> read.topic().equals(topic)))) {
+      missing.add("other users, which you may not see");
+    }
+    return missing;
   }
 
   private static List<Reader> readers(String topic, GroupLags groups) {

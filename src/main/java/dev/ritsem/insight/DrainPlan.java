@@ -5,8 +5,11 @@ import dev.ritsem.insight.ClusterState.Partition;
 import dev.ritsem.insight.ReplicaMover.Move;
 import dev.ritsem.metadata.topic.BrokerLoads;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -42,7 +45,29 @@ public final class DrainPlan {
    * fewest leaderships. Partitions without such a replica stay.
    */
   public List<Move> leadershipsAway() {
-    BrokerLoads<Integer> loads = loads(Set.of());
+    return leadershipsAway(Set.of());
+  }
+
+  /**
+   * The same for several nodes, none of which gets a leadership of another.
+   *
+   * @param moving partitions that are being reassigned. They are left alone: another order would
+   *     keep the replicas that they are about to lose
+   */
+  public static List<Move> leadershipsAway(
+      ClusterState state, Set<Integer> nodes, Set<TopicPartition> moving) {
+    Map<TopicPartition, Move> moves = new LinkedHashMap<>();
+    for (int node : new TreeSet<>(nodes)) {
+      new DrainPlan(state, node)
+          .leadershipsAway(nodes)
+          .forEach(move -> moves.put(move.partition(), move));
+    }
+    moves.keySet().removeAll(moving);
+    return List.copyOf(moves.values());
+  }
+
+  private List<Move> leadershipsAway(Set<Integer> others) {
+    BrokerLoads<Integer> loads = loads(others);
     List<Move> moves = new ArrayList<>();
     hosted()
         .filter(one -> one.partition().leader() == node || first(one.partition()) == node)
@@ -111,10 +136,9 @@ public final class DrainPlan {
   }
 
   /** The brokers that may get what the node has. */
-  private BrokerLoads<Integer> loads(Set<Integer> cordoned) {
+  private BrokerLoads<Integer> loads(Set<Integer> closed) {
     BrokerLoads<Integer> loads =
-        state.loads(
-            broker -> broker.up() && broker.id() != node && !cordoned.contains(broker.id()));
+        state.loads(broker -> broker.up() && broker.id() != node && !closed.contains(broker.id()));
     state.partitions().forEach(one -> loads.add(one.partition().replicas()));
     return loads;
   }

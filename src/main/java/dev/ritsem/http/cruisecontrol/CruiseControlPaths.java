@@ -26,15 +26,16 @@ import dev.ritsem.server.BalanceReport;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
@@ -343,13 +344,17 @@ public final class CruiseControlPaths {
   private CompletionStage<HttpReply> demote(HttpCall call, ClusterState state) {
     List<BrokerId> brokers = brokers(call);
     requireKnown(state, brokers);
-    List<Move> moves = new ArrayList<>();
-    brokers.forEach(one -> moves.addAll(new DrainPlan(state, one.value()).leadershipsAway()));
-    String text = moves.size() + " leaderships go to other nodes";
-    return (isDry(call)
-            ? CompletableFuture.<Void>completedFuture(null)
-            : new ReplicaMover(cluster).move(moves))
-        .thenApply(done -> HttpReply.json(new Message(text, 1)));
+    Set<Integer> demoted = brokers.stream().map(BrokerId::value).collect(Collectors.toSet());
+    ReplicaMover mover = new ReplicaMover(cluster);
+    return mover
+        .movingSince(state)
+        .thenCompose(
+            moving -> {
+              List<Move> moves = DrainPlan.leadershipsAway(state, demoted, moving);
+              HttpReply reply =
+                  HttpReply.json(new Message(moves.size() + " leaderships go to other nodes", 1));
+              return mover.move(isDry(call) ? List.of() : moves).thenApply(done -> reply);
+            });
   }
 
   private CompletionStage<HttpReply> stop() {

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.insight;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
@@ -112,19 +113,24 @@ public final class MoveCommand extends InsightCommand {
       return show(underWay(cluster, state, mover), "Nothing moves between nodes.");
     }
     Set<TopicPartition> partitions = PartitionNames.find(state, names);
-    if (throttle != null && !dryRun) {
-      limit(cluster, partitions, throttle);
-    }
-    if (ways == 0) {
-      return ExitCode.OK;
-    }
     if (disk != null) {
       return toDisk(cluster, state, mover, partitions, disk);
     }
-    return cancel ? cancel(cluster, mover, partitions) : toNodes(cluster, state, mover, partitions);
+    if (!nodes.isEmpty()) {
+      return toNodes(cluster, state, mover, partitions);
+    }
+    limit(cluster, partitions);
+    return cancel ? cancel(cluster, mover, partitions) : ExitCode.OK;
   }
 
-  private void limit(ToolCluster cluster, Set<TopicPartition> partitions, long bytesPerSecond) {
+  /**
+   * Applies {@code --throttle}; called when the move is known to be valid, and before it begins.
+   */
+  private void limit(ToolCluster cluster, Set<TopicPartition> partitions) {
+    if (throttle == null || dryRun) {
+      return;
+    }
+    long bytesPerSecond = throttle;
     Set<String> topics =
         partitions.stream()
             .map(TopicPartition::topic)
@@ -177,12 +183,14 @@ public final class MoveCommand extends InsightCommand {
 
   private int toNodes(
       ToolCluster cluster, ClusterState state, ReplicaMover mover, Set<TopicPartition> partitions) {
+    requireSteady(partitions, cluster.await(mover.movingSince(state)));
     List<Move> moves;
     try {
       moves = MovePlan.to(state, partitions, nodes);
     } catch (IllegalArgumentException e) {
       throw new ToolException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
     }
+    limit(cluster, partitions);
     Map<TopicPartition, String> refused =
         dryRun || moves.isEmpty() ? Map.of() : cluster.await(mover.assign(moves));
     return show(
@@ -197,6 +205,21 @@ public final class MoveCommand extends InsightCommand {
                         refused.get(move.partition())))
             .toList(),
         "The replicas are on these nodes already.");
+  }
+
+  /** A partition that moves has its old and its new replicas, and a plan would keep that number. */
+  private static void requireSteady(Set<TopicPartition> partitions, Set<TopicPartition> moving) {
+    for (TopicPartition one : partitions) {
+      if (moving.contains(one)) {
+        throw new ToolException(
+            ExitCode.FAILED,
+            "%s moves already. Wait until '%s' shows no move, or end it with '%s'"
+                .formatted(
+                    one,
+                    Launcher.commandLine("move"),
+                    Launcher.commandLine("move", one.topic(), "--cancel")));
+      }
+    }
   }
 
   private int cancel(ToolCluster cluster, ReplicaMover mover, Set<TopicPartition> partitions) {
@@ -240,6 +263,7 @@ public final class MoveCommand extends InsightCommand {
       throw new ToolException(
           ExitCode.FAILED, "node %d has no replica of these partitions".formatted(node));
     }
+    limit(cluster, partitions);
     Map<TopicPartition, String> refused =
         dryRun ? Map.of() : cluster.await(mover.toDirectory(node, path, here));
     Map<String, String> results = new LinkedHashMap<>();

@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
@@ -30,18 +33,53 @@ public final class CopyThrottle {
   }
 
   /**
-   * Sets the limit.
+   * Sets the limit. All limited topics share one rate, which ends with the limit of the last one.
    *
    * @param bytesPerSecond of each broker; 0 for no limit
    */
   public CompletionStage<Void> set(Collection<String> topics, long bytesPerSecond) {
+    return bytesPerSecond > 0
+        ? alter(topics, bytesPerSecond, /* withRate= */ true)
+        : cluster
+            .state()
+            .thenCompose(state -> limitsOthers(state, topics))
+            .thenCompose(others -> alter(topics, 0, !others));
+  }
+
+  private CompletionStage<Boolean> limitsOthers(ClusterState state, Collection<String> topics) {
+    List<DescribeConfigsResource> others =
+        state.topics().keySet().stream()
+            .filter(topic -> !topics.contains(topic))
+            .map(
+                topic ->
+                    new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                        .setResourceName(topic)
+                        .setConfigurationKeys(REPLICAS))
+            .toList();
+    return cluster
+        .askAny(
+            ApiKeys.DESCRIBE_CONFIGS,
+            new DescribeConfigsRequestData().setResources(others),
+            DescribeConfigsResponseData.class)
+        .thenApply(
+            response ->
+                response.results().stream()
+                    .flatMap(topic -> topic.configs().stream())
+                    .anyMatch(replicas -> replicas.value() != null && !replicas.value().isEmpty()));
+  }
+
+  private CompletionStage<Void> alter(
+      Collection<String> topics, long bytesPerSecond, boolean withRate) {
     boolean limited = bytesPerSecond > 0;
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-    request
-        .resources()
-        .add(
-            resource(
-                ConfigResource.Type.BROKER, "", RATES, limited, Long.toString(bytesPerSecond)));
+    if (withRate) {
+      request
+          .resources()
+          .add(
+              resource(
+                  ConfigResource.Type.BROKER, "", RATES, limited, Long.toString(bytesPerSecond)));
+    }
     topics.forEach(
         topic ->
             request

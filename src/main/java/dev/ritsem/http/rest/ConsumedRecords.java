@@ -45,7 +45,7 @@ final class ConsumedRecords {
     bytes.write('[');
   }
 
-  private boolean isEmpty() {
+  boolean isEmpty() {
     return bytes.size() == 1;
   }
 

@@ -261,8 +261,17 @@ final class HttpConsumer {
                 advance(partition, next);
               }
               advance(partition, read.next());
-              return read(partitions.subList(1, partitions.size()), records);
+              return readMore(partitions.subList(1, partitions.size()), records);
             });
+  }
+
+  /** The positions are behind the records that were added, so a failure must not drop them. */
+  private CompletionStage<ConsumedRecords> readMore(
+      List<TopicPartition> partitions, ConsumedRecords records) {
+    return done(partitions)
+        .thenCompose(rest -> read(rest, records))
+        .exceptionallyCompose(
+            failure -> records.isEmpty() ? CompletableFuture.failedStage(failure) : done(records));
   }
 
   private void advance(TopicPartition partition, long next) {

@@ -84,7 +84,8 @@ public final class RestPaths {
             new ConsumerPaths.Parts(
                 parts.self(),
                 parts.images(),
-                parts.brokers(),
+                // A consumer may wait for a third node; the registry and the console must not.
+                parts.brokers().withOwnConnections(),
                 parts.ids(),
                 parts.clock(),
                 parts.threads()),

@@ -210,6 +210,11 @@ public final class LeaderLinkCore implements LeaderLink {
     }
   }
 
+  /** Bytes have arrived. On a slow network a large frame takes longer than the keepalive waits. */
+  public void onBytes() {
+    keepalive.received();
+  }
+
   /**
    * Takes one frame of the leader.
    *

@@ -198,6 +198,13 @@ final class DialledLink implements LinkTransport {
       }
     }
 
+    @Override
+    public void onReadComplete() {
+      if (accepted && connection == this) {
+        core.onBytes();
+      }
+    }
+
     private void onHandshake(PeerHandshake.Response response) {
       if (response.error() != ErrorCode.NONE) {
         frames.close("it rejects this broker as a follower: " + response.error());

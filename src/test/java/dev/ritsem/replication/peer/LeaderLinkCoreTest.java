@@ -270,6 +270,16 @@ class LeaderLinkCoreTest {
   }
 
   @Test
+  void aFrameThatArrivesSlowlyKeepsTheConnection() {
+    connected();
+    for (int second = 0; second < 10; second++) {
+      loop.advanceMs(1_000);
+      link.onBytes();
+    }
+    assertThat(follower.heard).containsExactly("up");
+  }
+
+  @Test
   void invalidFramesOfTheLeaderAreRejectedAndReleased() {
     connected();
     assertThatThrownBy(

@@ -49,6 +49,7 @@ import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.StartObserver;
 import dev.ritsem.replication.Replicas;
+import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.replication.hosting.ReplicaHost;
 import dev.ritsem.replication.peer.ImageThrottleRules;
@@ -391,7 +392,9 @@ public final class ClusteredControl implements NodeControl {
                 brokerAddresses(),
                 dialler,
                 PeerSettings.of(parts.settings()),
-                parts.sockets().requestBytesMax(),
+                Math.max(
+                    parts.sockets().requestBytesMax(),
+                    parts.settings().get(ReplicationSettings.FETCH_BYTES_MAX)),
                 throttle(ImageThrottleRules.ofFollower(parts.images(), parts.nodeId())),
                 parts.clock()),
             parts.loops());

@@ -141,7 +141,13 @@ final class DialledLink implements LinkTransport {
   private final class Connection implements FrameConnection.Receiver {
     final FrameConnection frames =
         new FrameConnection(
-            loop, parts.clock(), parts.frameBytesMax() + PeerFrame.TO_FOLLOWER_BYTES_MAX, this);
+            loop,
+            parts.clock(),
+            (int)
+                Math.min(
+                    Integer.MAX_VALUE,
+                    (long) parts.frameBytesMax() + PeerFrame.TO_FOLLOWER_BYTES_MAX),
+            this);
 
     /** The registration under which this broker introduces itself. */
     private final long brokerEpoch = parts.brokerEpoch().getAsLong();

@@ -201,7 +201,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     if (quotas != null) {
       throttle =
           new ConnectionThrottle(
-              new ConnectionQuota(quotas, client),
+              new ConnectionQuota(quotas, client, this::mayActAsBroker),
               eventLoop(),
               parts.clock(),
               connection::resumeReading);

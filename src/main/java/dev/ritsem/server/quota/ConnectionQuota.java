@@ -3,6 +3,8 @@ package dev.ritsem.server.quota;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -18,10 +20,12 @@ public final class ConnectionQuota {
   private static final double PERCENT_PER_NANO = 100.0 / TimeUnit.SECONDS.toNanos(1);
 
   private static final short FIRST_VERSION_OF_BROKERS = 4;
+  private static final Pattern CLIENT_ID_OF_BROKERS = Pattern.compile("broker-\\d{1,10}");
 
   private final ClientQuotas quotas;
   private final Map<QuotaType, Applied> applied = new EnumMap<>(QuotaType.class);
   private final KafkaPrincipal client;
+  private final BooleanSupplier mayActAsBroker;
 
   /** Since when the event loop works for this client, as far as it is not charged yet. */
   private long workSinceNanos;
@@ -39,6 +43,17 @@ public final class ConnectionQuota {
   private record Applied(ClientLimits limits, String clientId, @Nullable QuotaUsage usage) {}
 
   public ConnectionQuota(ClientQuotas quotas, KafkaPrincipal client) {
+    this(quotas, client, () -> false);
+  }
+
+  /**
+   * @param mayActAsBroker whether the client has ClusterAction. With the client id of a broker it
+   *     has no quota: brokers write and read for HTTP users, which are charged at their node, and
+   *     for themselves
+   */
+  public ConnectionQuota(
+      ClientQuotas quotas, KafkaPrincipal client, BooleanSupplier mayActAsBroker) {
+    this.mayActAsBroker = mayActAsBroker;
     this.quotas = quotas;
     this.client = client;
   }
@@ -212,7 +227,9 @@ public final class ConnectionQuota {
         && (last.usage() == null || !last.usage().isDropped())) {
       return last.usage();
     }
-    QuotaUsage found = quota.find(client, clientId);
+    boolean isBroker =
+        CLIENT_ID_OF_BROKERS.matcher(clientId).matches() && mayActAsBroker.getAsBoolean();
+    QuotaUsage found = isBroker ? null : quota.find(client, clientId);
     applied.put(type, new Applied(limits, clientId, found));
     return found;
   }

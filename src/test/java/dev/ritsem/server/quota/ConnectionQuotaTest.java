@@ -48,6 +48,18 @@ class ConnectionQuotaTest {
   }
 
   @Test
+  void onlyABrokerHasNoQuota() {
+    set("alice", "producer_byte_rate", 1_000);
+    KafkaPrincipal alice = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "alice");
+    ConnectionQuota trusted = new ConnectionQuota(quotas, alice, () -> true);
+
+    assertThat(trusted.charge(ApiKeys.PRODUCE, (short) 12, "broker-1", 1_000_000, null)).isZero();
+    assertThat(produce(trusted, 20_000)).isPositive();
+    assertThat(connection("alice").charge(ApiKeys.PRODUCE, (short) 12, "broker-1", 1, null))
+        .isPositive();
+  }
+
+  @Test
   void connectionsOfAUserShareItsQuotaAndOthersDoNot() {
     set("alice", "producer_byte_rate", 1_000);
 

@@ -11,6 +11,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.replication.peer.FollowedPartition;
 import dev.ritsem.replication.role.FollowerReplica;
+import dev.ritsem.replication.role.IsrHandover;
 import dev.ritsem.replication.role.LeaderAndIsr;
 import dev.ritsem.replication.role.LeaderReplica;
 import dev.ritsem.replication.role.ReplicaRole;
@@ -91,16 +92,20 @@ final class CurrentRole implements ReplicaRole.Owner {
     }
     leave();
     IdleReplica rested = before.idle();
+    IsrHandover earlier = partition.takeIsrHandover();
     LeaderReplica leader =
         new LeaderReplica(
             log,
             partition.refusedBatches(),
             rested == null ? new VerificationGuards() : rested.guards(),
-            committed,
+            earlier == null ? committed : earlier.newest(committed),
             before.config(),
             parts.node(),
             this);
     role = leader;
+    if (earlier != null && earlier.proposal() != null) {
+      leader.takeOver(earlier.proposal());
+    }
     if (rested == null) {
       partition.fetchTarget().leadershipBegins();
     } else {
@@ -211,6 +216,9 @@ final class CurrentRole implements ReplicaRole.Owner {
 
   /** Ends the role; its waiting requests get the error. */
   void end(ErrorCode reason, String message) {
+    if (role instanceof LeaderReplica leader) {
+      partition.keep(leader.handover(assignedPartitionEpoch));
+    }
     if (role != null) {
       role.end(reason, message);
       role = null;

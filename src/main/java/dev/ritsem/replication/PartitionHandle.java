@@ -19,6 +19,7 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.replication.role.AppendRequest;
 import dev.ritsem.replication.role.AppendResult;
+import dev.ritsem.replication.role.IsrHandover;
 import dev.ritsem.replication.role.LeaderReplica;
 import dev.ritsem.replication.role.RefusedBatches;
 import dev.ritsem.replication.role.VerificationGuard;
@@ -69,6 +70,9 @@ public final class PartitionHandle implements Partition {
   /** The replica moves to another log directory. */
   private volatile boolean moving;
 
+  /** Of the last role, if that was the leader's, until the replica leads again. */
+  private volatile @Nullable IsrHandover isrHandover;
+
   /** Where the log's old records are. */
   private volatile RemoteLog remote = RemoteLog.UNKNOWN;
 
@@ -103,9 +107,25 @@ public final class PartitionHandle implements Partition {
     this.status = ReplicaStatus.starting(config);
   }
 
-  /** The same replica in another log directory. Its producers keep the order of their batches. */
+  /**
+   * The same replica in another log directory. Its producers keep the order of their batches, and a
+   * leader what it knows of its ISR.
+   */
   public PartitionHandle movedTo(LogHome other) {
-    return new PartitionHandle(id, status.config(), other, lease, metrics, refusedBatches);
+    PartitionHandle moved =
+        new PartitionHandle(id, status.config(), other, lease, metrics, refusedBatches);
+    moved.keep(isrHandover);
+    return moved;
+  }
+
+  void keep(@Nullable IsrHandover handover) {
+    isrHandover = handover;
+  }
+
+  @Nullable IsrHandover takeIsrHandover() {
+    IsrHandover kept = isrHandover;
+    isrHandover = null;
+    return kept;
   }
 
   @Override

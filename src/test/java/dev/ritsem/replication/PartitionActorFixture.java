@@ -108,7 +108,7 @@ abstract class PartitionActorFixture {
                     1_000_000,
                     blockingIo,
                     parent.ref())),
-            "log",
+            "log-" + owners.size(),
             ActorDispatchers.eventLoop(0));
     partition.attach(owner);
     owners.put(partition, owner);

@@ -29,6 +29,8 @@ import dev.ritsem.replication.role.AppendRequest;
 import dev.ritsem.replication.role.AppendResult;
 import dev.ritsem.replication.role.Batches;
 import dev.ritsem.replication.role.FollowerLink;
+import dev.ritsem.replication.role.IsrHandover;
+import dev.ritsem.replication.role.LeaderAndIsr;
 import dev.ritsem.replication.role.Leaders;
 import dev.ritsem.testing.Patience;
 import java.nio.file.Files;
@@ -190,6 +192,42 @@ class PartitionActorTest extends PartitionActorFixture {
     parent.expectMessageClass(PartitionReplica.RoleSettled.class);
     partition.append(Batches.allReplicas("c"), answers);
     assertThat(answers.next().isStored()).isTrue();
+  }
+
+  @Test
+  void aLeaderThatIsOpenedAgainWaitsForTheReplicaThatItHasProposed() {
+    LeaderAndIsr alone = new LeaderAndIsr(EPOCH, 0, List.of(SELF, OTHER), List.of(SELF));
+    PartitionHandle before = partition(LogConfig.defaults());
+    IsrProposal proposal =
+        new IsrProposal(
+            ID.topicId(),
+            0,
+            EPOCH.value(),
+            0,
+            List.of(
+                new IsrMember(SELF, Leaders.BROKER_EPOCH),
+                new IsrMember(OTHER, Leaders.BROKER_EPOCH)));
+    before.keep(new IsrHandover(alone, proposal));
+    open(before, alone);
+    TestProbe<PartitionActor.Closed> closed = actors.probe(PartitionActor.Closed.class);
+    owner(before).tell(new PartitionCommand.Close(ErrorCode.NOT_LEADER_OR_FOLLOWER, closed.ref()));
+    closed.receiveMessage();
+
+    PartitionHandle moved = before.movedTo(before.home());
+    open(moved, alone);
+    moved.append(Batches.leaderOnly("a"), answers);
+
+    assertThat(answers.next().isStored()).isTrue();
+    assertThat(moved.view().leaderLog(-1).highWatermark()).isZero();
+  }
+
+  private void open(PartitionHandle partition, LeaderAndIsr committed) {
+    ActorRef<PartitionCommand> owner = spawn(partition, AT_ONCE);
+    owner.tell(
+        new PartitionCommand.Open(
+            CompletableFuture.completedFuture(openLog(LogConfig.defaults()))));
+    owner.tell(new PartitionCommand.Lead(committed));
+    parent.expectMessageClass(PartitionReplica.RoleSettled.class);
   }
 
   @Test

@@ -156,6 +156,14 @@ final class LeaderCore<T> {
     return partitionEpoch;
   }
 
+  /** The newest registration. */
+  LeaderAndIsr committed() {
+    List<BrokerId> replicas = new ArrayList<>(followers.keySet());
+    replicas.add(self);
+    return new LeaderAndIsr(
+        leaderEpoch, partitionEpoch, replicas, List.copyOf(isr), hasEligibleLeaders);
+  }
+
   long highWatermark() {
     return highWatermark;
   }

@@ -61,6 +61,8 @@ public final class LeaderReplica implements ReplicaRole {
   /** The owner calls {@link #checkFollowers} from time to time. */
   private boolean watched;
 
+  private @Nullable IsrProposal lastProposal;
+
   /**
    * What leaders share with their node.
    *
@@ -361,8 +363,23 @@ public final class LeaderReplica implements ReplicaRole {
   /** Before any append: waits for the result of a proposal from the time when it was idle. */
   public void takeOver(IsrProposal proposal) {
     if (core.takeOver(proposal)) {
-      owner.propose(proposal);
+      send(proposal);
     }
+  }
+
+  /**
+   * What the next role in this epoch has to know; null if this version of the registration says
+   * all.
+   */
+  public @Nullable IsrHandover handover(int partitionEpoch) {
+    return core.partitionEpoch() == partitionEpoch && !core.proposes()
+        ? null
+        : new IsrHandover(core.committed(), core.proposes() ? lastProposal : null);
+  }
+
+  private void send(IsrProposal proposal) {
+    lastProposal = proposal;
+    owner.propose(proposal);
   }
 
   /** Whether the ISR is that of this version of the registration, and nothing changes it now. */
@@ -373,7 +390,7 @@ public final class LeaderReplica implements ReplicaRole {
   private void propose() {
     List<IsrMember> isr = core.propose(node.candidates(), node.brokerEpoch().getAsLong(), nowMs());
     if (isr != null) {
-      owner.propose(
+      send(
           new IsrProposal(
               log.id().topicId(),
               log.id().partition(),

@@ -58,8 +58,8 @@ final class ReplicaDirectory implements LogHome {
   private final TruncationCheckpoints truncations;
 
   /**
-   * Directories of partitions that lay here when the node started, and those that could not be
-   * opened or removed since.
+   * Directories of partitions that lay here when the node started or were made since, until they
+   * are removed.
    */
   private final Map<TopicPartition, PartitionDirectory> found = new ConcurrentHashMap<>();
 
@@ -143,12 +143,12 @@ final class ReplicaDirectory implements LogHome {
     }
   }
 
-  /** The partitions found when the node started. */
+  /** The partitions that lie here. */
   Collection<PartitionDirectory> found() {
     return List.copyOf(found.values());
   }
 
-  /** Whether files of this replica lay here when the node started. */
+  /** Whether files of this replica lie here. */
   boolean holds(TopicIdPartition id) {
     PartitionDirectory known = found.get(id.topicPartition());
     return known != null && known.belongsTo(id.topicId());
@@ -347,6 +347,8 @@ final class ReplicaDirectory implements LogHome {
     try {
       to.reopening.put(id, move.complete());
       found.remove(id.topicPartition());
+      // What lay there at the start is gone, and the moved log must not be set aside in its place.
+      to.found.remove(id.topicPartition());
       return true;
     } catch (LogIoException e) {
       if (isThere(directory.pathOf(id.topicPartition()))) {
@@ -358,15 +360,14 @@ final class ReplicaDirectory implements LogHome {
     }
   }
 
-  /** Files that were found belong to this replica for sure once its log is open. */
+  /** Files belong to this replica for sure once its log is open. They stay if its actor fails. */
   private void noteOwner(TopicIdPartition id) {
-    found.computeIfPresent(
+    found.put(
         id.topicPartition(),
-        (partition, known) ->
-            new PartitionDirectory(
-                partition,
-                known.path(),
-                Optional.of(new StoredTopicId(id.topicId(), Checksum.CONFIRMED))));
+        new PartitionDirectory(
+            id.topicPartition(),
+            directory.pathOf(id.topicPartition()),
+            Optional.of(new StoredTopicId(id.topicId(), Checksum.CONFIRMED))));
   }
 
   /** The replica had a role here before, so the files may be its own log. */

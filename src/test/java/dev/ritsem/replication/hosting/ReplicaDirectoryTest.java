@@ -82,6 +82,16 @@ class ReplicaDirectoryTest {
   }
 
   @Test
+  void filesThatAFailedReplicaHasLeftDoNotBlockANewTopicOfItsName() {
+    ReplicaDirectory home = home();
+    Log left = open(home, OLD);
+    left.appendAsLeader(Batches.of("old"), 0);
+    left.abandon();
+
+    assertThat(open(home, NEW).view().logEndOffset()).isZero();
+  }
+
+  @Test
   void filesOfAnotherTopicAreSetAsideAndRemovedMuchLater() throws IOException {
     before(OLD);
     open(home(), NEW).close();

@@ -82,10 +82,13 @@ final class LogDirectoryPlacement {
   }
 
   private ReplicaDirectory choose(TopicIdPartition id) {
-    for (ReplicaDirectory directory : directories) {
-      if (directory.holds(id)) {
-        return directory;
-      }
+    List<ReplicaDirectory> holders = directories.stream().filter(one -> one.holds(id)).toList();
+    List<ReplicaDirectory> naming = holders.stream().filter(one -> one.namesTopicOf(id)).toList();
+    if (naming.size() > 1) {
+      naming.get(0).hasTwin(id, naming.get(1));
+    }
+    if (!holders.isEmpty()) {
+      return (naming.isEmpty() ? holders : naming).get(0);
     }
     for (ReplicaDirectory directory : directories) {
       if (directory.holdsUnconfirmed(id.topicPartition())) {

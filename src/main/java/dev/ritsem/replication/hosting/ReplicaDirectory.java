@@ -82,6 +82,9 @@ final class ReplicaDirectory implements LogHome {
    */
   private final Map<TopicIdPartition, Boolean> onlyHere = new ConcurrentHashMap<>();
 
+  /** Replicas with files in another directory as well, and the path of those. */
+  private final Map<TopicIdPartition, Path> twins = new ConcurrentHashMap<>();
+
   /** Logs that this process has closed in order, here or in another directory, and opens again. */
   private final Map<TopicIdPartition, OpenState> reopening = new ConcurrentHashMap<>();
 
@@ -155,6 +158,14 @@ final class ReplicaDirectory implements LogHome {
   }
 
   /**
+   * Whether the files of this name have a topic id; those of a log that was never made have none.
+   */
+  boolean namesTopicOf(TopicIdPartition id) {
+    PartitionDirectory known = found.get(id.topicPartition());
+    return known != null && known.topicId().isPresent();
+  }
+
+  /**
    * Whether files of this name lay here when the node started that say another topic id, but have
    * no checksum for it: what the replica has journaled decides whose they are.
    */
@@ -172,11 +183,22 @@ final class ReplicaDirectory implements LogHome {
       return null;
     }
     if (holds(id)) {
-      return directory.takeClosed(id);
+      ClosedLog closed = directory.takeClosed(id);
+      return isOnItsWay(id.topicPartition()) || twins.containsKey(id) ? null : closed;
     }
     return added.isEmpty() && !found.containsKey(id.topicPartition())
         ? ClosedLog.unwritten(id)
         : null;
+  }
+
+  /** Whether the last stop has interrupted its move to another directory. */
+  private boolean isOnItsWay(TopicPartition partition) {
+    return others.stream().anyMatch(other -> other.interruptedMoves().contains(partition));
+  }
+
+  /** Must be called before a replica is opened that another directory holds, too. */
+  void hasTwin(TopicIdPartition id, ReplicaDirectory other) {
+    twins.put(id, other.directory.pathOf(id.topicPartition()));
   }
 
   /** The log of an idle replica is opened next. */
@@ -236,6 +258,7 @@ final class ReplicaDirectory implements LogHome {
       throw new LogIoException("open a log in", path(), new IOException("the disk has failed"));
     }
     LogMove.keepOne(disk, id, directory, others, !othersOffline);
+    requireOnlyLog(id);
     boolean hadRole = !decided.equals(ReplicaState.INITIAL);
     PartitionDirectory before = found.get(id.topicPartition());
     // Without a role a replica never had records, so files that name no topic are not its own.
@@ -307,6 +330,22 @@ final class ReplicaDirectory implements LogHome {
       log.startEpoch(leader.leaderEpoch().value());
     }
     return log;
+  }
+
+  /**
+   * After a start without one of the disks, a replica can have a log that lacks the newer records.
+   */
+  private void requireOnlyLog(TopicIdPartition id) {
+    Path twin = twins.get(id);
+    if (twin != null && isThere(twin)) {
+      throw new LogIoException(
+          "choose the log of",
+          directory.pathOf(id.topicPartition()),
+          new IOException(
+              "%s is a log of the same replica. Nothing was removed. Move the one with the older files out of its log directory, and restart the node"
+                  .formatted(twin)));
+    }
+    twins.remove(id);
   }
 
   /**

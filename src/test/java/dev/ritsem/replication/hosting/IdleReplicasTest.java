@@ -280,6 +280,21 @@ class IdleReplicasTest {
   }
 
   @Test
+  void aMoveThatAStopHasInterruptedGoesOn() throws Exception {
+    List<Path> directories = List.of(home.resolve("data"), home.resolve("second"));
+    stopWithRecords();
+    ReplicationTestNode.withLogDirs(IMAGE, NioDisk.INSTANCE, home, directories, clock).close();
+    Files.createDirectory(
+        directories.get(1).resolve("topic-0.%s-future".formatted("0".repeat(33))));
+
+    try (ReplicationTestNode node =
+        ReplicationTestNode.withLogDirs(IMAGE, NioDisk.INSTANCE, home, directories, clock)) {
+      node.awaitReady();
+      Patience.await("it is there", () -> Files.exists(directories.get(1).resolve("topic-0")));
+    }
+  }
+
+  @Test
   void itCanBeMovedToAnotherDirectory() throws Exception {
     List<Path> directories = List.of(home.resolve("data"), home.resolve("second"));
     stopWithRecords();

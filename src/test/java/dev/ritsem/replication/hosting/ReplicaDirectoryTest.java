@@ -134,6 +134,21 @@ class ReplicaDirectoryTest {
   }
 
   @Test
+  void aReplicaWithTwoLogsIsNotOpened() {
+    before(OLD);
+    open(home("/other"), OLD).close();
+    disk.killProcess();
+    TopicIdPartition id = new TopicIdPartition(OLD, NAME);
+    ReplicaDirectory home =
+        new LogDirectoryPlacement(SELF, List.of(home(), home("/other")), path -> false).place(id);
+
+    assertThat(home.takeClosed(id)).isNull();
+    assertThatThrownBy(() -> open(home, OLD))
+        .rootCause()
+        .hasMessageContaining("/other/topic-0 is a log of the same replica");
+  }
+
+  @Test
   void aLogThatIsMovedIntoThePlaceOfADeletedOneKeepsItsRecords() {
     before(OLD);
     ReplicaDirectory home = home();

@@ -1,6 +1,7 @@
 package dev.ritsem.replication;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.DispatcherSelector;
@@ -19,15 +20,20 @@ import akka.persistence.typed.javadsl.SignalHandler;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.ReplicaState.Assignment;
 import dev.ritsem.replication.ReplicaState.Follower;
 import dev.ritsem.replication.ReplicaState.Leader;
+import dev.ritsem.replication.journal.LocalJournal;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.LeaderReplica;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +53,7 @@ public final class PartitionReplica
 
   private static final int EVENTS_PER_SNAPSHOT = 100;
   private static final int SNAPSHOTS_KEPT = 1;
+  private static final Pattern PERSISTENCE_ID = Pattern.compile("([\\w-]{22}):\\d+@\\d+");
 
   public sealed interface Command {}
 
@@ -158,6 +165,21 @@ public final class PartitionReplica
     TopicIdPartition id = parts.partition().id();
     return PersistenceId.ofUniqueId(
         id.topicId() + ":" + id.partition() + "@" + parts.node().self());
+  }
+
+  /**
+   * Frees what the journal has of deleted topics, whose ids are never given again.
+   *
+   * @param exists called on the journal's thread
+   */
+  public static void dropDeletedTopics(ActorSystem<?> system, Predicate<TopicId> exists) {
+    LocalJournal.drop(system, JOURNAL, id -> topicOf(id).filter(exists.negate()).isPresent());
+  }
+
+  /** Empty for the ids of other actors. */
+  private static Optional<TopicId> topicOf(String persistenceId) {
+    Matcher id = PERSISTENCE_ID.matcher(persistenceId);
+    return id.matches() ? Optional.of(TopicId.parse(id.group(1))) : Optional.empty();
   }
 
   @Override

@@ -75,6 +75,10 @@ final class HostedReplicas {
     return assigned.get(id);
   }
 
+  boolean isDeletingAny() {
+    return !deleting.isEmpty();
+  }
+
   boolean isDeleting(TopicPartition partition) {
     return deleting.containsKey(partition);
   }

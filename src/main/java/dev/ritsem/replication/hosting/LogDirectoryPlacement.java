@@ -133,16 +133,22 @@ final class LogDirectoryPlacement {
    * Partition directories that are not replicas of this broker any more, because the topic was
    * deleted or the replica was moved while the node was down.
    *
-   * <p>The image must belong to the directory's cluster. An image without any topic, beside a
-   * directory full of them, means lost metadata, not deleted topics. A topic id without a checksum
-   * may be corrupt: then only the directory's name counts, and if this broker has a replica of that
-   * name, the files belong to it.
+   * <p>A topic id without a checksum may be corrupt: then only the directory's name counts, and if
+   * this broker has a replica of that name, the files belong to it.
    */
   List<PartitionDirectory> strays(ReplicaDirectory directory, ClusterImage image) {
-    if (!image.clusterId().equals(directory.clusterId()) || TopicsImage.of(image).size() == 0) {
-      return List.of();
-    }
-    return directory.found().stream().filter(found -> isStray(found, image)).toList();
+    return isOf(image)
+        ? directory.found().stream().filter(found -> isStray(found, image)).toList()
+        : List.of();
+  }
+
+  /**
+   * Whether an image has the topics of these directories. One without any topic may mean lost
+   * metadata, not deleted topics.
+   */
+  boolean isOf(ClusterImage image) {
+    return TopicsImage.of(image).size() > 0
+        && directories.stream().allMatch(one -> one.clusterId().equals(image.clusterId()));
   }
 
   private boolean isStray(PartitionDirectory found, ClusterImage image) {

@@ -42,6 +42,9 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   /** Partitions that the metadata do not have here were set aside. */
   private boolean tidied;
 
+  /** Whether the journal may have entries of deleted topics. */
+  private boolean hasDeletions = true;
+
   ReplicaAssigner(
       ReplicaSupervisor.Parts parts,
       HostedReplicas replicas,
@@ -96,6 +99,15 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
         }
       }
     }
+  }
+
+  /** Whether replicas were deleted since this last returned true, and the image is up to date. */
+  boolean takeDeletions() {
+    boolean isDue = hasDeletions && tidied && parts.placement().isOf(image);
+    if (isDue) {
+      hasDeletions = replicas.isDeletingAny();
+    }
+    return isDue;
   }
 
   private static void setAside(ReplicaDirectory directory, PartitionDirectory stray) {
@@ -220,6 +232,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     if (isClosing(id.topicPartition())) {
       return;
     }
+    hasDeletions = true;
     offline.remove(id);
     // As Kafka: only a replica that was moved away leads clients to the new leader.
     ErrorCode reason =

@@ -18,6 +18,7 @@ import dev.ritsem.log.LogMove;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeadershipLease;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -503,6 +505,11 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     if (due.task() == PartitionCommand.Maintenance.RETENTION) {
       idle.startExpired();
       idle.closeUnused(replicas.assigned().stream());
+      if (assigner.takeDeletions()) {
+        PartitionReplica.dropDeletedTopics(
+            getContext().getSystem(),
+            topic -> TopicsImage.of(Objects.requireNonNull(image.get())).find(topic) != null);
+      }
     }
     return this;
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +82,15 @@ final class JournalIndex {
       apply(event, location);
     } else if (entry instanceof JournalEntry.Deletion deletion) {
       apply(deletion, location);
+    }
+  }
+
+  /** Removes some ids, so that their entries are obsolete. */
+  void removeIf(Predicate<String> isOver) {
+    for (String id : entries.keySet().stream().filter(isOver).toList()) {
+      Entries removed = entries.remove(id);
+      removed.events.values().forEach(JournalIndex::forget);
+      forget(removed.deletion);
     }
   }
 

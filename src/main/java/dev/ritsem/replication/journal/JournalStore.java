@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,6 +123,15 @@ final class JournalStore implements AutoCloseable {
     if (deletedTo > index.deletedTo(persistenceId)) {
       append(List.of(new Deletion(persistenceId, deletedTo, highest)));
     }
+  }
+
+  /**
+   * Drops ids that are never used again, with their highest sequence numbers. Nothing is written:
+   * entries that no compaction has removed yet are back after the next start, until they are
+   * dropped again.
+   */
+  void drop(Predicate<String> isOver) {
+    index.removeIf(isOver);
   }
 
   /**

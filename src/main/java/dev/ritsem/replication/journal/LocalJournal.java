@@ -1,10 +1,15 @@
 package dev.ritsem.replication.journal;
 
+import akka.actor.ActorRef;
+import akka.actor.NoSerializationVerificationNeeded;
+import akka.actor.typed.ActorSystem;
 import akka.japi.pf.ReceiveBuilder;
 import akka.persistence.AtomicWrite;
+import akka.persistence.Persistence;
 import akka.persistence.PersistentRepr;
 import akka.persistence.journal.japi.AsyncWriteJournal;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.ritsem.metadata.quorum.EventSerialization;
 import dev.ritsem.replication.journal.JournalEntry.Event;
 import dev.ritsem.replication.journal.JournalStore.StoredEvent;
@@ -16,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import scala.PartialFunction;
 import scala.concurrent.Future;
@@ -49,6 +55,9 @@ public final class LocalJournal extends AsyncWriteJournal {
   private enum Force {
     INSTANCE
   }
+
+  /** From {@link #drop}. */
+  private record Drop(Predicate<String> isOver) implements NoSerializationVerificationNeeded {}
 
   /** Sent to itself: the next page of a replay. */
   private record Replay(
@@ -86,6 +95,18 @@ public final class LocalJournal extends AsyncWriteJournal {
     }
   }
 
+  /**
+   * Has a journal free the memory and the disk space of persistence ids that are never used again.
+   *
+   * @param pluginId of a journal of this class
+   * @param isOver called on the journal's thread
+   */
+  public static void drop(ActorSystem<?> system, String pluginId, Predicate<String> isOver) {
+    Persistence.get(system)
+        .journalFor(pluginId, ConfigFactory.empty())
+        .tell(new Drop(isOver), ActorRef.noSender());
+  }
+
   @Override
   public void postStop() throws Exception {
     if (store.failure() == null) {
@@ -100,6 +121,7 @@ public final class LocalJournal extends AsyncWriteJournal {
     return ReceiveBuilder.create()
         .matchEquals(Force.INSTANCE, force -> onForce())
         .match(Replay.class, this::onReplay)
+        .match(Drop.class, this::onDrop)
         .build()
         .onMessage();
   }
@@ -182,6 +204,13 @@ public final class LocalJournal extends AsyncWriteJournal {
               replay.done()));
     } catch (IOException | RuntimeException e) {
       replay.done().completeExceptionally(e);
+    }
+  }
+
+  private void onDrop(Drop drop) throws IOException {
+    if (store.failure() == null) {
+      store.get().drop(drop.isOver());
+      scheduleForce();
     }
   }
 

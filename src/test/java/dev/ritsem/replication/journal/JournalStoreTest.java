@@ -79,6 +79,24 @@ class JournalStoreTest {
   }
 
   @Test
+  void droppedIdsLeaveTheMemoryAndTheDisk() throws IOException {
+    store.write(List.of(event("kept", 1)));
+    for (int i = 0; i < 1_000; i++) {
+      store.write(List.of(event("over-" + i, 1)));
+    }
+
+    store.drop(id -> id.startsWith("over-"));
+    assertThat(store.persistenceIdCount()).isOne();
+    while (store.compact()) {
+      assertThat(numbers("kept")).containsExactly(1L);
+    }
+
+    assertThat(bytesOnDisk()).isLessThan(2 * SEGMENT_BYTES);
+    reopen();
+    assertThat(numbers("kept")).containsExactly(1L);
+  }
+
+  @Test
   void aWriteOfSeveralEventsIsReadByPages() throws IOException {
     store.write(List.of(event("a", 1), event("a", 2), event("a", 3), event("a", 4)));
     assertThat(store.read("a", 2, 9, 2, Integer.MAX_VALUE))

@@ -81,6 +81,7 @@ final class ClassicMembers {
           ErrorCode.UNKNOWN_MEMBER_ID,
           "Member %s was removed and no longer owns its partitions.".formatted(memberId));
     }
+    core.checkRoom(mergedMetadata(join, memberId, subscription));
     if (!isNew && join.instanceId() != null) {
       core.require(memberId, join.instanceId());
     } else if (holder != null) {

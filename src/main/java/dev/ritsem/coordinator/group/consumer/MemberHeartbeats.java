@@ -58,6 +58,7 @@ final class MemberHeartbeats {
     } else {
       checkMember(heartbeat);
     }
+    core.checkRoom(mergedMetadata(heartbeat, memberId, core.state().find(memberId)));
     PatternMatch match = heartbeat.match();
     WireException invalid = match == null ? null : match.refusal();
     if (invalid != null) {

@@ -2,6 +2,7 @@ package dev.ritsem.coordinator.group.modern;
 
 import dev.ritsem.metadata.image.PersistentMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param byId all members, including the remaining records of removed ones
  * @param size number of present members
+ * @param heapBytes about what they need in the heap
  * @param instances member ids of static members, by instance id
  */
 public record Members<M extends ModernMember>(
-    PersistentMap<String, M> byId, int size, PersistentMap<String, String> instances) {
+    PersistentMap<String, M> byId,
+    int size,
+    long heapBytes,
+    PersistentMap<String, String> instances) {
   public static <M extends ModernMember> Members<M> none() {
-    return new Members<>(PersistentMap.empty(), 0, PersistentMap.empty());
+    return new Members<>(PersistentMap.empty(), 0, 0, PersistentMap.empty());
   }
 
   /** The present members. */
@@ -57,6 +62,9 @@ public record Members<M extends ModernMember>(
     return new Members<>(
         now.equals(unknown.apply(memberId)) ? byId.remove(memberId) : byId.put(memberId, now),
         size + (now.isPresent() ? 1 : 0) - (before.isPresent() ? 1 : 0),
+        Objects.equals(now.metadata(), before.metadata())
+            ? heapBytes
+            : heapBytes + now.heapBytes() - before.heapBytes(),
         named);
   }
 }

@@ -3,6 +3,7 @@ package dev.ritsem.coordinator.group.modern;
 import dev.ritsem.coordinator.StateMachineOutput;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.GroupEvent.RecordRemoved;
+import dev.ritsem.coordinator.group.record.MemberMetadata;
 import dev.ritsem.coordinator.group.record.RecordType;
 import dev.ritsem.coordinator.group.type.GroupType;
 import dev.ritsem.model.ErrorCode;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param <S> its logged state
  */
 public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGroupState<M, S>> {
+  /** Of all members together, so that a client with one group cannot fill the heap. */
+  public static final long HEAP_BYTES_MAX = 64L << 20;
+
   private final String groupId;
   private final MemberTimers timers;
   private final HeartbeatIntervals intervals = new HeartbeatIntervals();
@@ -119,6 +123,25 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
           ErrorCode.UNRELEASED_INSTANCE_ID,
           "Static member %s with instance id %s cannot join the group because the instance id is owned by %s member."
               .formatted(memberId, instanceId, holder.id()));
+    }
+  }
+
+  /** Checks whether the group has room for the data of a member, in place of what it had before. */
+  public void checkRoom(MemberMetadata next) {
+    String instanceId = next.instanceId();
+    M before = state.find(next.memberId());
+    if (before == null && instanceId != null) {
+      before = state.findInstance(instanceId);
+    }
+    if (before != null && next.equals(before.metadata())) {
+      return;
+    }
+    long growth = next.heapBytes() - (before == null ? 0 : before.heapBytes());
+    if (growth > 0 && state.all().heapBytes() + growth > HEAP_BYTES_MAX) {
+      throw new WireException(
+          ErrorCode.GROUP_MAX_SIZE_REACHED,
+          "The members of the %s group would need more than %d MB for their subscriptions and other metadata."
+              .formatted(type().text(), HEAP_BYTES_MAX >> 20));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.ritsem.coordinator.group.modern;
 
+import dev.ritsem.coordinator.group.record.MemberMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,11 +10,17 @@ public interface ModernMember {
   String id();
 
   /** Its main record. Null if only some of its records have been replayed. */
-  @Nullable Object metadata();
+  @Nullable MemberMetadata metadata();
 
   /** Whether it has its main record. */
   default boolean isPresent() {
     return metadata() != null;
+  }
+
+  /** About what it needs in the heap; 0 without its main record. */
+  default long heapBytes() {
+    MemberMetadata metadata = metadata();
+    return metadata == null ? 0 : metadata.heapBytes();
   }
 
   /** The id of a static member, which survives a restart; null for others. */

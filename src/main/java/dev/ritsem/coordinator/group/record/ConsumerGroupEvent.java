@@ -40,9 +40,17 @@ public sealed interface ConsumerGroupEvent extends GroupEvent {
       int rebalanceTimeoutMs,
       @Nullable String serverAssignor,
       @Nullable ClassicMemberMetadata classic)
-      implements ConsumerGroupEvent {
+      implements ConsumerGroupEvent, MemberMetadata {
     public ConsumerGroupMemberMetadata {
       subscribedTopicNames = List.copyOf(subscribedTopicNames);
+    }
+
+    @Override
+    public long heapBytes() {
+      return MEMBER_BYTES
+          + MemberMetadata.bytesOf(memberId, instanceId, rackId, clientId, subscribedTopicRegex)
+          + MemberMetadata.bytesOf(subscribedTopicNames)
+          + (classic == null ? 0 : classic.heapBytes());
     }
   }
 
@@ -109,6 +117,12 @@ public sealed interface ConsumerGroupEvent extends GroupEvent {
   record ClassicMemberMetadata(int sessionTimeoutMs, List<ClassicProtocol> supportedProtocols) {
     public ClassicMemberMetadata {
       supportedProtocols = List.copyOf(supportedProtocols);
+    }
+
+    private long heapBytes() {
+      return supportedProtocols.stream()
+          .mapToLong(one -> MemberMetadata.bytesOf(one.name()) + one.metadata().length())
+          .sum();
     }
   }
 

@@ -19,9 +19,16 @@ public sealed interface ShareGroupEvent extends GroupEvent {
       String clientId,
       String clientHost,
       List<String> subscribedTopicNames)
-      implements ShareGroupEvent {
+      implements ShareGroupEvent, MemberMetadata {
     public ShareGroupMemberMetadata {
       subscribedTopicNames = List.copyOf(subscribedTopicNames);
+    }
+
+    @Override
+    public long heapBytes() {
+      return MEMBER_BYTES
+          + MemberMetadata.bytesOf(memberId, rackId, clientId)
+          + MemberMetadata.bytesOf(subscribedTopicNames);
     }
   }
 

@@ -47,9 +47,18 @@ public sealed interface StreamsGroupEvent extends GroupEvent {
       String processId,
       @Nullable Endpoint userEndpoint,
       SortedMap<String, String> clientTags)
-      implements StreamsGroupEvent {
+      implements StreamsGroupEvent, MemberMetadata {
     public StreamsGroupMemberMetadata {
       clientTags = copy(clientTags);
+    }
+
+    @Override
+    public long heapBytes() {
+      String host = userEndpoint == null ? null : userEndpoint.host();
+      return MEMBER_BYTES
+          + MemberMetadata.bytesOf(memberId, instanceId, rackId, clientId, processId, host)
+          + MemberMetadata.bytesOf(clientTags.keySet())
+          + MemberMetadata.bytesOf(clientTags.values());
     }
   }
 

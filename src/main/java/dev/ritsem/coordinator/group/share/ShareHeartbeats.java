@@ -76,6 +76,7 @@ final class ShareHeartbeats {
       long nowMs,
       StateMachineOutput<GroupEvent> output) {
     ShareGroupMemberMetadata metadata = metadata(request, before);
+    core.checkRoom(metadata);
     boolean isChanged = before == null || !metadata.equals(before.metadata());
     if (isChanged) {
       output.append(metadata);

@@ -54,11 +54,15 @@ final class StreamsHeartbeats {
   private void live(StreamsHeartbeat heartbeat, long nowMs, StateMachineOutput<GroupEvent> output) {
     if (heartbeat.joins()) {
       checkJoin(heartbeat);
-      takeOverInstance(heartbeat, output);
     } else {
       checkMember(heartbeat);
     }
     String memberId = heartbeat.memberId();
+    StreamsMember known = core.state().find(memberId);
+    core.checkRoom(metadata(heartbeat, known == null ? null : known.requireMetadata()));
+    if (heartbeat.joins()) {
+      takeOverInstance(heartbeat, output);
+    }
     StreamsMember before = core.state().find(memberId);
     AssignedTasks had = before == null ? AssignedTasks.NONE : before.current().assigned();
     note(heartbeat);

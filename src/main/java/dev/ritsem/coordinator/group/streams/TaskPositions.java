@@ -15,25 +15,42 @@ public final class TaskPositions {
   /** What clients report for a changelog of which they do not know the position. */
   private static final long UNKNOWN = Long.MAX_VALUE;
 
+  /** Of all members together: some 30 MB. */
+  private static final int POSITIONS_MAX = 400_000;
+
   private final Map<String, Positions> byMember = new HashMap<>();
+
+  /** The number of positions in {@link #byMember}. */
+  private int size;
 
   /** The changelog positions of a member's tasks, and their ends. */
   public record Positions(Map<TaskId, Long> offsets, Map<TaskId, Long> endOffsets) {
     public static final Positions NONE = new Positions(Map.of(), Map.of());
+
+    private int size() {
+      return offsets.size() + endOffsets.size();
+    }
   }
 
-  /** Notes a report; null fields are unchanged. */
+  /**
+   * Notes a report; null fields are unchanged. Without room, its member counts as one that reports
+   * nothing.
+   */
   void report(
       String memberId,
       @Nullable Map<TaskId, Long> offsets,
       @Nullable Map<TaskId, Long> endOffsets) {
     if (offsets != null || endOffsets != null) {
       Positions before = of(memberId);
-      byMember.put(
-          memberId,
+      Positions now =
           new Positions(
               Objects.requireNonNullElse(offsets, before.offsets()),
-              Objects.requireNonNullElse(endOffsets, before.endOffsets())));
+              Objects.requireNonNullElse(endOffsets, before.endOffsets()));
+      forget(memberId);
+      if (size + now.size() <= POSITIONS_MAX) {
+        byMember.put(memberId, now);
+        size += now.size();
+      }
     }
   }
 
@@ -63,6 +80,7 @@ public final class TaskPositions {
   }
 
   void forget(String memberId) {
+    size -= of(memberId).size();
     byMember.remove(memberId);
   }
 }

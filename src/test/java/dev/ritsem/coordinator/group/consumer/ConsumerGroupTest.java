@@ -15,6 +15,7 @@ import dev.ritsem.model.TopicId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The responses to members of the consumer protocol, case by case (KIP-848). */
@@ -293,6 +294,19 @@ class ConsumerGroupTest {
     }
     refused(Heartbeat.join("late", "one"), ErrorCode.GROUP_MAX_SIZE_REACHED);
     group.join("member-3", "one");
+  }
+
+  @Test
+  void theSubscriptionsOfAGroupHaveALimitTogether() {
+    String[] topics =
+        IntStream.range(0, 350).mapToObj(i -> i + "t".repeat(30_000)).toArray(String[]::new);
+    for (int i = 0; i < 6; i++) {
+      group.join("member-" + i, topics);
+    }
+    refused(Heartbeat.join("late", topics), ErrorCode.GROUP_MAX_SIZE_REACHED);
+
+    group.join("member-3", "one");
+    group.join("late", topics);
   }
 
   @Test

@@ -16,7 +16,29 @@ final class JsonSchemaEquality {
   private static final Set<String> NOTES =
       Set.of("$comment", "$id", "$schema", "default", "description", "examples", "id", "title");
 
-  private record Pair(JsonNode now, JsonNode before) {}
+  /** What a node is. Only schemas have notes: a property or a constant may have any name. */
+  private enum Kind {
+    /** A schema, or an array of them. */
+    SCHEMA,
+    SCHEMAS_BY_NAME,
+    DATA;
+
+    Kind ofMember(String name) {
+      if (this != SCHEMA) {
+        return this == DATA ? DATA : SCHEMA;
+      }
+      JsonKeyword keyword = JsonKeyword.of(name);
+      return keyword == null
+          ? DATA
+          : switch (keyword) {
+            case SCHEMA, SCHEMA_LIST, ITEMS -> SCHEMA;
+            case SCHEMAS, DEPENDENCIES -> SCHEMAS_BY_NAME;
+            default -> DATA;
+          };
+    }
+  }
+
+  private record Pair(JsonNode now, JsonNode before, Kind kind) {}
 
   private final LinkedJsonSchema reader;
   private final LinkedJsonSchema writer;
@@ -42,7 +64,7 @@ final class JsonSchemaEquality {
     if (now == null || before == null) {
       return now == null && before == null;
     }
-    open.add(new Pair(now, before));
+    open.add(new Pair(now, before, Kind.SCHEMA));
     while (!open.isEmpty()) {
       step.run();
       Pair pair = open.remove();
@@ -63,7 +85,7 @@ final class JsonSchemaEquality {
       if (begun
           .computeIfAbsent(target, one -> Collections.newSetFromMap(new IdentityHashMap<>()))
           .add(oldTarget)) {
-        open.add(new Pair(target, oldTarget));
+        open.add(new Pair(target, oldTarget, Kind.SCHEMA));
       }
     } else if (target != null || oldTarget != null) {
       return false;
@@ -73,18 +95,23 @@ final class JsonSchemaEquality {
       for (JsonNode node : List.of(now, before)) {
         node.fieldNames().forEachRemaining(names::add);
       }
-      names.removeAll(target == null ? NOTES : Set.of("$ref"));
+      if (target != null) {
+        names.remove("$ref");
+      }
+      if (pair.kind() == Kind.SCHEMA) {
+        names.removeAll(NOTES);
+      }
       for (String name : names) {
         if (!now.has(name) || !before.has(name)) {
           return false;
         }
-        open.add(new Pair(now.get(name), before.get(name)));
+        open.add(new Pair(now.get(name), before.get(name), pair.kind().ofMember(name)));
       }
       return true;
     }
     if (now.isArray() && before.isArray() && now.size() == before.size()) {
       for (int i = 0; i < now.size(); i++) {
-        open.add(new Pair(now.get(i), before.get(i)));
+        open.add(new Pair(now.get(i), before.get(i), pair.kind()));
       }
       return true;
     }

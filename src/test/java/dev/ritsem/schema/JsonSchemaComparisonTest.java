@@ -88,6 +88,7 @@ class JsonSchemaComparisonTest {
       textBlock =
           """
           'required':['a','b'] | 'required':['a'] |
+          'properties':{'id':{'type':'string'}} | 'properties':{'id':{'type':'integer'}} | #/id: values of type string are no longer allowed
           'required':['a'] | 'required':['a','b'] | #/b: the property is now required, and has no default
           'properties':{'a':{'default':1}} | 'required':['a'],'properties':{'a':{'default':1}} |
           'additionalProperties':false | 'additionalProperties':false,'properties':{'a':{'type':'string'}} |

@@ -192,6 +192,12 @@ final class JsonSchemaComparison {
     if (values != null) {
       return acceptsValues(now, before, values, place);
     }
+    if (now.path("oneOf").size() > 1
+        && before.stream().anyMatch(one -> areSame(now.get("oneOf"), one.get("anyOf")))) {
+      problems.add(
+          place + ": anyOf became oneOf, which refuses values that fit several alternatives");
+      return false;
+    }
     int found = problems.count();
     boolean isAccepted = acceptsWithoutUnions(now, before, place);
     for (int i = 0; i < before.size() && !isAccepted; i++) {

@@ -11,6 +11,18 @@ import java.util.stream.Stream;
 
 /** Compares what schemas say about the properties of objects. */
 final class JsonSchemaObjectComparison {
+  /** Keywords that evaluate properties, besides {@code properties}. */
+  private static final List<String> EVALUATING =
+      List.of(
+          "$ref",
+          "additionalProperties",
+          "allOf",
+          "anyOf",
+          "dependentSchemas",
+          "if",
+          "oneOf",
+          "patternProperties");
+
   private final JsonSchemaComparison comparison;
   private final Problems problems;
   private final boolean isLenient;
@@ -41,7 +53,35 @@ final class JsonSchemaObjectComparison {
         isAccepted = false;
       }
     }
+    isAccepted &= keepsEvaluated(now, before, place);
     isAccepted &= dependencies(now, before, place);
+    return isAccepted;
+  }
+
+  /**
+   * A property that is removed falls to {@code unevaluatedProperties}. Not judged if another
+   * keyword may have taken it.
+   */
+  private boolean keepsEvaluated(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    JsonNode rest = now.path("unevaluatedProperties");
+    if (rest.isMissingNode()
+        || rest.booleanValue()
+        || isLenient
+        || EVALUATING.stream().anyMatch(now::has)) {
+      return true;
+    }
+    boolean isAccepted = true;
+    for (JsonNode schema :
+        before.stream().filter(one -> one.has("unevaluatedProperties")).toList()) {
+      for (Map.Entry<String, JsonNode> property : schema.path("properties").properties()) {
+        if (!now.path("properties").has(property.getKey())) {
+          problems.add(
+              place.inside(property.getKey())
+                  + ": the property was removed, and unevaluatedProperties applies to it");
+          isAccepted = false;
+        }
+      }
+    }
     return isAccepted;
   }
 

@@ -88,6 +88,9 @@ class JsonSchemaComparisonTest {
       textBlock =
           """
           'required':['a','b'] | 'required':['a'] |
+          'required':['x'],'oneOf':[{'anyOf':[{'required':['a']},{'required':['b']}]},{'required':['z']}] | 'oneOf':[{'anyOf':[{'required':['a']},{'required':['b']}]},{'required':['z']}] |
+          'anyOf':[{'required':['a']},{'required':['b']}] | 'oneOf':[{'required':['a']},{'required':['b']}] | #: anyOf became oneOf
+          'properties':{'a':{}},'unevaluatedProperties':false | 'unevaluatedProperties':false | #/a: the property was removed, and unevaluatedProperties applies to it
           'properties':{'id':{'type':'string'}} | 'properties':{'id':{'type':'integer'}} | #/id: values of type string are no longer allowed
           'required':['a'] | 'required':['a','b'] | #/b: the property is now required, and has no default
           'properties':{'a':{'default':1}} | 'required':['a'],'properties':{'a':{'default':1}} |

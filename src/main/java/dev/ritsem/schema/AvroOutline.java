@@ -76,7 +76,7 @@ final class AvroOutline {
         name.contains(".")
             ? name.substring(0, name.lastIndexOf('.'))
             : schema.path("namespace").asText(outer);
-    String fullName = name.contains(".") ? name : fullName(name, namespace);
+    String fullName = SchemaNames.checked(name.contains(".") ? name : fullName(name, namespace));
     heights.put(fullName, 0);
     if (schema.path("type").asText().equals("fixed")) {
       fixedBytesMax = Math.max(fixedBytesMax, schema.path("size").asLong());

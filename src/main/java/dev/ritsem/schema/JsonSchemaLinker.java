@@ -116,14 +116,14 @@ final class JsonSchemaLinker {
   }
 
   /** Notes the names that a schema gives itself, and returns the base of those inside it. */
-  private String name(Place place) {
+  private String name(Place place) throws InvalidSchemaException {
     JsonNode schema = place.schema();
     String base = place.base();
     String id = schema.path("$id").asText(schema.path("id").asText(""));
     if (id.startsWith("#")) {
       named.putIfAbsent(base + id, schema);
     } else if (!id.isEmpty()) {
-      base = withoutFragment(resolve(base, id));
+      base = SchemaNames.checked(withoutFragment(resolve(base, id)));
       named.putIfAbsent(base, schema);
     }
     for (String keyword : List.of("$anchor", "$dynamicAnchor")) {

@@ -74,10 +74,12 @@ final class ProtobufOutline {
   /**
    * Checks the types of a file before they are linked.
    *
+   * @param outer the full name of their package or message
    * @throws InvalidSchemaException if one is too large
    */
-  static void check(List<? extends TypeElement> types) throws InvalidSchemaException {
+  static void check(String outer, List<? extends TypeElement> types) throws InvalidSchemaException {
     for (TypeElement type : types) {
+      String name = SchemaNames.checked(outer + '.' + type.getName());
       if (type instanceof EnumElement constants
           && constants.getConstants().size() > CONSTANTS_MAX) {
         throw new InvalidSchemaException(
@@ -91,7 +93,7 @@ final class ProtobufOutline {
               "the message %s has too many reserved names and numbers".formatted(type.getName()));
         }
       }
-      check(type.getNestedTypes());
+      check(name, type.getNestedTypes());
     }
   }
 }

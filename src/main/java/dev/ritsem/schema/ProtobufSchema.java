@@ -80,7 +80,7 @@ final class ProtobufSchema implements ParsedSchema {
     try {
       ProtobufOutline.check(text);
       ProtoFileElement file = ProtoParser.Companion.parse(Location.get(path), text);
-      ProtobufOutline.check(file.getTypes());
+      ProtobufOutline.check(Objects.requireNonNullElse(file.getPackageName(), ""), file.getTypes());
       return file;
     } catch (InvalidSchemaException | RuntimeException e) {
       throw invalid(what, e);

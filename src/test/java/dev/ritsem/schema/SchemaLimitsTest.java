@@ -47,6 +47,10 @@ class SchemaLimitsTest {
             "[" + each(9_000, i -> record(i, ref(i + 1))) + "]",
             "R1 is not"),
         avro("many records", "[" + each(9_000, i -> record(i, "\"int\"")) + "]", "too many types"),
+        avro(
+            "a long namespace",
+            "{\"type\":\"fixed\",\"size\":1,\"name\":\"%s.F\"}".formatted("a".repeat(2_000)),
+            "1,000 characters"),
         avro("each twice in the next", "[" + each(60, i -> record(i, twice(i))) + "]", ""),
         avro(
             "a large enum",
@@ -63,6 +67,10 @@ class SchemaLimitsTest {
         protobuf(
             "deep options", "option (a) = " + nested("{a:", "1", "}", 50_000) + ";", "100 lev"),
         protobuf("deep lists", "option (a) = " + nested("[", "1", "]", 50_000) + ";", "100 levels"),
+        protobuf(
+            "a long package",
+            "package %s; message A {}".formatted("a".repeat(2_000)),
+            "1,000 characters"),
         protobuf("many messages", lines(50_000, i -> "message A" + i + "{}"), "10,000 blocks"),
         protobuf(
             "a large enum",
@@ -83,6 +91,10 @@ class SchemaLimitsTest {
   private static Stream<Arguments> json() {
     return Stream.of(
         json("deep", nested("{\"not\":", "{}", "}", 90_000), "depth (501)"),
+        json(
+            "a long base",
+            "{\"$id\":\"http://h/%s/\"}".formatted("a".repeat(2_000)),
+            "1,000 characters"),
         json("a chain of references", refs(20_000, "{\"$ref\":\"#/d/a%d\"}"), ""),
         json("a chain of arrays", refs(10_000, "{\"items\":{\"$ref\":\"#/d/a%d\"}}"), ""),
         json(

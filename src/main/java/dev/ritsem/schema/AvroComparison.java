@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class AvroComparison {
   private static final int STEPS_MAX = 500_000;
 
+  /** Of symbols and aliases. */
+  private static final int NAMES_PER_STEP = 16;
+
   /** Each level takes some of the thread's stack. */
   private static final int DEPTH_MAX = 200;
 
@@ -160,6 +163,7 @@ final class AvroComparison {
 
   private boolean canReadNamed(Schema reader, Schema writer, ValuePlace place) {
     Set<String> names = names(reader);
+    steps += names.size() / NAMES_PER_STEP;
     if (!names.contains(writer.getName()) && !names.contains(FULL + writer.getFullName())) {
       return problem(place, "was %s, and is %s".formatted(name(writer), name(reader)));
     }
@@ -176,6 +180,7 @@ final class AvroComparison {
   }
 
   private boolean canReadSymbols(Schema reader, Schema writer, ValuePlace place) {
+    steps += (reader.getEnumSymbols().size() + writer.getEnumSymbols().size()) / NAMES_PER_STEP;
     Set<String> missing = new LinkedHashSet<>(writer.getEnumSymbols());
     new HashSet<>(reader.getEnumSymbols()).forEach(missing::remove);
     return missing.isEmpty()
@@ -197,6 +202,7 @@ final class AvroComparison {
     readable.add(new Entry(ofReader, writer));
     boolean canRead = true;
     for (Field field : reader.getFields()) {
+      steps += field.aliases().size() / NAMES_PER_STEP;
       Field written = written(field, writer);
       if (written != null) {
         canRead &= canRead(field.schema(), written.schema(), place.inside(field.name()));

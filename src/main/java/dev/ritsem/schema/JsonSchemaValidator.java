@@ -22,13 +22,16 @@ final class JsonSchemaValidator {
 
   private static final int DEPTH_MAX = 200;
 
+  private static final int NAMES_PER_STEP = 8;
+  private static final int CHARACTERS_PER_STEP = 64;
+
   private final LinkedJsonSchema schema;
   private final JsonSchemaPatterns patterns = new JsonSchemaPatterns();
 
   /** The values of each {@code enum}, as {@link JsonText#key} gives them. */
   private final IdentityHashMap<JsonNode, Set<String>> values = new IdentityHashMap<>();
 
-  private int steps;
+  private long steps;
   private int depth;
 
   JsonSchemaValidator(LinkedJsonSchema schema) {
@@ -47,15 +50,32 @@ final class JsonSchemaValidator {
 
   /** As {@link #problem(JsonNode)}, for a part of the schema. */
   String problem(JsonNode part, JsonNode value) {
-    if (++steps > STEPS_MAX || depth >= DEPTH_MAX) {
-      throw new SchemaLimitException("the schema needs too much work for this value");
-    }
+    countSteps(1);
     depth++;
     try {
       return check(part, value);
     } finally {
       depth--;
     }
+  }
+
+  private void countSteps(long more) {
+    steps += more;
+    if (steps > STEPS_MAX || depth >= DEPTH_MAX) {
+      throw new SchemaLimitException("the schema needs too much work for this value");
+    }
+  }
+
+  /** Counts the work that grows with the number of names or types in a keyword. */
+  private JsonNode counted(JsonNode keyword) {
+    countSteps(keyword.size() / NAMES_PER_STEP);
+    return keyword;
+  }
+
+  private String key(JsonNode value) {
+    String key = JsonText.key(value);
+    countSteps(key.length() / CHARACTERS_PER_STEP);
+    return key;
   }
 
   private boolean accepts(JsonNode part, JsonNode value) {
@@ -88,7 +108,7 @@ final class JsonSchemaValidator {
   }
 
   private String type(JsonNode part, JsonNode value) {
-    JsonNode types = part.path("type");
+    JsonNode types = counted(part.path("type"));
     if (types.isTextual() && !JsonSchemaTypes.has(types.textValue(), value)) {
       return "is not of type " + types.textValue();
     }
@@ -97,7 +117,7 @@ final class JsonSchemaValidator {
             .noneMatch(type -> JsonSchemaTypes.has(type.textValue(), value))) {
       return "is of none of the types " + types;
     }
-    if (part.has("const") && !JsonText.key(part.get("const")).equals(JsonText.key(value))) {
+    if (part.has("const") && !key(part.get("const")).equals(key(value))) {
       return "is not the allowed value";
     }
     if (part.has("enum")
@@ -108,7 +128,7 @@ final class JsonSchemaValidator {
                     StreamSupport.stream(one.get("enum").spliterator(), false)
                         .map(JsonText::key)
                         .collect(Collectors.toSet()))
-            .contains(JsonText.key(value))) {
+            .contains(key(value))) {
       return "is none of the allowed values";
     }
     return "";
@@ -130,6 +150,7 @@ final class JsonSchemaValidator {
   }
 
   private String string(JsonNode part, String value) {
+    countSteps(value.length() / CHARACTERS_PER_STEP);
     int length = value.codePointCount(0, value.length());
     if (isOutside(part, "minLength", "maxLength", length)) {
       return "has a length of " + length;
@@ -158,7 +179,7 @@ final class JsonSchemaValidator {
       if (!problem.isEmpty()) {
         return at(i, problem);
       }
-      if (isUnique && !unique.add(JsonText.key(item))) {
+      if (isUnique && !unique.add(key(item))) {
         return at(i, "is there twice");
       }
       if (part.has("contains") && accepts(part.get("contains"), item)) {
@@ -180,6 +201,7 @@ final class JsonSchemaValidator {
     if (!missing.isEmpty()) {
       return missing;
     }
+    countSteps((long) value.size() * (1 + part.path("patternProperties").size()) / NAMES_PER_STEP);
     for (Map.Entry<String, JsonNode> property : value.properties()) {
       for (JsonNode one : JsonSchemaParts.property(part, property.getKey(), patterns, false)) {
         String problem = problem(one, property.getValue());
@@ -197,7 +219,7 @@ final class JsonSchemaValidator {
 
   private String dependencies(JsonNode part, JsonNode value) {
     for (String keyword : new String[] {"dependencies", "dependentRequired", "dependentSchemas"}) {
-      for (Map.Entry<String, JsonNode> dependency : part.path(keyword).properties()) {
+      for (Map.Entry<String, JsonNode> dependency : counted(part.path(keyword)).properties()) {
         if (value.has(dependency.getKey())) {
           String problem =
               dependency.getValue().isArray()
@@ -212,8 +234,8 @@ final class JsonSchemaValidator {
     return "";
   }
 
-  private static String missing(JsonNode names, JsonNode value) {
-    for (JsonNode name : names) {
+  private String missing(JsonNode names, JsonNode value) {
+    for (JsonNode name : counted(names)) {
       if (!value.has(name.textValue())) {
         return "has no property " + name.textValue();
       }

@@ -161,7 +161,9 @@ final class AvroInput {
     if (!(schema.getLogicalType() instanceof LogicalTypes.Decimal decimal) || !value.isNumber()) {
       return value.binaryValue();
     }
-    if (decimal.getScale() > SCALE_MAX || !Double.isFinite(value.doubleValue())) {
+    if (decimal.getScale() > SCALE_MAX
+        || !Double.isFinite(value.doubleValue())
+        || Math.abs((long) value.decimalValue().scale()) > SCALE_MAX) {
       throw new IOException("a decimal has too many digits for a number: give its bytes in base64");
     }
     return new BigDecimal(value.asText())

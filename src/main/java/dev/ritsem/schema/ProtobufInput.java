@@ -7,6 +7,7 @@ import com.squareup.wire.schema.MessageType;
 import com.squareup.wire.schema.ProtoType;
 import com.squareup.wire.schema.Schema;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,9 @@ record ProtobufInput(Schema schema) {
           ProtoType.UINT32,
           ProtoType.FIXED32,
           ProtoType.SFIXED32);
+
+  private static final Set<ProtoType> UNSIGNED =
+      Set.of(ProtoType.UINT32, ProtoType.FIXED32, ProtoType.UINT64, ProtoType.FIXED64);
 
   /** A message. Missing fields have their defaults. */
   Map<String, Object> message(MessageType type, JsonNode value, String place) throws IOException {
@@ -110,9 +114,17 @@ record ProtobufInput(Schema schema) {
       require(value.isNumber(), place, "a number");
       return type.equals(ProtoType.FLOAT) ? (Object) value.floatValue() : value.doubleValue();
     }
-    // Unsigned numbers have the same bits as these.
     require(value.isIntegralNumber(), place, "a whole number");
+    require(isInRange(type, value.bigIntegerValue()), place, "in the range of " + type);
+    // Unsigned numbers have the same bits as these.
     return INTEGERS.contains(type) ? (Object) (int) value.longValue() : value.longValue();
+  }
+
+  private static boolean isInRange(ProtoType type, BigInteger number) {
+    int bits = INTEGERS.contains(type) ? Integer.SIZE : Long.SIZE;
+    return UNSIGNED.contains(type)
+        ? number.signum() >= 0 && number.bitLength() <= bits
+        : number.bitLength() < bits;
   }
 
   private static void require(boolean fits, String place, String wanted) throws IOException {

@@ -1,7 +1,9 @@
 package dev.ritsem.insight.schema;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.model.CompletionCause;
@@ -27,7 +29,11 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 public record ValueEncoder(int id, ParsedSchema schema) {
   private static final int PREFIX_BYTES = 5;
   private static final int NOT_FOUND = 404;
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+          .build();
 
   /**
    * With the latest schema of the values of a topic; empty if the registry has none.

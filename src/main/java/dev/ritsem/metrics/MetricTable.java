@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the state of an object when the rows were read
  */
 public final class MetricTable<R> {
+  /** Names that clients choose get no rows if they are longer: each row has a copy. */
+  public static final int LABEL_CHARACTERS_MAX = 255;
+
   private final List<String> keys;
   private final Rows<R> rows;
   private final List<Column<R>> columns = new ArrayList<>();

@@ -105,6 +105,9 @@ public final class GroupMetrics implements MetricsSource {
               } else {
                 Map<String, GroupRow> rows = new LinkedHashMap<>();
                 groups.stream()
+                    .filter(
+                        group ->
+                            group.listing().groupId().length() <= MetricTable.LABEL_CHARACTERS_MAX)
                     .limit(GROUPS_MAX)
                     .map(this::row)
                     .forEach(row -> rows.put(row.id(), row));

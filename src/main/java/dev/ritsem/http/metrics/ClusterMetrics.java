@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * because the usual dashboards add up all results.
  */
 final class ClusterMetrics {
+  /** Of groups in single partitions. The sums by topic include all. */
+  private static final int LAG_ROWS_MAX = 200_000;
+
   /** What kafka_exporter shows for a partition of which the group has committed nothing. */
   private static final long NEVER = -1;
 
@@ -218,7 +221,7 @@ final class ClusterMetrics {
       Map<Integer, PartitionLag> known = new HashMap<>();
       read.partitions().forEach(one -> known.put(one.partition(), one));
       Topic topic = state.topics().get(read.topic());
-      if (topic != null) {
+      if (topic != null && rows.size() + topic.partitions().size() <= LAG_ROWS_MAX) {
         for (Partition one : topic.partitions()) {
           rows.add(new LagRow(read.group(), read.topic(), one.index(), known.get(one.index())));
         }
@@ -243,6 +246,9 @@ final class ClusterMetrics {
   private static List<TopicLag> topics(List<GroupLag> groups) {
     List<TopicLag> topics = new ArrayList<>();
     for (GroupLag group : groups) {
+      if (group.group().length() > MetricTable.LABEL_CHARACTERS_MAX) {
+        continue;
+      }
       group.partitions().stream()
           .collect(Collectors.groupingBy(PartitionLag::topic, TreeMap::new, Collectors.toList()))
           .forEach(

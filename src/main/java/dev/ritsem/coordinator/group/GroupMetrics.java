@@ -2,6 +2,7 @@ package dev.ritsem.coordinator.group;
 
 import dev.ritsem.coordinator.Coordinators;
 import dev.ritsem.coordinator.group.classic.ClassicGroup;
+import dev.ritsem.coordinator.group.share.ShareGroup;
 import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.coordinator.group.type.GroupType;
 import dev.ritsem.log.LogView;
@@ -62,7 +63,7 @@ public final class GroupMetrics implements MetricsSource {
    * @param lags of the other ones
    */
   private record GroupRow(
-      String id, int members, long lag, int withoutLag, Map<TopicPartition, Long> lags) {}
+      String id, int members, double lag, double withoutLag, Map<TopicPartition, Long> lags) {}
 
   private record LagRow(String group, TopicPartition partition, long lag) {}
 
@@ -199,6 +200,11 @@ public final class GroupMetrics implements MetricsSource {
   }
 
   private GroupRow row(GroupSample group) {
+    if (group.listing().type().equals(ShareGroup.TYPE)) {
+      // Its progress is with the leaders of its partitions.
+      return new GroupRow(
+          group.listing().groupId(), group.members(), Double.NaN, Double.NaN, Map.of());
+    }
     Map<TopicPartition, Long> lags = new HashMap<>();
     group
         .offsets()

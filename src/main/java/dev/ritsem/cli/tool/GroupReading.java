@@ -52,6 +52,9 @@ final class GroupReading {
 
   /** Reads the requested records, and leaves the group. */
   void run(ClientSession session, RecordOutput target) {
+    if (commits) {
+      target.flushEach();
+    }
     Sink<CommittableOffset, CompletionStage<Done>> offsets =
         commits
             ? Committer.sink(CommitterSettings.create().withMaxInterval(COMMIT_INTERVAL))

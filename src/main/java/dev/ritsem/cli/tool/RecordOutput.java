@@ -12,7 +12,7 @@ final class RecordOutput {
   private final OutputStream out;
 
   /** Whether each record is shown when it arrives, and not when the buffer is full. */
-  private final boolean prompt;
+  private boolean prompt;
 
   private final LongAdder count = new LongAdder();
   private boolean readerGone;
@@ -38,6 +38,11 @@ final class RecordOutput {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write the records", e);
     }
+  }
+
+  /** Before the first record, if a written record is committed. */
+  void flushEach() {
+    prompt = true;
   }
 
   long count() {

@@ -104,6 +104,8 @@ class ToolsTest {
     assertThat(none.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(none.err()).contains("no topic matches 'month.*'");
     assertThat(client("topics", "--delete").exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(client("topics", "--empty", "--topic", "any", "--partitions", "2").exitCode())
+        .isEqualTo(ExitCode.USAGE);
     assertThat(client("topics", "--list", "--topic", "*").exitCode()).isEqualTo(ExitCode.USAGE);
   }
 

@@ -167,9 +167,7 @@ public final class TopicsCommand extends RitsemCommand {
 
   @Override
   public Integer call() {
-    if (assignment != null && !action.create) {
-      throw new ToolException(ExitCode.USAGE, "--replica-assignment needs --create");
-    }
+    checkOptions();
     try (ClientSession session = ClientSession.open(connection)) {
       if (action.create) {
         create(session);
@@ -186,6 +184,29 @@ public final class TopicsCommand extends RitsemCommand {
       }
     }
     return ExitCode.OK;
+  }
+
+  /** An option that seems to limit a deletion, or to change something, must not be ignored. */
+  private void checkOptions() {
+    boolean filters = underReplicated || unavailable || underMinIsr || atMinIsr || withOverrides;
+    requireAction(assignment != null, "--replica-assignment needs --create", action.create);
+    requireAction(replicationFactor != null, "--replication-factor needs --create", action.create);
+    requireAction(
+        !configs.isEmpty(),
+        "--config needs --create; 'configs --alter' changes settings",
+        action.create);
+    requireAction(
+        partitions != null,
+        "--partitions needs --create or --alter",
+        action.create || action.alter);
+    requireAction(
+        filters, "options that choose partitions or overrides need --describe", action.describe);
+  }
+
+  private static void requireAction(boolean isGiven, String message, boolean fitsAction) {
+    if (isGiven && !fitsAction) {
+      throw new ToolException(ExitCode.USAGE, message);
+    }
   }
 
   private void create(ClientSession session) {

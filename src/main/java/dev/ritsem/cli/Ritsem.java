@@ -195,15 +195,16 @@ final class Ritsem extends RitsemCommand {
             ? commandLine(console, List.of(arguments[0]))
             : commandLine(console, List.copyOf(COMMANDS.keySet()));
     commandLine.setOut(out).setErr(err);
+    int exitCode = ExitCode.OK;
     try {
-      int exitCode = commandLine.execute(arguments);
+      exitCode = commandLine.execute(arguments);
       if (out.checkError()) {
         err.println("ritsem: cannot write to standard output");
         return ExitCode.FAILED;
       }
       return exitCode;
     } catch (StandardOutput.ReaderGoneException e) {
-      return ExitCode.OK;
+      return exitCode;
     }
   }
 

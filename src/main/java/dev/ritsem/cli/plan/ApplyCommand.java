@@ -4,6 +4,8 @@ import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.Console;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.JsonOutput;
+import dev.ritsem.cli.tool.Launcher;
+import dev.ritsem.cli.tool.StandardOutput;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.plan.Change;
 import dev.ritsem.plan.ChangeRun;
@@ -76,6 +78,18 @@ public final class ApplyCommand extends FilesCommand {
 
   @Override
   int run(ClusterServices services, WantedCluster wanted) {
+    try {
+      return apply(services, wanted);
+    } catch (StandardOutput.ReaderGoneException e) {
+      throw new ToolException(
+          ExitCode.FAILED,
+          "standard output was closed before the end; '%s' shows what is left"
+              .formatted(Launcher.commandLine("plan")),
+          e);
+    }
+  }
+
+  private int apply(ClusterServices services, WantedCluster wanted) {
     if (!printsText() && !agreed) {
       throw new ToolException(ExitCode.USAGE, "--output json needs --yes");
     }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -72,7 +71,8 @@ record JoinSettingsFile(Path directory) {
   }
 
   private String startCommand() {
-    return Launcher.commandLine("start", "--daemon", "--config", path().toString());
+    return Launcher.commandLine("start", "--daemon", "--config", path().toString())
+        + " (and --secure, if it has joined with that)";
   }
 
   /**
@@ -86,7 +86,9 @@ record JoinSettingsFile(Path directory) {
       NioDisk.INSTANCE.closeToOthers(directory);
     }
     try {
-      Files.write(path(), settings, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      // The settings may have passwords.
+      NioDisk.INSTANCE.closeToOthers(Files.createFile(path()));
+      Files.write(path(), settings);
     } catch (FileAlreadyExistsException e) {
       // An interrupted 'join' leaves a node that starts.
       PidFile.Entry running = PidFile.read(directory).filter(PidFile.Entry::runs).orElse(null);

@@ -49,11 +49,12 @@ record ProgramFile(RecordedProcess command, RecordedProcess program, String addr
   }
 
   private static String text(RecordedProcess process) {
-    return process.pid() + " " + process.startedAt();
+    return process.pid() + " " + process.startedAt() + " " + process.sinceBoot();
   }
 
   private static RecordedProcess process(String line) {
-    String[] parts = line.split(" ", 2);
-    return new RecordedProcess(Long.parseLong(parts[0]), Instant.parse(parts[1]));
+    String[] parts = line.split(" ", 3);
+    return new RecordedProcess(
+        Long.parseLong(parts[0]), Instant.parse(parts[1]), parts.length > 2 ? parts[2] : "");
   }
 }

@@ -35,7 +35,6 @@ public final class PidFile {
   /**
    * A node as its file describes it.
    *
-   * @param startedAt start time of the process, from the operating system
    * @param endpoints {@code LISTENER://host:port}; none before the node serves
    * @param console its address, or {@code none} and the reason; empty if it is not known yet
    * @param waitingFor the nodes that the start waits for, as text; mostly empty
@@ -43,8 +42,7 @@ public final class PidFile {
    * @param directory the log directory that has the file
    */
   public record Entry(
-      long pid,
-      Instant startedAt,
+      RecordedProcess recorded,
       int nodeId,
       String clusterId,
       List<String> endpoints,
@@ -54,6 +52,15 @@ public final class PidFile {
       Path directory) {
     public Entry {
       endpoints = List.copyOf(endpoints);
+    }
+
+    public long pid() {
+      return recorded.pid();
+    }
+
+    /** Start time of the process, from the operating system. */
+    public Instant startedAt() {
+      return recorded.startedAt();
     }
 
     public boolean serves() {
@@ -80,7 +87,7 @@ public final class PidFile {
 
     /** The process, if it still is the one that wrote the file. */
     public Optional<ProcessHandle> process() {
-      return new RecordedProcess(pid, startedAt).running();
+      return recorded.running();
     }
   }
 
@@ -108,12 +115,13 @@ public final class PidFile {
       String console,
       String waitingFor,
       @Nullable Path clientSettings) {
-    ProcessHandle self = ProcessHandle.current();
+    RecordedProcess self = RecordedProcess.of(ProcessHandle.current());
     String text =
         String.join(
             "\n",
             Long.toString(self.pid()),
-            "started=" + RecordedProcess.of(self).startedAt(),
+            "started=" + self.startedAt(),
+            "started.since.boot=" + self.sinceBoot(),
             "node.id=" + nodeId,
             "cluster.id=" + clusterId,
             "endpoints=" + String.join(",", endpoints),
@@ -153,8 +161,10 @@ public final class PidFile {
       String clientSettings = values.getOrDefault("client.settings", "");
       return Optional.of(
           new Entry(
-              Long.parseLong(lines.get(0).trim()),
-              Instant.parse(values.getOrDefault("started", "")),
+              new RecordedProcess(
+                  Long.parseLong(lines.get(0).trim()),
+                  Instant.parse(values.getOrDefault("started", "")),
+                  values.getOrDefault("started.since.boot", "")),
               Integer.parseInt(values.getOrDefault("node.id", "")),
               values.getOrDefault("cluster.id", ""),
               endpoints.isEmpty() ? List.of() : List.of(endpoints.split(",", -1)),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.ProcessEnd;
+import dev.ritsem.cli.tool.RecordedProcess;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -22,8 +23,7 @@ class NodeStopTest {
       assertThat(hanging.inputReader().readLine()).isEqualTo("ready");
       PidFile.Entry node =
           new PidFile.Entry(
-              hanging.pid(),
-              hanging.info().startInstant().orElseThrow(),
+              RecordedProcess.of(hanging.toHandle()),
               2,
               "",
               List.of(),

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.insight;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterInspection;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.insight.ClusterState;
@@ -53,40 +54,57 @@ public final class DebugBundleCommand extends InsightCommand {
 
   @Override
   int run(ToolCluster cluster) {
+    return write((zip, entries) -> addCluster(zip, entries, cluster));
+  }
+
+  /** The logs are needed most when the nodes are down. */
+  @Override
+  int runWithoutCluster(ToolException reason) {
+    var unused = write((zip, entries) -> add(zip, entries, "state.json", reason::toString));
+    throw reason;
+  }
+
+  private static void addCluster(ZipOutputStream zip, List<String> entries, ToolCluster cluster)
+      throws IOException {
+    ClusterReader reader = cluster.reader();
+    ClusterState state = cluster.state();
+    GroupReader groups = new GroupReader(reader, SystemClock.INSTANCE);
+    add(zip, entries, "state.json", () -> state);
+    add(
+        zip,
+        entries,
+        "health.json",
+        () ->
+            Health.of(
+                state,
+                cluster.await(reader.logDirectories(state)),
+                cluster.await(groups.read(state))));
+    awaited(zip, entries, "disks.json", cluster, () -> reader.logDirectories(state));
+    awaited(zip, entries, "groups.json", cluster, () -> groups.read(state));
+    awaited(
+        zip,
+        entries,
+        "checks.json",
+        cluster,
+        () -> new ClusterInspection(reader, SystemClock.INSTANCE).run());
+    for (int node : state.brokers().keySet()) {
+      awaited(zip, entries, "settings-" + node + ".json", cluster, () -> reader.settings(node));
+    }
+  }
+
+  /** Adds what is known of the cluster. */
+  private interface ClusterParts {
+    void addTo(ZipOutputStream zip, List<String> entries) throws IOException;
+  }
+
+  private int write(ClusterParts cluster) {
     List<String> entries = new ArrayList<>();
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
-      ClusterReader reader = cluster.reader();
-      ClusterState state = cluster.state();
-      add(zip, entries, "state.json", () -> state);
-      add(
-          zip,
-          entries,
-          "health.json",
-          () ->
-              Health.of(
-                  state,
-                  cluster.await(reader.logDirectories(state)),
-                  cluster.await(new GroupReader(reader, SystemClock.INSTANCE).read(state))));
-      awaited(zip, entries, "disks.json", cluster, () -> reader.logDirectories(state));
-      awaited(
-          zip,
-          entries,
-          "groups.json",
-          cluster,
-          () -> new GroupReader(reader, SystemClock.INSTANCE).read(state));
-      awaited(
-          zip,
-          entries,
-          "checks.json",
-          cluster,
-          () -> new ClusterInspection(reader, SystemClock.INSTANCE).run());
-      for (int node : state.brokers().keySet()) {
-        awaited(zip, entries, "settings-" + node + ".json", cluster, () -> reader.settings(node));
-      }
+      // First, so that the file has them whatever fails later.
       for (Path log : logs()) {
-        String name = "logs/" + data.relativize(log);
-        write(zip, entries, name, withoutSecrets(end(log)));
+        write(zip, entries, "logs/" + data.relativize(log), withoutSecrets(end(log)));
       }
+      cluster.addTo(zip, entries);
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write " + file, e);
     }
@@ -115,7 +133,7 @@ public final class DebugBundleCommand extends InsightCommand {
     String text;
     try {
       text = json(value.get(), true);
-    } catch (KafkaException e) {
+    } catch (KafkaException | ToolException e) {
       text = json(String.valueOf(e), true);
     }
     write(zip, entries, name, text);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.ToolException;
 import java.io.UncheckedIOException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,9 +38,20 @@ abstract class InsightCommand extends RitsemCommand {
 
   @Override
   public final Integer call() {
-    try (ToolCluster cluster = ToolCluster.open(connection)) {
+    ToolCluster opened;
+    try {
+      opened = ToolCluster.open(connection);
+    } catch (ToolException e) {
+      return runWithoutCluster(e);
+    }
+    try (ToolCluster cluster = opened) {
       return run(cluster);
     }
+  }
+
+  /** Runs the command although no broker has responded. Most commands cannot. */
+  int runWithoutCluster(ToolException reason) {
+    throw reason;
   }
 
   final ConnectionOptions connection() {

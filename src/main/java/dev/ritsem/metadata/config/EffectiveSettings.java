@@ -30,6 +30,9 @@ public final class EffectiveSettings implements Supplier<Settings> {
   private final BrokerId self;
   private volatile Known known;
 
+  /** The last result of {@link #in}. */
+  private volatile Known decided;
+
   /** Names of settings without effect that the log has named. */
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
@@ -43,6 +46,7 @@ public final class EffectiveSettings implements Supplier<Settings> {
     this.images = images;
     this.self = self;
     this.known = new Known(BrokerConfigsImage.PART.empty(), atStart);
+    this.decided = known;
   }
 
   @Override
@@ -52,6 +56,17 @@ public final class EffectiveSettings implements Supplier<Settings> {
     if (!last.configs().equals(configs)) {
       last = new Known(configs, with(configs));
       known = last;
+    }
+    return last.settings();
+  }
+
+  /** The settings that follow from an image, which need not be published yet. */
+  public Settings in(ClusterImage image) {
+    BrokerConfigsImage configs = BrokerConfigsImage.of(image);
+    Known last = decided;
+    if (!last.configs().equals(configs)) {
+      last = new Known(configs, with(configs));
+      decided = last;
     }
     return last.settings();
   }

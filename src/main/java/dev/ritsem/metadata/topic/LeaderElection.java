@@ -44,25 +44,25 @@ final class LeaderElection {
   }
 
   /** Whether a topic allows unclean elections, which can lose acknowledged records. */
-  boolean uncleanAllowed(TopicImage topic) {
-    return Boolean.parseBoolean(config(topic, UNCLEAN_KEY));
+  boolean uncleanAllowed(ClusterImage image, TopicImage topic) {
+    return Boolean.parseBoolean(config(image, topic, UNCLEAN_KEY));
   }
 
-  private int minInSyncReplicas(TopicImage topic) {
-    String value = config(topic, MIN_ISR_KEY);
+  private int minInSyncReplicas(ClusterImage image, TopicImage topic) {
+    String value = config(image, topic, MIN_ISR_KEY);
     return value == null ? 1 : Integer.parseInt(value.strip());
   }
 
-  private @Nullable String config(TopicImage topic, String key) {
+  private @Nullable String config(ClusterImage image, TopicImage topic, String key) {
     String own = topic.configs().get(key);
-    return own == null ? rules.brokerValue(key) : own;
+    return own == null ? rules.brokerValue(image, key) : own;
   }
 
   /** Begins the next registration of a partition, by the configs of its topic. */
   NextPartitionRegistration next(
       ClusterImage image, TopicImage topic, PartitionRegistration before) {
-    return new NextPartitionRegistration(image, before, minInSyncReplicas(topic))
-        .uncleanAllowed(uncleanAllowed(topic));
+    return new NextPartitionRegistration(image, before, minInSyncReplicas(image, topic))
+        .uncleanAllowed(uncleanAllowed(image, topic));
   }
 
   /**
@@ -93,7 +93,8 @@ final class LeaderElection {
     return changes(
         image,
         (topic, before) ->
-            !before.eligibleLeaders().isEmpty() && before.isr().size() >= minInSyncReplicas(topic)
+            !before.eligibleLeaders().isEmpty()
+                    && before.isr().size() >= minInSyncReplicas(image, topic)
                 ? next(image, topic, before).decide()
                 : Optional.empty());
   }

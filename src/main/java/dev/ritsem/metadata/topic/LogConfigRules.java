@@ -5,7 +5,10 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.log.config.TieringRules;
 import dev.ritsem.log.config.TopicSetting;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.metadata.config.EffectiveSettings;
+import dev.ritsem.metadata.image.ClusterImage;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** The validation of topic configs by the log's settings. */
 public final class LogConfigRules implements TopicConfigRules {
   private final Supplier<Settings> broker;
+  private final Function<ClusterImage, Settings> brokerIn;
   private final Predicate<Settings> tiering;
 
   /** Rules of brokers without tiered storage. */
@@ -21,13 +25,26 @@ public final class LogConfigRules implements TopicConfigRules {
   }
 
   /**
-   * Creates rules whose default values come from the broker's settings at that moment.
+   * Creates rules that ignore the dynamic settings in the metadata.
    *
    * @param tiering whether brokers with these settings have a remote storage
    */
   public LogConfigRules(Supplier<Settings> broker, Predicate<Settings> tiering) {
+    this(broker, image -> broker.get(), tiering);
+  }
+
+  private LogConfigRules(
+      Supplier<Settings> broker,
+      Function<ClusterImage, Settings> brokerIn,
+      Predicate<Settings> tiering) {
     this.broker = broker;
+    this.brokerIn = brokerIn;
     this.tiering = tiering;
+  }
+
+  /** Creates rules whose default values follow the dynamic settings. */
+  public static LogConfigRules following(EffectiveSettings broker, Predicate<Settings> tiering) {
+    return new LogConfigRules(broker, broker::in, tiering);
   }
 
   @Override
@@ -49,12 +66,12 @@ public final class LogConfigRules implements TopicConfigRules {
   }
 
   @Override
-  public @Nullable String brokerValue(String key) {
+  public @Nullable String brokerValue(ClusterImage image, String key) {
     TopicSetting<?> setting = TopicSettings.find(key);
-    return setting == null ? null : text(setting);
+    return setting == null ? null : text(setting, brokerIn.apply(image));
   }
 
-  private <T> String text(TopicSetting<T> setting) {
-    return setting.setting().write(setting.inForce(Map.of(), broker.get()));
+  private static <T> String text(TopicSetting<T> setting, Settings broker) {
+    return setting.setting().write(setting.inForce(Map.of(), broker));
   }
 }

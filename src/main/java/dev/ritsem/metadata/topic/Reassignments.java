@@ -112,7 +112,7 @@ final class Reassignments {
     List<BrokerId> removing = without(origin, target);
     List<BrokerId> replicas = new ArrayList<>(target);
     replicas.addAll(removing);
-    if (!election.uncleanAllowed(topic) && Collections.disjoint(before.isr(), replicas)) {
+    if (!election.uncleanAllowed(image, topic) && Collections.disjoint(before.isr(), replicas)) {
       throw new WireException(
           ErrorCode.INVALID_REPLICA_ASSIGNMENT,
           "Unable to revert partition assignment for %s:%d because it would require an unclean leader election."

@@ -100,7 +100,7 @@ final class TopicConfigChanges {
     Map<String, String> present = topic == null ? Map.of() : topic.configs();
     Map<String, String> after = new TreeMap<>(alteration.replaceAll() ? Map.of() : present);
     for (ConfigOperation operation : alteration.operations()) {
-      String value = operation.applyTo(list(operation.key(), present));
+      String value = operation.applyTo(list(image, operation.key(), present));
       if (value == null) {
         after.remove(operation.key());
       } else {
@@ -117,12 +117,12 @@ final class TopicConfigChanges {
   }
 
   /** The elements of a list, which may be the broker's; null for other configs. */
-  private @Nullable String list(String key, Map<String, String> present) {
+  private @Nullable String list(ClusterImage image, String key, Map<String, String> present) {
     if (!rules.isList(key)) {
       return null;
     }
     String own = present.get(key);
-    return Objects.requireNonNullElse(own == null ? rules.brokerValue(key) : own, "");
+    return Objects.requireNonNullElse(own == null ? rules.brokerValue(image, key) : own, "");
   }
 
   private static TopicImage require(ClusterImage image, String name) {

@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.topic;
 
+import dev.ritsem.metadata.image.ClusterImage;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,10 @@ public interface TopicConfigRules {
   /** Whether the config is a list, to which elements can be appended. False for unknown keys. */
   boolean isList(String key);
 
-  /** The broker's value, which applies to topics without this config; null if there is none. */
-  @Nullable String brokerValue(String key);
+  /**
+   * The broker's value, which applies to topics without this config; null if there is none.
+   *
+   * @param image that is being decided on. After a start the node's published one is still empty
+   */
+  @Nullable String brokerValue(ClusterImage image, String key);
 }

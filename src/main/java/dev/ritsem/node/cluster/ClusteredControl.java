@@ -289,7 +289,7 @@ public final class ClusteredControl implements NodeControl {
             MetadataSubjects.control(
                     settings,
                     new ConfigRules(
-                        new LogConfigRules(parts.effective(), TierSettings::isEnabled),
+                        LogConfigRules.following(parts.effective(), TierSettings::isEnabled),
                         parts.effective().dynamic(),
                         GroupTypes.configs(parts.settings())),
                     liveness,

@@ -93,7 +93,7 @@ public final class StandaloneControl implements NodeControl {
         MetadataSubjects.control(
                 controllerSettings,
                 new ConfigRules(
-                    new LogConfigRules(effective, TierSettings::isEnabled),
+                    LogConfigRules.following(effective, TierSettings::isEnabled),
                     effective.dynamic(),
                     GroupTypes.configs(settings)),
                 // The only registered broker is an earlier incarnation of this node.

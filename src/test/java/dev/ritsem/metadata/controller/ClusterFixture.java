@@ -288,7 +288,7 @@ public final class ClusterFixture {
     }
 
     @Override
-    public @Nullable String brokerValue(String key) {
+    public @Nullable String brokerValue(ClusterImage image, String key) {
       return key.equals("cleanup.policy") ? "delete" : null;
     }
   }

@@ -5,10 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.metadata.config.ConfigEvent.BrokerConfigsChanged;
+import dev.ritsem.metadata.config.DynamicBrokerSettings;
+import dev.ritsem.metadata.config.EffectiveSettings;
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.image.ImagePublisher;
+import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,8 +80,26 @@ class LogConfigRulesTest {
 
   @Test
   void returnsTheDefaultValueOfATopic() {
-    assertThat(rules.brokerValue("cleanup.policy")).isEqualTo("compact,delete");
-    assertThat(rules.brokerValue("retention.ms")).isEqualTo("604800000");
-    assertThat(rules.brokerValue("unknown")).isNull();
+    assertThat(rules.brokerValue(ClusterImage.EMPTY, "cleanup.policy")).isEqualTo("compact,delete");
+    assertThat(rules.brokerValue(ClusterImage.EMPTY, "retention.ms")).isEqualTo("604800000");
+    assertThat(rules.brokerValue(ClusterImage.EMPTY, "unknown")).isNull();
+  }
+
+  @Test
+  void dynamicValuesCountBeforeTheirImageIsPublished() {
+    EffectiveSettings broker =
+        new EffectiveSettings(
+            Settings.of(LogSettings.all(), Map.of()),
+            new DynamicBrokerSettings(LogSettings.all()),
+            new ImagePublisher(),
+            new BrokerId(1));
+    ClusterImage recovered =
+        ClusterImage.EMPTY.apply(
+            new BrokerConfigsChanged(null, Map.of("min.insync.replicas", "2"), Set.of()));
+
+    assertThat(
+            LogConfigRules.following(broker, any -> false)
+                .brokerValue(recovered, "min.insync.replicas"))
+        .isEqualTo("2");
   }
 }

@@ -4,9 +4,11 @@ import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.metadata.config.ConfigEvent.GroupConfigsChanged;
 import dev.ritsem.metadata.controller.ControllerResult;
 import dev.ritsem.metadata.controller.DuplicateNames;
+import dev.ritsem.metadata.controller.MetadataRoom;
 import dev.ritsem.metadata.controller.PolicyCheck;
 import dev.ritsem.metadata.controller.PolicyVerdicts;
 import dev.ritsem.metadata.controller.RequestLimits;
+import dev.ritsem.metadata.image.CborFields;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.model.ErrorCode;
@@ -38,6 +40,13 @@ final class GroupConfigChanges {
         DuplicateNames.in(alterations.stream().map(GroupConfigAlteration::group).toList());
     List<GroupConfigResult> results = new ArrayList<>();
     List<MetadataEvent> events = new ArrayList<>();
+    MetadataRoom room =
+        new MetadataRoom(
+            "configs of groups",
+            () ->
+                GroupConfigsImage.of(image).all().stream()
+                    .mapToLong(one -> bytesOf(one.group(), one.configs()))
+                    .sum());
     for (GroupConfigAlteration alteration : alterations) {
       String group = alteration.group();
       try {
@@ -52,6 +61,7 @@ final class GroupConfigChanges {
             ConfigOperation.keys(alteration.operations()),
             before,
             after);
+        room.take(bytesOf(group, before), bytesOf(group, after));
         ConfigDifference.addEvent(
             before, after, (set, removed) -> new GroupConfigsChanged(group, set, removed), events);
         results.add(new GroupConfigResult(group, ErrorCode.NONE, null));
@@ -61,6 +71,10 @@ final class GroupConfigChanges {
     }
     RequestLimits.checkEvents(events);
     return new ControllerResult<>(validateOnly ? List.of() : events, results);
+  }
+
+  private static long bytesOf(String group, Map<String, String> configs) {
+    return configs.isEmpty() ? 0 : CborFields.bytesMax(group) + CborFields.bytesMax(configs);
   }
 
   private static void checkSize(List<GroupConfigAlteration> alterations) {

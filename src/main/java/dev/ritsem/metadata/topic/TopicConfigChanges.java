@@ -43,6 +43,7 @@ final class TopicConfigChanges {
         DuplicateNames.in(alterations.stream().map(ConfigAlteration::topic).toList());
     List<TopicResult> results = new ArrayList<>();
     List<MetadataEvent> events = new ArrayList<>();
+    LargeTopicConfigs large = new LargeTopicConfigs(image);
     for (ConfigAlteration alteration : alterations) {
       try {
         if (repeated.contains(alteration.topic())) {
@@ -56,6 +57,7 @@ final class TopicConfigChanges {
             ConfigOperation.keys(alteration.operations()),
             topic.configs(),
             after);
+        large.take(topic.configs(), after);
         ConfigDifference.addEvent(
             topic.configs(),
             after,

@@ -58,6 +58,7 @@ final class TopicCreation {
     checkSize(topics);
     Set<String> repeated = DuplicateNames.in(topics.stream().map(NewTopic::name).toList());
     Collisions collisions = new Collisions(image);
+    LargeTopicConfigs large = new LargeTopicConfigs(image);
     Map<String, TopicResult> results = new LinkedHashMap<>();
     List<MetadataEvent> events = new ArrayList<>();
     for (NewTopic topic : topics) {
@@ -70,6 +71,7 @@ final class TopicCreation {
         TopicImage created = plan(image, collisions, topic);
         TopicCreated event = EventWrites.checked(new TopicCreated(created));
         policies.require(policyChecks(topic, created));
+        large.take(Map.of(), created.configs());
         charge.partitions(created.partitions().size());
         events.add(event);
         collisions.add(topic.name());

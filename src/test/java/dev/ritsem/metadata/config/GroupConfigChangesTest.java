@@ -11,6 +11,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class GroupConfigChangesTest {
@@ -34,6 +35,19 @@ class GroupConfigChangesTest {
 
     alter("g", ConfigOperation.delete("b"));
     assertThat(GroupConfigsImage.of(image).isEmpty()).isTrue();
+  }
+
+  @Test
+  void theConfigsOfAllGroupsHaveALimit() {
+    String name = "g".repeat(30_000);
+    List<ErrorCode> errors =
+        IntStream.range(0, 600)
+            .mapToObj(i -> alter(i + name, ConfigOperation.set("a", "1")).error())
+            .toList();
+    assertThat(errors).startsWith(ErrorCode.NONE).endsWith(ErrorCode.POLICY_VIOLATION);
+
+    assertThat(alter(0 + name, ConfigOperation.delete("a")).error()).isEqualTo(ErrorCode.NONE);
+    assertThat(alter(0 + name, ConfigOperation.set("b", "1")).error()).isEqualTo(ErrorCode.NONE);
   }
 
   @Test

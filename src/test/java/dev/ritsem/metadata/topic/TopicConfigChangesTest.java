@@ -187,6 +187,22 @@ class TopicConfigChangesTest {
   }
 
   @Test
+  void theLargeConfigsOfAllTopicsHaveALimit() {
+    Map<String, @Nullable String> large = Map.of("many.members", "m".repeat(300_000));
+    List<ErrorCode> errors =
+        IntStream.range(0, 60)
+            .mapToObj(i -> new CreateTopics(List.of(new NewTopic("t" + i, 1, 1, large)), false))
+            .map(
+                request ->
+                    cluster.commit(cluster.core.decide(cluster.image, request)).get(0).error())
+            .toList();
+
+    assertThat(errors).startsWith(ErrorCode.NONE).endsWith(ErrorCode.POLICY_VIOLATION);
+    assertThat(alter(op("retention.ms", OperationType.SET, "1000")).error())
+        .isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
   void aListCannotGrowBeyondTheSizeOfAWrite() {
     int members = EventWrites.BYTES_MAX / 9 / "m0000000,".length();
     for (int round = 0; round < 2; round++) {

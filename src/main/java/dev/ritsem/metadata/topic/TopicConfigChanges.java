@@ -69,7 +69,7 @@ final class TopicConfigChanges {
                 topic.id(),
                 topic.partitions().size(),
                 topic.replicationFactor(),
-                after));
+                Map.of()));
       } catch (WireException e) {
         results.add(
             TopicResult.failure(alteration.topic(), TopicId.ZERO, e.error(), e.getMessage()));

@@ -15,6 +15,7 @@ import dev.ritsem.model.WireException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
@@ -56,7 +57,7 @@ final class TopicDeletion {
                 topic.id(),
                 topic.partitions().size(),
                 topic.replicationFactor(),
-                topic.configs()));
+                Map.of()));
       } catch (WireException e) {
         results.add(
             TopicResult.failure(ref.name(), request.givenId(ref), e.error(), e.getMessage()));

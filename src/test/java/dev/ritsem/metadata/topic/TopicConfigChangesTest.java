@@ -167,7 +167,7 @@ class TopicConfigChangesTest {
                         true)))
             .get(0);
 
-    assertThat(result.configs()).containsEntry("retention.ms", "9");
+    assertThat(result.error()).isEqualTo(ErrorCode.NONE);
     assertThat(cluster.topic("a").configs()).containsEntry("retention.ms", "1");
   }
 

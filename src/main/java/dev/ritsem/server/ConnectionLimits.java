@@ -8,6 +8,9 @@ import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How many connections there may be.
@@ -24,6 +27,8 @@ public record ConnectionLimits(
     int perAddress,
     Map<InetAddress, Integer> overrides,
     Map<String, OfListener> byListener) {
+  private static final Logger logger = LoggerFactory.getLogger(ConnectionLimits.class);
+  private static final Pattern OVERRIDE = Pattern.compile("[\\w.:%\\[\\]-]+:\\d{1,9}");
   private static final OfListener UNLIMITED = new OfListener(Integer.MAX_VALUE, Integer.MAX_VALUE);
 
   /** The limits of one listener. */
@@ -37,9 +42,25 @@ public record ConnectionLimits(
   /** The limits that these settings state. May look up hosts. */
   public static ConnectionLimits of(Settings settings) {
     Map<InetAddress, Integer> limits = new HashMap<>();
-    for (String text : settings.get(SocketServerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES)) {
+    List<String> overrides = settings.get(SocketServerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES);
+    for (String text : overrides) {
       int colon = text.lastIndexOf(':');
-      limits.put(address(text.substring(0, colon)), Integer.parseInt(text.substring(colon + 1)));
+      try {
+        limits.put(
+            InetAddress.getByName(text.substring(0, colon)),
+            Integer.parseInt(text.substring(colon + 1)));
+      } catch (UnknownHostException e) {
+        logger.warn(
+            "{} has no effect in {}: the host is not known",
+            text,
+            SocketServerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES.name());
+      }
+    }
+    if (limits.isEmpty()
+        && !overrides.isEmpty()
+        && settings.get(SocketServerSettings.MAX_CONNECTIONS_PER_IP) == 0) {
+      // No host is known: others stay out, and an operator on this machine can correct the names.
+      limits.put(InetAddress.getLoopbackAddress(), Integer.MAX_VALUE);
     }
     Map<String, OfListener> byListener = new HashMap<>();
     for (Listener listener : SocketServerSettings.clientListeners(settings)) {
@@ -52,7 +73,7 @@ public record ConnectionLimits(
     return new ConnectionLimits(
         Math.min(settings.get(SocketServerSettings.MAX_CONNECTIONS), openFilesMax() / 2),
         settings.get(SocketServerSettings.MAX_CONNECTION_CREATION_RATE),
-        settings.get(SocketServerSettings.MAX_CONNECTIONS_PER_IP),
+        perAddress(settings, !overrides.isEmpty()),
         limits,
         byListener);
   }
@@ -64,29 +85,22 @@ public record ConnectionLimits(
         : Integer.MAX_VALUE;
   }
 
+  /** A limit of 0 without exceptions would lock out all, also those that could change it. */
+  private static int perAddress(Settings settings, boolean hasOverrides) {
+    int limit = settings.get(SocketServerSettings.MAX_CONNECTIONS_PER_IP);
+    if (limit > 0 || hasOverrides) {
+      return limit;
+    }
+    logger.warn(
+        "{}=0 has no effect without {}",
+        SocketServerSettings.MAX_CONNECTIONS_PER_IP.name(),
+        SocketServerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES.name());
+    return Integer.MAX_VALUE;
+  }
+
+  /** Looks up no host: the controller calls this. */
   static boolean areOverrides(List<String> texts) {
-    return texts.stream().allMatch(ConnectionLimits::isOverride);
-  }
-
-  private static boolean isOverride(String text) {
-    int colon = text.lastIndexOf(':');
-    if (colon <= 0 || !text.substring(colon + 1).matches("\\d{1,9}")) {
-      return false;
-    }
-    try {
-      address(text.substring(0, colon));
-      return true;
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
-  }
-
-  private static InetAddress address(String host) {
-    try {
-      return InetAddress.getByName(host);
-    } catch (UnknownHostException e) {
-      throw new IllegalArgumentException("no such address: " + host, e);
-    }
+    return texts.stream().allMatch(OVERRIDE.asMatchPredicate());
   }
 
   OfListener of(String listener) {

@@ -179,7 +179,8 @@ public record SocketServerSettings(
           .atLeast(0)
           .unit("connections")
           .documentation(
-              "Maximum number of connections per client address; further ones are closed at once.")
+              "Maximum number of connections per client address; further ones are closed at once."
+                  + " 0 counts only with overrides.")
           .build();
 
   static final Setting<List<String>> MAX_CONNECTIONS_PER_IP_OVERRIDES =

@@ -119,6 +119,7 @@ public final class LogSettings {
   static final Setting<Long> ROLL_MS =
       Setting.ofLong("log.roll.ms")
           .dynamic()
+          .atLeast(1L)
           .documentation("Maximum age of the active segment. If not set, log.roll.hours is used.")
           .addTo(DECLARED);
 
@@ -131,6 +132,7 @@ public final class LogSettings {
   static final Setting<Long> ROLL_JITTER_MS =
       Setting.ofLong("log.roll.jitter.ms")
           .dynamic()
+          .atLeast(0L)
           .documentation(
               "Maximum random reduction of a segment's maximum age, so that segments are not all"
                   + " closed at once. If not set, log.roll.jitter.hours is used.")

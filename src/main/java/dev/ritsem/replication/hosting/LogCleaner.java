@@ -26,6 +26,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +49,9 @@ import org.slf4j.LoggerFactory;
  */
 final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private static final Logger logger = LoggerFactory.getLogger(LogCleaner.class);
+
+  /** Akka refuses timers of many months, and the setting may be lowered again. */
+  private static final long BACKOFF_MS_MAX = Duration.ofDays(1).toMillis();
 
   sealed interface Command {}
 
@@ -89,6 +94,9 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   /** Running compactions, by partition name: a deleted topic and its successor share a path. */
   private final Map<TopicPartition, Run> runs = new HashMap<>();
+
+  /** Logs that had an I/O error, the oldest failure first. They must not keep others waiting. */
+  private final Set<TopicPartition> failing = new LinkedHashSet<>();
 
   private boolean scanning;
   private @Nullable CompletableFuture<Done> stopped;
@@ -179,7 +187,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     if (scanned.fault() != null) {
       logger.warn("Cannot look for logs to compact; trying again later", scanned.fault());
     }
-    for (Found found : scanned.found()) {
+    for (Found found : failingLast(scanned.found())) {
       if (runs.size() < runsMax() && stopped == null) {
         begin(found);
       }
@@ -188,9 +196,18 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     return stopIfDone();
   }
 
+  private List<Found> failingLast(List<Found> found) {
+    Map<TopicPartition, Found> byName = new LinkedHashMap<>();
+    found.forEach(one -> byName.put(one.partition().id().topicPartition(), one));
+    failing.retainAll(byName.keySet());
+    failing.forEach(name -> byName.put(name, byName.remove(name)));
+    return List.copyOf(byName.values());
+  }
+
   private void scheduleScan() {
     if (settings.get(CleanerSettings.ENABLE) && stopped == null) {
-      long backoffMs = Math.max(1, settings.get(CleanerSettings.BACKOFF_MS));
+      long backoffMs =
+          Math.max(1, Math.min(BACKOFF_MS_MAX, settings.get(CleanerSettings.BACKOFF_MS)));
       timers.startSingleTimer(new ScanDue(), Duration.ofMillis(backoffMs));
     }
   }
@@ -210,6 +227,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
             "a compaction", log -> log.cleaning().begin(found.target(), limits, deletionsExpire));
     Run run = new Run(found, parts.clock().nanoTime(), workers.start(partition, begun));
     runs.put(run.name(), run);
+    failing.remove(run.name());
     getContext()
         .pipeToSelf(
             run.work().end(),
@@ -273,6 +291,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private void failed(Run run, @Nullable Throwable fault) {
     Throwable cause = CompletionCause.ofNullable(fault);
     if (cause instanceof LogIoException) {
+      failing.add(run.name());
       logger.warn("{}: compaction failed; trying again later", run.name(), cause);
     } else {
       run.found().partition().markUncleanable();

@@ -10,6 +10,7 @@ import dev.ritsem.config.SettingsLoader;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.CleanerSettings;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.TopicCreated;
@@ -111,6 +112,32 @@ class LogCleanerTest {
       Partition partition = node.leader("topic", 0);
       Patience.await("the damage is found", partition::isUncleanable);
       assertThat(view(partition).logEndOffset()).isEqualTo(RECORDS);
+    }
+  }
+
+  @Test
+  void aLogWithALastingFaultDoesNotKeepOthersFromBeingCompacted() {
+    ClusterImage image =
+        cluster()
+            .apply(created("compact"))
+            .apply(new TopicCreated(topic(new TopicId(2, 2), "other", "compact")));
+    FaultyDisk faulty = new FaultyDisk(NioDisk.INSTANCE);
+    faulty.refuseBelow("topic-0/00000000000000000000.log.cleaned", "open");
+    try (ReplicationTestNode node =
+        ReplicationTestNode.withSettings(
+            settings(Map.of("log.cleaner.backoff.ms", "20")),
+            image,
+            faulty.disk(),
+            home,
+            List.of(home.resolve("data")),
+            clock)) {
+      // Never compacted, so it stays the more urgent one.
+      fill(node.leader("topic", 0));
+      Partition other = node.leader("other", 0);
+      for (int round = 0; round < 2; round++) {
+        long written = fill(other);
+        Patience.await("the other one is compacted", () -> size(other) < written / 4);
+      }
     }
   }
 

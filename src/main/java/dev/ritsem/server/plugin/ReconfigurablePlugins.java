@@ -8,6 +8,7 @@ import dev.ritsem.metadata.config.BrokerConfigAlteration;
 import dev.ritsem.metadata.config.EffectiveSettings;
 import dev.ritsem.model.WireException;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,8 +29,8 @@ public final class ReconfigurablePlugins {
   private final SettingsCatalogue catalogue;
   private final List<Reconfigurable> plugins = new CopyOnWriteArrayList<>();
 
-  /** The settings that the plug-ins have. Guarded by this object. */
-  private Settings known;
+  /** The settings that each plug-in has, unless they are those of the start. Guarded by this. */
+  private final IdentityHashMap<Reconfigurable, Settings> known = new IdentityHashMap<>();
 
   /**
    * @param catalogue the settings that the node itself declares
@@ -39,7 +40,6 @@ public final class ReconfigurablePlugins {
       EffectiveSettings settings, SettingsCatalogue catalogue, Executor blocking) {
     this.settings = settings;
     this.catalogue = catalogue;
-    this.known = settings.atStart();
     settings.onChange(() -> blocking.execute(this::update));
   }
 
@@ -96,11 +96,11 @@ public final class ReconfigurablePlugins {
   // A failure in a plug-in must not keep the change from the others.
   @SuppressWarnings("IllegalCatch")
   private synchronized void update() {
-    Settings before = known;
-    known = settings.get();
+    Settings now = settings.get();
     for (Reconfigurable plugin : plugins) {
-      if (isConcerned(plugin, before, known)) {
-        Map<String, String> all = known.originals();
+      Settings before = Objects.requireNonNullElse(known.put(plugin, now), settings.atStart());
+      if (isConcerned(plugin, before, now)) {
+        Map<String, String> all = now.originals();
         try {
           plugin.validateReconfiguration(new HashMap<>(all));
           plugin.reconfigure(new HashMap<>(all));

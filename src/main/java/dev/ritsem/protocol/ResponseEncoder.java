@@ -3,6 +3,7 @@ package dev.ritsem.protocol;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
@@ -19,6 +20,9 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
  * know what the broker speaks when it reads one (KIP-511).
  */
 public final class ResponseEncoder {
+  /** The objects of one partition in a fetch response; a session lets a small request have many. */
+  private static final int FETCHED_PARTITION_BYTES = 130;
+
   private static final short FIRST_FLEXIBLE_HEADER = 1;
   private static final int LENGTH_AND_CORRELATION_BYTES = 8;
   private static final int EMPTY_TAGS_BYTES = 1;
@@ -76,7 +80,11 @@ public final class ResponseEncoder {
             inFiles.addAndGet(wire.sizeInBytes());
           }
         });
-    return (long) size.totalSize() - inFiles.get();
+    long objects =
+        body instanceof FetchResponseData fetch
+            ? fetch.responses().stream().mapToLong(topic -> topic.partitions().size()).sum()
+            : 0;
+    return (long) size.totalSize() - inFiles.get() + objects * FETCHED_PARTITION_BYTES;
   }
 
   /** The number of bytes in record slices that are passed on. */

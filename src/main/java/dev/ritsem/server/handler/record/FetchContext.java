@@ -30,6 +30,10 @@ record FetchContext(
     List<FetchedPartition> partitions) {
   private static final int FULL_WITHOUT_SESSION = -1;
   private static final int FULL = 0;
+
+  /** In one session. A client needs no right to name them, so their memory must not stay. */
+  private static final int UNKNOWN_PARTITIONS_MAX = 100;
+
   private static final short FIRST_VERSION_WITH_SESSIONS = 7;
   private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
 
@@ -91,9 +95,9 @@ record FetchContext(
    * The empty response to a client over its quota. It does not begin a session: the client sends
    * its full request again.
    */
-  FetchResponseData throttled(int throttleMs) {
+  FetchResponseData throttled(int throttleMs, List<PartitionData> parts) {
     FetchResponseData response = new FetchResponseData().setThrottleTimeMs(throttleMs);
-    if (session != null && incremental) {
+    if (session != null && incremental && !hasTooManyUnknown(parts)) {
       response.setSessionId(session.id());
     } else if (session != null) {
       sessions.remove(session.id());
@@ -132,11 +136,25 @@ record FetchContext(
       }
       topic.partitions().add(part);
     }
-    if (session != null) {
+    if (session != null && hasTooManyUnknown(parts)) {
+      sessions.remove(session.id());
+    } else if (session != null) {
       response.setSessionId(session.id());
       session.moveToEnd(served);
     }
     return response;
+  }
+
+  private static boolean hasTooManyUnknown(List<PartitionData> parts) {
+    return parts.size() > UNKNOWN_PARTITIONS_MAX
+        && parts.stream().filter(part -> isUnknown(part.errorCode())).count()
+            > UNKNOWN_PARTITIONS_MAX;
+  }
+
+  private static boolean isUnknown(short error) {
+    return error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()
+        || error == ErrorCode.UNKNOWN_TOPIC_ID.code()
+        || error == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code();
   }
 
   private static boolean sameTopic(FetchedPartition.Key one, FetchedPartition.Key other) {

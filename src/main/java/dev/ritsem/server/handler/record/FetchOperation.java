@@ -197,7 +197,7 @@ final class FetchOperation implements Runnable {
     int throttleMs = quota == null ? 0 : quota.chargeFetch(context.clientId(), bytesRead);
     if (throttleMs > 0) {
       releaseParts();
-      reply.send(fetch.throttled(throttleMs));
+      reply.send(fetch.throttled(throttleMs, parts));
       return;
     }
     for (int i = 0; i < parts.size(); i++) {

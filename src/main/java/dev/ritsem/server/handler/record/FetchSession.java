@@ -117,7 +117,8 @@ final class FetchSession {
       boolean usesTopicIds) {
     for (FetchTopic topic : request.topics()) {
       TopicId id = usesTopicIds ? WireIds.topicId(topic.topicId()) : TopicId.ZERO;
-      String name = usesTopicIds ? null : topic.topic();
+      // One copy for all sessions.
+      String name = usesTopicIds ? null : topic.topic().intern();
       for (FetchPartition partition : topic.partitions()) {
         FetchedPartition.Key key = new FetchedPartition.Key(name, id, partition.partition());
         FetchedPartition known = partitions.get(key);

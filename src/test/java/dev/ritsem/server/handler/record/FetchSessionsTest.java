@@ -9,6 +9,7 @@ import dev.ritsem.model.TopicId;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import java.util.AbstractMap;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Set;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.junit.jupiter.api.Test;
 
 class FetchSessionsTest {
@@ -137,6 +139,21 @@ class FetchSessionsTest {
         request(2).setSessionId(growing.id()).setSessionEpoch(1), (short) 12, sessions, 0);
 
     assertThat(sessions.find(growing.id())).isNull();
+  }
+
+  @Test
+  void aSessionWithManyUnknownPartitionsEnds() {
+    PartitionData unknown =
+        new PartitionData().setErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
+    for (int partitions : List.of(100, 101)) {
+      FetchContext fetch =
+          FetchContext.of(request(partitions).setSessionEpoch(0), (short) 12, sessions, 0);
+
+      int id = fetch.respond(Collections.nCopies(partitions, unknown)).sessionId();
+
+      assertThat(id != FetchSessions.NO_SESSION).isEqualTo(partitions == 100);
+      assertThat(sessions.count()).isOne();
+    }
   }
 
   @Test

@@ -188,6 +188,7 @@ final class FetchOperation implements Runnable {
    */
   private void onClose() {
     if (!ended) {
+      bytesRead = 0;
       answer();
     }
   }
@@ -233,6 +234,9 @@ final class FetchOperation implements Runnable {
     for (int i = 0; i < parts.size(); i++) {
       FetchedPartition wanted = fetch.partitions().get(i);
       PartitionData part = parts.get(i);
+      // They are read again; without expired records they are a copy in the heap.
+      WireRecords.release(part.records());
+      part.setRecords(NO_RECORDS);
       try {
         long seen = readCommitted ? part.lastStableOffset() : part.highWatermark();
         waiters.add(find(wanted.key()).awaitProgress(seen, readCommitted, this::wake));

@@ -121,6 +121,11 @@ public final class VerificationGuard {
     }
   }
 
+  /** Whether batches wait for the verdict, or are receiving it. */
+  synchronized boolean isSought() {
+    return state == State.SOUGHT;
+  }
+
   public void makeVoid() {
     isVoid = true;
   }

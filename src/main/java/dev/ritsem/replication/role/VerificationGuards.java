@@ -32,7 +32,7 @@ public final class VerificationGuards {
   public VerificationGuards() {}
 
   /**
-   * The guard of a batch; null if its transaction is open in the log: then it needs none.
+   * The guard of a batch; null if its transaction is open in the log, and no earlier batch waits.
    *
    * @param log null if it is not open: then it has no open transaction
    * @param adds whether the coordinator is to add the partition to the transaction, and not only to
@@ -42,21 +42,21 @@ public final class VerificationGuards {
    */
   public @Nullable VerificationGuard guard(
       @Nullable Log log, long producerId, short producerEpoch, int baseSequence, boolean adds) {
-    if (log != null && log.hasOpenTransaction(producerId, producerEpoch)) {
+    if (isEmpty() && log != null && log.hasOpenTransaction(producerId, producerEpoch)) {
       return null;
     }
     synchronized (this) {
+      Map<Short, VerificationGuard> ofProducer = guards.get(producerId);
+      VerificationGuard known = ofProducer == null ? null : ofProducer.get(producerEpoch);
       // Again, because a guard goes after its transaction is shown to be open.
       if (log != null && log.hasOpenTransaction(producerId, producerEpoch)) {
-        return null;
+        return known != null && known.isSought() ? known : null;
       }
       if (ended) {
         VerificationGuard late = new VerificationGuard(baseSequence, adds);
         late.forget();
         return late;
       }
-      Map<Short, VerificationGuard> ofProducer = guards.get(producerId);
-      VerificationGuard known = ofProducer == null ? null : ofProducer.get(producerEpoch);
       if (known != null) {
         known.seen(baseSequence);
         return known;
@@ -91,7 +91,7 @@ public final class VerificationGuards {
       boolean ofTheNext =
           batch.isControl()
               && request.markerVersion() >= TransactionEnd.VERSION_WITH_EPOCH_PER_TRANSACTION;
-      settled(batch.producerId(), batch.producerEpoch() - (ofTheNext ? 1 : 0));
+      settled(batch.producerId(), batch.producerEpoch() - (ofTheNext ? 1 : 0), batch.isControl());
     }
   }
 
@@ -99,7 +99,7 @@ public final class VerificationGuards {
    * @param lastEpoch the epoch of the transaction that has begun or ended; those of later epochs
    *     wait for other transactions
    */
-  private synchronized void settled(long producerId, int lastEpoch) {
+  private synchronized void settled(long producerId, int lastEpoch, boolean hasEnded) {
     Map<Short, VerificationGuard> ofProducer = guards.get(producerId);
     if (ofProducer == null) {
       return;
@@ -109,8 +109,11 @@ public final class VerificationGuards {
       Map.Entry<Short, VerificationGuard> guard = all.next();
       if (guard.getKey() <= lastEpoch) {
         guard.getValue().makeVoid();
-        all.remove();
-        count--;
+        // While it lets batches pass, later ones of the transaction have to queue behind them.
+        if (hasEnded || guard.getKey() < lastEpoch || !guard.getValue().isSought()) {
+          all.remove();
+          count--;
+        }
       }
     }
     if (ofProducer.isEmpty()) {

@@ -62,6 +62,25 @@ class LeaderReplicaTransactionsTest {
   }
 
   @Test
+  void aBatchThatArrivesWhileEarlierOnesPassTheGuardFollowsThem() {
+    LeaderReplica leading = leading(EPOCH, SELF);
+    VerificationGuard guard = Objects.requireNonNull(guard(leading, 0, 0));
+    guard.await(
+        verdict -> {
+          append(leading, 0, 0, guard);
+          assertThat(guard(leading, 0, 2)).isSameAs(guard);
+          guard.await(later -> append(leading, 0, 2, guard));
+        });
+    guard.await(verdict -> append(leading, 0, 1, guard));
+
+    guard.settle(ErrorCode.NONE);
+
+    assertThat(log.view().logEndOffset()).isEqualTo(3);
+    leading.append(Batches.end(PRODUCER, 0, 1, true, 0), answers);
+    assertThat(leading.guards().isEmpty()).isTrue();
+  }
+
+  @Test
   void aBatchThatTheAbortOfItsTransactionOvertakesIsRefused() {
     LeaderReplica leading = leading(EPOCH, SELF);
     VerificationGuard overtaken = verified(leading, 0, 0);

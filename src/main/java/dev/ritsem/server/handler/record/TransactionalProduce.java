@@ -101,7 +101,11 @@ final class TransactionalProduce {
     if (guard == null) {
       candidate.verdict().append(null);
     } else if (guard.await(error -> enter(candidate, guard, error))) {
-      toAsk.put(partition.id().topicPartition(), guard);
+      VerificationGuard replaced = toAsk.put(partition.id().topicPartition(), guard);
+      if (replaced != null) {
+        // The request names the partition twice, and the first guard has ended in between.
+        replaced.settle(ErrorCode.NETWORK_EXCEPTION);
+      }
     }
   }
 

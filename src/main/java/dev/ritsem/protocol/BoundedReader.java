@@ -182,9 +182,13 @@ final class BoundedReader implements Readable {
   public int remaining() {
     if (version != TRUSTED
         && lastNumber >= KeyCollisions.ELEMENTS_MIN
-        && lastNumber <= Math.min(FIELDS_MAX, buffer.remaining())
-        && KeyCollisions.areIn(CALLERS.getCallerClass(), lastNumber, version, this::slice)) {
-      throw malformed("the keys of " + lastNumber + " elements collide");
+        && lastNumber <= Math.min(FIELDS_MAX, buffer.remaining())) {
+      long beganNanos = clock.nanoTime();
+      if (KeyCollisions.areIn(CALLERS.getCallerClass(), lastNumber, version, this::slice)) {
+        throw malformed("the keys of " + lastNumber + " elements collide");
+      }
+      // A check that has run out of time has found nothing.
+      checkTime(clock.nanoTime() - beganNanos);
     }
     return buffer.remaining();
   }
@@ -214,7 +218,12 @@ final class BoundedReader implements Readable {
     long now = clock.nanoTime();
     if (fields == UNTIMED_FIELDS) {
       startNanos = now;
-    } else if (now - startNanos > READING_NANOS_MAX) {
+    }
+    checkTime(now - startNanos);
+  }
+
+  private static void checkTime(long nanos) {
+    if (nanos > READING_NANOS_MAX) {
       throw malformed(
           "the message took more than %d ms to read".formatted(READING_NANOS_MAX / 1_000_000));
     }

@@ -278,10 +278,17 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (context.channel().isWritable()) {
-      receiver.onWritable();
-      resumeReading();
+      // Netty calls this inside of a flush, which may be in the middle of a frame.
+      context.executor().execute(this::onWritable);
     } else {
       adaptReading();
+    }
+  }
+
+  private void onWritable() {
+    if (!ended) {
+      receiver.onWritable();
+      resumeReading();
     }
   }
 

@@ -6,6 +6,7 @@ import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.RecordBatch;
@@ -13,8 +14,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restores the producers' state at the end of a log from the newest valid snapshot and the batches
@@ -30,6 +35,9 @@ final class ProducerReplay {
 
   private final ProducerStates producers;
 
+  /** Snapshots up to this offset are those that the log has written for its present records. */
+  private long flushedUpTo = -1;
+
   /**
    * @param producers an empty state, to be filled
    */
@@ -44,6 +52,12 @@ final class ProducerReplay {
     this.producers = producers;
     this.segments = segments;
     this.indexTransactionsFrom = indexTransactionsFrom;
+  }
+
+  /** Lets the snapshots up to an offset correct the replay of the segments before them. */
+  ProducerReplay trustingSnapshotsUpTo(long offset) {
+    flushedUpTo = offset;
+    return this;
   }
 
   /**
@@ -66,13 +80,21 @@ final class ProducerReplay {
   }
 
   private boolean restore(long offset) throws IOException {
+    Collection<ProducerState> written = read(offset);
+    if (written != null) {
+      written.forEach(producers::restore);
+    }
+    return written != null;
+  }
+
+  /** Null if the snapshot is missing, or was damaged. */
+  private @Nullable Collection<ProducerState> read(long offset) throws IOException {
     Path snapshot = snapshot(offset);
     try {
-      ProducerSnapshotFile.read(disk, snapshot).forEach(producers::restore);
-      return true;
+      return ProducerSnapshotFile.read(disk, snapshot);
     } catch (NoSuchFileException | CorruptFileException e) {
       disk.delete(snapshot);
-      return false;
+      return null;
     }
   }
 
@@ -85,6 +107,7 @@ final class ProducerReplay {
       Segment segment = segments.get(i);
       boolean endsBefore = i + 1 < segments.size() && segments.get(i + 1).baseOffset() <= from;
       if (segment.baseOffset() > from) {
+        endCompactedTransactions(segment.baseOffset());
         // An existing snapshot may be incomplete, and earlier segments may be deleted later.
         ProducerSnapshotFile.write(disk, snapshot(segment.baseOffset()), producers.all());
       }
@@ -92,6 +115,29 @@ final class ProducerReplay {
         replay(segment, from);
       }
     }
+  }
+
+  /**
+   * Compaction may have removed the marker of a transaction that an earlier snapshot has as open.
+   * Then only a later snapshot knows that it has ended.
+   */
+  private void endCompactedTransactions(long baseOffset) throws IOException {
+    Set<Long> open = firstOffsetsOfTransactions(producers.all());
+    if (open.isEmpty() || baseOffset > flushedUpTo) {
+      return;
+    }
+    Collection<ProducerState> written = read(baseOffset);
+    if (written != null && !firstOffsetsOfTransactions(written).containsAll(open)) {
+      producers.clear();
+      written.forEach(producers::restore);
+    }
+  }
+
+  private static Set<Long> firstOffsetsOfTransactions(Collection<ProducerState> states) {
+    return states.stream()
+        .filter(ProducerState::hasOpenTransaction)
+        .map(ProducerState::transactionFirstOffset)
+        .collect(Collectors.toSet());
   }
 
   private void replay(Segment segment, long from) throws IOException {

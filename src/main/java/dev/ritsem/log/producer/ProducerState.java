@@ -68,11 +68,11 @@ public final class ProducerState {
   }
 
   /** First offset of the open transaction, or -1. */
-  long transactionFirstOffset() {
+  public long transactionFirstOffset() {
     return transactionFirstOffset;
   }
 
-  boolean hasOpenTransaction() {
+  public boolean hasOpenTransaction() {
     return transactionFirstOffset != NO_OFFSET;
   }
 

@@ -181,6 +181,7 @@ public final class ProducerStates {
       return null;
     }
     long producerId = batch.producerId();
+    unknownProducers.forget(producerId);
     ProducerState state = producers.computeIfAbsent(producerId, ProducerState::new);
     if (!batch.isControl()) {
       boolean wasOpen = state.hasOpenTransaction();
@@ -246,6 +247,7 @@ public final class ProducerStates {
 
   /** Removes producers that were idle for too long and have no open transaction. */
   public int expire(long nowMs, long expirationMs) {
+    unknownProducers.clearIfFull();
     int before = producers.size();
     long idleMsMax =
         before < PRODUCERS_MAX / 2 ? expirationMs : Math.min(expirationMs, CROWDED_EXPIRATION_MS);

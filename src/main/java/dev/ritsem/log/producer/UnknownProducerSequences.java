@@ -41,6 +41,20 @@ final class UnknownProducerSequences {
     return false;
   }
 
+  /** The log has a batch of the producer, which another leader may have accepted. */
+  void forget(long producerId) {
+    if (!refused.isEmpty()) {
+      refused.remove(producerId);
+    }
+  }
+
+  /** Makes room if there is none. Producers that are still there are refused once more. */
+  void clearIfFull() {
+    if (refused.size() == PRODUCERS_MAX) {
+      clear();
+    }
+  }
+
   void clear() {
     refused.clear();
   }

@@ -103,6 +103,15 @@ class ProducerStatesTest {
   }
 
   @Test
+  void aRefusalIsForgottenWhenAnotherLeaderHasAcceptedTheProducer() {
+    assertRefused(ErrorCode.NOT_ENOUGH_REPLICAS, () -> append(batch(0, 10, 1)));
+    producers.update(RecordBatch.at(batch(0, 10, 1), 0), null);
+    producers.expire(NOW_MS + 1, 1);
+
+    appendAtSecondTry(batch(0, 500, 1));
+  }
+
+  @Test
   void aNewEpochRequiresARepeatAgain() {
     assertRefused(ErrorCode.NOT_ENOUGH_REPLICAS, () -> append(batch(0, 22, 1)));
     assertRefused(ErrorCode.NOT_ENOUGH_REPLICAS, () -> append(batch(1, 22, 1)));

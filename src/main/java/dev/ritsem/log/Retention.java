@@ -32,7 +32,7 @@ final class Retention {
 
   int expiredSegments() throws IOException {
     int expired = belowLogStart();
-    if (config.deletes()) {
+    if (deletes()) {
       expired = Math.max(expired, byTime());
       expired = Math.max(expired, bySize());
     }
@@ -46,9 +46,7 @@ final class Retention {
    */
   boolean hasAllExpired(Segment active) throws IOException {
     int closed = view.segments().size() - 1;
-    if (!config.deletes()
-        || active.sizeInBytes() == 0
-        || view.highWatermark() < view.logEndOffset()) {
+    if (!deletes() || active.sizeInBytes() == 0 || view.highWatermark() < view.logEndOffset()) {
       return false;
     }
     if (config.deletionBytes() == 0) {
@@ -59,6 +57,12 @@ final class Retention {
         && nowMs - newestMs > config.deletionMs()
         && (config.isTiered()
             || new Retention(view, config, Long.MAX_VALUE, nowMs).byTime() == closed);
+  }
+
+  /** With an empty cleanup.policy all records stay, but those with a copy need not stay here. */
+  private boolean deletes() {
+    return config.deletes()
+        || (config.isTiered() && !config.isCopyDisabled() && !config.compacts());
   }
 
   private int belowLogStart() {

@@ -108,6 +108,18 @@ class LogTieringTest extends LogFixture {
     assertThat(log.view().logStartOffset()).isZero();
   }
 
+  @Test
+  void copiedSegmentsAlsoExpireLocallyWithoutACleanupPolicy() {
+    log.reconfigure(config.with(TopicSettings.CLEANUP_POLICY, List.of()));
+    fill(100);
+    log.flush();
+    clock.advanceMs(10_000);
+    remote.endOffset = log.tiering().closedSegments(0).get(1).endOffset();
+
+    assertThat(log.applyRetention()).isEqualTo(2);
+    assertThat(log.view().logStartOffset()).isZero();
+  }
+
   /** The local limit may be a default of the broker, which no check of the topic sees. */
   @Test
   void withoutCopiesTheLocalLimitDeletesNothing() {

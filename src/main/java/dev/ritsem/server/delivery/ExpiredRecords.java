@@ -85,7 +85,8 @@ public final class ExpiredRecords {
   /** The batch without its expired records: itself if there are none, null if all have expired. */
   private static @Nullable RecordBatch remaining(
       RecordBatch batch, LogConfig config, long nowMs, DecompressedBytes decompressed) {
-    if (batch.isControl() || batch.isEmpty()) {
+    // A damaged batch must not get a new checksum: its consumer has to notice.
+    if (batch.isControl() || batch.isEmpty() || !batch.hasValidCrc()) {
       return batch;
     }
     long expiredMs = nowMs - config.recordTtlMs();

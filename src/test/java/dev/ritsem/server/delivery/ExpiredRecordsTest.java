@@ -65,6 +65,16 @@ class ExpiredRecordsTest {
   }
 
   @Test
+  void aDamagedBatchGetsNoNewChecksum() throws IOException {
+    ByteBuffer damaged = batch(Compression.NONE, 0, new Timed(oldMs, 0), new Timed(nowMs, 0));
+    damaged.put(damaged.limit() - 10, (byte) 1);
+
+    assertThat(batches(expired.removeFrom(slice(damaged), CONFIG)))
+        .hasSize(1)
+        .noneMatch(RecordBatch::hasValidCrc);
+  }
+
+  @Test
   void anExpiredEndLeavesItsOffsets() throws IOException {
     ByteBuffer marker =
         BatchBuilder.endTransaction(ControlRecordType.ABORT, 0, 7, (short) 0, oldMs);

@@ -73,9 +73,14 @@ public record CleanableLog(
         config.minCleanableDirtyRatio());
   }
 
-  private static boolean isTooYoung(PublishedView view, int index, LogConfig config, long nowMs) {
-    return config.minCompactionLagMs() > 0
-        && new TimeLookup(view).largestTimestamp(index) > nowMs - config.minCompactionLagMs();
+  private static boolean isTooYoung(PublishedView view, int index, LogConfig config, long nowMs)
+      throws IOException {
+    if (config.minCompactionLagMs() <= 0) {
+      return false;
+    }
+    long largest = new TimeLookup(view).largestTimestamp(index);
+    long newestMs = largest >= 0 ? largest : view.segments().get(index).lastModifiedMs();
+    return newestMs > nowMs - config.minCompactionLagMs();
   }
 
   private static boolean isOverdue(

@@ -23,7 +23,7 @@ public final class NodeCertificates {
   /**
    * By the settings of a listener.
    *
-   * @param identifiesClients whether clients of the listener are known by their certificates
+   * @param identifiesClients whether clients, of any listener, are known by their certificates
    * @param own the name in this node's certificate, which is good for every node
    */
   public NodeCertificates(
@@ -35,6 +35,18 @@ public final class NodeCertificates {
     this.names =
         SslPrincipalMapper.fromRules(
             String.valueOf(configs.get(BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG)));
+  }
+
+  /**
+   * Whether a listener requests certificates of its clients. With SASL only its own setting counts.
+   */
+  public static boolean areRequestedAt(Settings settings, String listener, String protocol) {
+    ListenerName name = ListenerName.normalised(listener);
+    String key = BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG;
+    boolean hasOwn =
+        settings.given().stream().anyMatch(one -> one.name().equals(name.configPrefix() + key));
+    return (protocol.equals("SSL") || (protocol.equals("SASL_SSL") && hasOwn))
+        && !"none".equalsIgnoreCase(String.valueOf(ListenerConfigs.of(settings, name).get(key)));
   }
 
   /** Whether a certificate with this distinguished name belongs to a node. */

@@ -2,6 +2,7 @@ package dev.ritsem.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.config.Settings;
 import dev.ritsem.node.NodeSettings;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,6 +26,17 @@ class NodeCertificatesTest {
     assertThat(nodes.include("CN=node-2,O=Shop")).as("a super user").isTrue();
     assertThat(nodes.include("CN=billing,O=Shop")).isFalse();
     assertThat(nodes.include("CN=node-2")).as("no mapping rule fits").isFalse();
+  }
+
+  @Test
+  void clientsOfAnyListenerMayHoldCertificates() {
+    Settings settings =
+        NodeSettings.of(new HashMap<>(Map.of("listener.name.clients.ssl.client.auth", "required")));
+
+    assertThat(NodeCertificates.areRequestedAt(settings, "OTHERS", "SSL")).isFalse();
+    assertThat(NodeCertificates.areRequestedAt(settings, "CLIENTS", "SSL")).isTrue();
+    assertThat(NodeCertificates.areRequestedAt(settings, "CLIENTS", "SASL_SSL")).isTrue();
+    assertThat(NodeCertificates.areRequestedAt(settings, "CLIENTS", "PLAINTEXT")).isFalse();
   }
 
   @Test

@@ -72,7 +72,11 @@ public final class RemotingTls implements SSLEngineProvider {
     this.dialling = TlsKeys.toDialRemoting(settings, listener);
     this.accepting = TlsKeys.toAcceptRemoting(settings, listener);
     this.nodes =
-        new NodeCertificates(settings, listener, protocol.equals("SSL"), accepting.ownName());
+        new NodeCertificates(
+            settings,
+            listener,
+            protocol.equals("SSL") || clientsHoldCertificates(settings),
+            accepting.ownName());
     this.dialsPlaintext = dials;
     this.acceptsPlaintext = accepts;
   }
@@ -95,6 +99,15 @@ public final class RemotingTls implements SSLEngineProvider {
                     listener.getValue(),
                     !AUTHENTICATED.contains(protocols.values().iterator().next()),
                     !AUTHENTICATED.containsAll(protocols.values())));
+  }
+
+  /** A node that is only a controller has no listener for clients. */
+  private static boolean clientsHoldCertificates(Settings settings) {
+    return ClusterSettings.isBroker(settings)
+        && SocketServerSettings.of(settings).listeners().stream()
+            .anyMatch(
+                one ->
+                    NodeCertificates.areRequestedAt(settings, one.name(), one.securityProtocol()));
   }
 
   /** By the listener's name; this node connects to others with the first. */

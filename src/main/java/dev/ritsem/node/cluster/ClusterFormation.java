@@ -371,7 +371,6 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
                     id,
                     new NodeAddress(
                         member.address().host().get(), (Integer) member.address().port().get()),
-                    member.hasRole(ClusterRoles.VOTER),
                     reachable));
   }
 

@@ -324,7 +324,14 @@ final class FormationCore {
             voter -> voter.id().equals(other.id()) && voter.address().equals(other.address()));
   }
 
+  private boolean isVoter(BrokerId id) {
+    return settings.voters().stream().anyMatch(voter -> voter.id().equals(id));
+  }
+
   private int reachableVoters(MembershipView view) {
-    return view.otherVoters() + (settings.voter() ? 1 : 0);
+    // Spare controllers have the role of a voter, too.
+    long others =
+        view.others().stream().filter(other -> other.reachable() && isVoter(other.id())).count();
+    return (int) others + (settings.voter() ? 1 : 0);
   }
 }

@@ -19,15 +19,9 @@ record MembershipView(boolean member, List<Member> others) {
   /**
    * Another member.
    *
-   * @param voter whether it is a metadata voter
    * @param reachable whether the failure detectors consider it reachable
    */
-  record Member(BrokerId id, NodeAddress address, boolean voter, boolean reachable) {}
-
-  /** The number of reachable voters, without this node. */
-  int otherVoters() {
-    return (int) others.stream().filter(other -> other.voter() && other.reachable()).count();
-  }
+  record Member(BrokerId id, NodeAddress address, boolean reachable) {}
 
   boolean contains(BrokerId id, NodeAddress address) {
     return others.stream()

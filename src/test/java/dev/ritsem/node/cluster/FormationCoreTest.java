@@ -93,7 +93,7 @@ class FormationCoreTest {
   void aSecondNodeWithAUsedIdIsRefusedByName() {
     FormationCore one = core(1, 3);
     MembershipView view =
-        new MembershipView(true, List.of(new Member(new BrokerId(7), address(7), false, true)));
+        new MembershipView(true, List.of(new Member(new BrokerId(7), address(7), true)));
     NodeAnnouncement second =
         new NodeAnnouncement(new BrokerId(7), "y", address(8), null, false, 0, 0, 0);
     assertThat(one.onGreeting(0, view, "ours", second, false).refusal())
@@ -106,7 +106,7 @@ class FormationCoreTest {
   void aLostIdMayReturnWithAnotherAddress() {
     FormationCore one = core(1, 3);
     MembershipView view =
-        new MembershipView(true, List.of(new Member(new BrokerId(7), address(7), false, false)));
+        new MembershipView(true, List.of(new Member(new BrokerId(7), address(7), false)));
     NodeAnnouncement heir =
         new NodeAnnouncement(new BrokerId(7), "y", address(8), null, false, 0, 0, 0);
     assertThat(one.onGreeting(0, view, "ours", heir, false).refusal()).isNull();
@@ -152,10 +152,21 @@ class FormationCoreTest {
   }
 
   @Test
+  void aSpareControllerMakesNoMajority() {
+    FormationCore one = core(1, 3);
+    MembershipView withSpare =
+        new MembershipView(true, List.of(new Member(new BrokerId(4), address(4), true)));
+    one.decide(0, withSpare, null);
+    one.onAnswer(2_000, announcement(2, true, 2), false, 2_000);
+
+    assertThat(one.decide(2_010, withSpare, null)).isInstanceOf(FormationCore.Restart.class);
+  }
+
+  @Test
   void aMajorityStaysInItsCluster() {
     FormationCore one = core(1, 3);
     MembershipView view =
-        new MembershipView(true, List.of(new Member(new BrokerId(2), address(2), true, true)));
+        new MembershipView(true, List.of(new Member(new BrokerId(2), address(2), true)));
     one.onAnswer(0, announcement(3, true, 1), false, 0);
     assertThat(one.decide(10, view, null)).isInstanceOf(FormationCore.Stay.class);
   }
@@ -260,11 +271,7 @@ class FormationCoreTest {
                 .filter(other -> other != this && other.cluster == cluster)
                 .map(
                     other ->
-                        new Member(
-                            new BrokerId(other.id),
-                            address(other.id),
-                            other.id <= voters,
-                            linked(id, other.id)))
+                        new Member(new BrokerId(other.id), address(other.id), linked(id, other.id)))
                 .toList());
       }
 
@@ -343,8 +350,15 @@ class FormationCoreTest {
 
       private void downIfMinority() {
         MembershipView view = view();
-        long all = view.others().stream().filter(Member::voter).count() + (id <= voters ? 1 : 0);
-        int here = view.otherVoters() + (id <= voters ? 1 : 0);
+        long all =
+            view.others().stream().filter(one -> one.id().value() <= voters).count()
+                + (id <= voters ? 1 : 0);
+        int here =
+            (int)
+                    view.others().stream()
+                        .filter(one -> one.reachable() && one.id().value() <= voters)
+                        .count()
+                + (id <= voters ? 1 : 0);
         boolean majority = cluster == 0 || here > all / 2;
         if (majority) {
           alonesinceMs = -1;

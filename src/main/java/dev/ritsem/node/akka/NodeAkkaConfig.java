@@ -38,7 +38,7 @@ public final class NodeAkkaConfig {
                     run-by-jvm-shutdown-hook = off
                     exit-jvm = off
                     phases {
-                      service-requests-done.timeout = 15 s
+                      service-unbind.timeout = 15 s
                       service-stop.timeout = 120 s
                       actor-system-terminate.timeout = 30 s
                     }

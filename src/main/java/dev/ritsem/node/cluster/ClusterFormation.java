@@ -55,7 +55,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
 
   private static final Duration TICK = Duration.ofMillis(50);
 
-  /** The interval on a member, which only has to detect another cluster. */
+  /** The interval on a member, which only has to detect another cluster, or its own removal. */
   private static final Duration TICK_AS_MEMBER = Duration.ofSeconds(3);
 
   private static final long FIRST_REPORT_MS = 1_000;
@@ -102,6 +102,8 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
 
   private record BecameUp() implements Command {}
 
+  private record VoterProbed(BrokerId voter, boolean hasResponded) implements Command {}
+
   /**
    * The dependencies of the actor.
    *
@@ -125,6 +127,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   private final TimerScheduler<Command> timers;
   private final Parts parts;
   private final FormationCore core;
+  private final VoterProbes probes = new VoterProbes();
   private final Cluster cluster;
   private final CompletableFuture<Done> joined;
   private long greetMs;
@@ -184,6 +187,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
         .onMessage(Greeting.class, this::onGreeting)
         .onMessage(Answer.class, this::onAnswer)
         .onMessage(Tick.class, tick -> onTick())
+        .onMessage(VoterProbed.class, this::onVoterProbed)
         .onMessage(BecameUp.class, up -> onBecameUp())
         .build();
   }
@@ -236,8 +240,40 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
       core.votersAre(parts.voters().get());
       greetMs = nowMs() + FormationTimings.DEFAULT.greetMs();
       greet(view);
+      if (joined.isDone()) {
+        probeVoters(view);
+      }
     }
     return act();
+  }
+
+  private void probeVoters(MembershipView view) {
+    List<ClusterSettings.VoterAddress> members =
+        parts.voters().get().stream()
+            .filter(one -> view.contains(one.id(), one.address()))
+            .toList();
+    for (ClusterSettings.VoterAddress voter : probes.nextRound(members)) {
+      getContext()
+          .pipeToSelf(
+              actorAt(getContext().getSystem(), voter.address()).resolveOne(TICK_AS_MEMBER),
+              (found, failure) -> new VoterProbed(voter.id(), failure == null));
+    }
+  }
+
+  private Behavior<Command> onVoterProbed(VoterProbed probed) {
+    probes.onProbed(probed.voter(), probed.hasResponded());
+    if (!probes.isCutOff(parts.voters().get().size())) {
+      return this;
+    }
+    logger.warn(
+        "A majority of the voters has not responded for {} s, and has probably removed this node; restarting to join again",
+        VoterProbes.FAILURES_MAX * TICK_AS_MEMBER.toSeconds());
+    return leave();
+  }
+
+  private Behavior<Command> leave() {
+    cluster.manager().tell(new Down(cluster.selfMember().address()));
+    return Behaviors.stopped();
   }
 
   private Behavior<Command> onBecameUp() {
@@ -295,8 +331,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
           restart.seen().id(),
           restart.seen().address(),
           restart.seen().voters());
-      cluster.manager().tell(new Down(cluster.selfMember().address()));
-      return Behaviors.stopped();
+      return leave();
     } else if (decision instanceof FormationCore.Wait wait) {
       report(wait.missing());
     }

@@ -1,0 +1,53 @@
+package dev.ritsem.node.cluster;
+
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.node.cluster.ClusterSettings.VoterAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds out whether a member is cut off from the voters that it takes for members. After a pause a
+ * node can miss its removal: the others drop its messages, and the Split Brain Resolver does not
+ * always down it. Counts probes and not time, so that a pause of its own proves nothing.
+ */
+final class VoterProbes {
+  /** Voters that respond are probed in one of so many rounds. */
+  static final int ROUNDS_PER_PROBE = 4;
+
+  /** In a row. Far longer than the resolver takes. */
+  static final int FAILURES_MAX = 5;
+
+  /** Without zeros. */
+  private final Map<BrokerId, Integer> failures = new HashMap<>();
+
+  private int rounds;
+
+  /**
+   * Begins a round, and returns the voters to probe.
+   *
+   * @param members the other voters that are members for this node
+   */
+  List<VoterAddress> nextRound(List<VoterAddress> members) {
+    failures.keySet().retainAll(members.stream().map(VoterAddress::id).toList());
+    rounds = (rounds + 1) % ROUNDS_PER_PROBE;
+    return members.stream().filter(one -> rounds == 0 || failures.containsKey(one.id())).toList();
+  }
+
+  void onProbed(BrokerId voter, boolean hasResponded) {
+    if (hasResponded) {
+      failures.remove(voter);
+    } else {
+      failures.merge(voter, 1, Integer::sum);
+    }
+  }
+
+  /**
+   * Whether a majority of the voters is silent. Only a majority can have removed this node.
+   *
+   * @param voters the number of all, also of those that are no members
+   */
+  boolean isCutOff(int voters) {
+    return 2 * failures.values().stream().filter(count -> count >= FAILURES_MAX).count() > voters;
+  }
+}

@@ -85,7 +85,7 @@ final class LogDirectoryPlacement {
     List<ReplicaDirectory> holders = directories.stream().filter(one -> one.holds(id)).toList();
     List<ReplicaDirectory> naming = holders.stream().filter(one -> one.namesTopicOf(id)).toList();
     if (naming.size() > 1) {
-      naming.get(0).hasTwin(id, naming.get(1));
+      naming.get(0).markDuplicate(id, naming.get(1));
     }
     if (!holders.isEmpty()) {
       return (naming.isEmpty() ? holders : naming).get(0);

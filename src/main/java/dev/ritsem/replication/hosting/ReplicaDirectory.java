@@ -83,7 +83,7 @@ final class ReplicaDirectory implements LogHome {
   private final Map<TopicIdPartition, Boolean> onlyHere = new ConcurrentHashMap<>();
 
   /** Replicas with files in another directory as well, and the path of those. */
-  private final Map<TopicIdPartition, Path> twins = new ConcurrentHashMap<>();
+  private final Map<TopicIdPartition, Path> duplicates = new ConcurrentHashMap<>();
 
   /** Logs that this process has closed in order, here or in another directory, and opens again. */
   private final Map<TopicIdPartition, OpenState> reopening = new ConcurrentHashMap<>();
@@ -184,7 +184,7 @@ final class ReplicaDirectory implements LogHome {
     }
     if (holds(id)) {
       ClosedLog closed = directory.takeClosed(id);
-      return isOnItsWay(id.topicPartition()) || twins.containsKey(id) ? null : closed;
+      return isOnItsWay(id.topicPartition()) || duplicates.containsKey(id) ? null : closed;
     }
     return added.isEmpty() && !found.containsKey(id.topicPartition())
         ? ClosedLog.unwritten(id)
@@ -197,8 +197,8 @@ final class ReplicaDirectory implements LogHome {
   }
 
   /** Must be called before a replica is opened that another directory holds, too. */
-  void hasTwin(TopicIdPartition id, ReplicaDirectory other) {
-    twins.put(id, other.directory.pathOf(id.topicPartition()));
+  void markDuplicate(TopicIdPartition id, ReplicaDirectory other) {
+    duplicates.put(id, other.directory.pathOf(id.topicPartition()));
   }
 
   /** The log of an idle replica is opened next. */
@@ -336,16 +336,16 @@ final class ReplicaDirectory implements LogHome {
    * After a start without one of the disks, a replica can have a log that lacks the newer records.
    */
   private void requireOnlyLog(TopicIdPartition id) {
-    Path twin = twins.get(id);
-    if (twin != null && isThere(twin)) {
+    Path duplicate = duplicates.get(id);
+    if (duplicate != null && isThere(duplicate)) {
       throw new LogIoException(
           "choose the log of",
           directory.pathOf(id.topicPartition()),
           new IOException(
               "%s is a log of the same replica. Nothing was removed. Move the one with the older files out of its log directory, and restart the node"
-                  .formatted(twin)));
+                  .formatted(duplicate)));
     }
-    twins.remove(id);
+    duplicates.remove(id);
   }
 
   /**

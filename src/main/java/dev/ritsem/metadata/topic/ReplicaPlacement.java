@@ -1,18 +1,20 @@
 package dev.ritsem.metadata.topic;
 
 import dev.ritsem.metadata.broker.BrokerRegistration;
+import dev.ritsem.metadata.placement.Placement;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * The automatic placement of replicas for new partitions of a topic, by the rule of {@link
- * BrokerLoads}. Only the topic's own partitions count, and equally good brokers are chosen at
- * random, so that small topics do not all start on the same broker.
+ * The automatic placement of replicas for new partitions of a topic, by the rules of {@link
+ * Placement}. Only the topic's own partitions count, and equally good brokers are chosen at random,
+ * so that small topics do not all start on the same broker.
  */
 final class ReplicaPlacement {
   private final RandomGenerator random;
@@ -35,15 +37,17 @@ final class ReplicaPlacement {
       int partitions,
       int replicationFactor) {
     checkPossible(brokers, replicationFactor);
-    BrokerLoads<BrokerId> loads =
-        new BrokerLoads<>(
+    Placement placement =
+        new Placement(
             brokers.stream()
-                .map(one -> new BrokerLoads.Broker<>(one.id(), one.rack(), one.mayLead(), true))
+                .sorted(Comparator.comparing(BrokerRegistration::id))
+                .map(one -> new Placement.Broker(one.id().value(), one.rack(), one.mayLead(), true))
                 .toList(),
             random);
-    existing.forEach(partition -> loads.add(partition.replicas()));
+    existing.forEach(one -> placement.add(one.replicas().stream().map(BrokerId::value).toList()));
     return IntStream.range(0, partitions)
-        .mapToObj(partition -> loads.place(replicationFactor))
+        .mapToObj(one -> placement.create(replicationFactor).ids())
+        .map(ids -> ids.stream().map(BrokerId::new).toList())
         .toList();
   }
 

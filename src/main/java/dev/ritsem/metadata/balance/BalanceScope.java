@@ -1,5 +1,7 @@
 package dev.ritsem.metadata.balance;
 
+import dev.ritsem.metadata.placement.Resource;
+
 /** How much a plan may change. All plans empty nodes that leave, and replace lost ones. */
 public enum BalanceScope {
   /** New nodes get their share; the load of the others stays as it is. */
@@ -24,8 +26,12 @@ public enum BalanceScope {
     return allNodes;
   }
 
-  /** The mean bytes of a broker from which on data counts. */
-  long dataMin() {
-    return dataMin;
+  /** The mean load of a broker from which on a resource counts. */
+  double meanMin(Resource resource) {
+    return switch (resource) {
+      case DATA -> dataMin;
+      case TRAFFIC_IN, TRAFFIC_OUT -> TRAFFIC_MIN;
+      case REPLICAS, LEADERS -> 0;
+    };
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.balance;
 
+import dev.ritsem.metadata.placement.Placement;
 import dev.ritsem.model.BrokerId;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record BalancedBroker(
     BrokerId id, @Nullable String rack, Standing standing, long freeBytes) {
+  Placement.Broker placed() {
+    return new Placement.Broker(id.value(), rack, standing.takes(), standing.takes(), freeBytes);
+  }
+
   /** The part of a broker in a plan. */
   public enum Standing {
     /** Gives and takes replicas. */

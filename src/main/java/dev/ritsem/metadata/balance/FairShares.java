@@ -1,13 +1,19 @@
 package dev.ritsem.metadata.balance;
 
-import java.util.Arrays;
-import java.util.stream.IntStream;
+import dev.ritsem.metadata.placement.PlacedBroker;
+import dev.ritsem.metadata.placement.PlacedPartition;
+import dev.ritsem.metadata.placement.Resource;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 
 /**
- * The share of each resource that each broker should have, and the cost of deviations. Brokers that
- * keep what they have do not take part.
+ * The share of each resource that each open broker should have: equal ones, and of disk space in
+ * proportion to the disks. The cost of a placement is the sum of the squared deviations from the
+ * shares; plans reduce it.
  */
 final class FairShares {
+
   /** Deviation from which on a plan acts. */
   static final double ACT = 0.1;
 
@@ -16,98 +22,142 @@ final class FairShares {
    */
   static final double AIM = 0.05;
 
+  private static final Resource[] RESOURCES = Resource.values();
+
   /**
    * The price of moving a whole share, which the gain must exceed: copying is not for nothing, and
    * leaders should stay where they are.
    */
   private static final double PRICE = 0.02;
 
-  /** By resource and broker; 0 if the resource does not count, or the broker does not take part. */
-  private final double[][] shares = new double[Resource.ALL.length][];
+  /**
+   * The deviation of counts that costs nothing as long as there is real load, so that not every
+   * small replica moves.
+   */
+  private static final double COUNT_SLACK = 0.1;
 
-  /** By resource. */
-  private final double[] slack = new double[Resource.ALL.length];
+  private final List<PlacedBroker> brokers;
+
+  /** By resource and broker; 0 if the resource does not count, or the broker is not open. */
+  private final double[][] shares = new double[RESOURCES.length][];
+
+  private final double countSlack;
 
   /**
-   * @param totals of all brokers that take part, by resource
-   * @param diskBytes by broker; 0 if not known
-   * @param takes whether a broker takes part
+   * @param gives whether a broker's load is shared; the others keep what they have
    */
-  FairShares(double[] totals, double[] diskBytes, boolean[] takes, BalanceScope scope) {
-    int brokers = takes.length;
-    long participants = IntStream.range(0, brokers).filter(broker -> takes[broker]).count();
-    double[] equal = new double[brokers];
-    Arrays.setAll(equal, broker -> takes[broker] ? 1.0 / participants : 0);
+  FairShares(List<PlacedBroker> brokers, Predicate<PlacedBroker> gives, BalanceScope scope) {
+    this.brokers = brokers;
+    List<PlacedBroker> open = brokers.stream().filter(PlacedBroker::isOpen).toList();
+    boolean disksKnown = open.stream().allMatch(one -> one.diskBytes() > 0);
     boolean hasRealLoad = false;
-    for (Resource resource : Resource.ALL) {
-      double total = totals[resource.index()];
-      boolean counts = total > 0 && total >= participants * resource.meanMin(scope);
-      hasRealLoad |= counts && resource.slack() == 0;
-      double[] parts = resource == Resource.DATA ? byDisk(diskBytes, takes, equal) : equal;
-      double[] own = new double[brokers];
-      Arrays.setAll(own, broker -> counts ? total * parts[broker] : 0);
-      shares[resource.index()] = own;
+    for (Resource resource : RESOURCES) {
+      double total = brokers.stream().filter(gives).mapToDouble(one -> one.load(resource)).sum();
+      boolean counts = total > 0 && total >= open.size() * scope.meanMin(resource);
+      hasRealLoad |= counts && !isCount(resource);
+      shares[resource.index()] =
+          divide(
+              counts ? total : 0,
+              open,
+              resource == Resource.DATA && disksKnown ? PlacedBroker::diskBytes : one -> 1);
     }
-    for (Resource resource : Resource.ALL) {
-      slack[resource.index()] = hasRealLoad ? resource.slack() : 0;
-    }
+    this.countSlack = hasRealLoad ? COUNT_SLACK : 0;
   }
 
-  /** Larger disks get more, if all sizes are known. */
-  private static double[] byDisk(double[] diskBytes, boolean[] takes, double[] equal) {
-    double sum = 0;
-    for (int broker = 0; broker < takes.length; broker++) {
-      if (takes[broker] && diskBytes[broker] <= 0) {
-        return equal;
-      }
-      sum += takes[broker] ? diskBytes[broker] : 0;
-    }
-    double[] parts = new double[takes.length];
-    for (int broker = 0; broker < takes.length; broker++) {
-      parts[broker] = takes[broker] ? diskBytes[broker] / sum : 0;
-    }
+  private double[] divide(
+      double total, List<PlacedBroker> open, ToDoubleFunction<PlacedBroker> weight) {
+    double weights = open.stream().mapToDouble(weight).sum();
+    double[] parts = new double[brokers.size()];
+    open.forEach(one -> parts[one.number()] = total * (weight.applyAsDouble(one) / weights));
     return parts;
   }
 
-  double share(Resource resource, int broker) {
-    return shares[resource.index()][broker];
+  private static boolean isCount(Resource resource) {
+    return resource == Resource.REPLICAS || resource == Resource.LEADERS;
+  }
+
+  double share(Resource resource, PlacedBroker broker) {
+    return shares[resource.index()][broker.number()];
   }
 
   /** The relative deviation of a load from the share, beyond what costs nothing; with its sign. */
-  double deviation(Resource resource, int broker, double load) {
-    return deviation(resource.index(), broker, load);
+  double deviation(Resource resource, PlacedBroker broker) {
+    return deviation(resource, broker, 0);
   }
 
-  private double deviation(int resource, int broker, double load) {
-    double share = shares[resource][broker];
+  private double deviation(Resource resource, PlacedBroker broker, double more) {
+    double share = share(resource, broker);
     if (share <= 0) {
       return 0;
     }
-    double relative = load / share - 1;
-    double free = slack[resource];
+    double relative = (broker.load(resource) + more) / share - 1;
+    double free = isCount(resource) ? countSlack : 0;
     return relative > free ? relative - free : Math.min(0, relative + free);
   }
 
-  double cost(Resource resource, int broker, double load) {
-    return cost(resource.index(), broker, load);
+  /** The resource of which a broker deviates most from its share. */
+  Resource worst(PlacedBroker broker) {
+    Resource worst = Resource.DATA;
+    double largest = 0;
+    for (Resource resource : RESOURCES) {
+      double deviation = Math.abs(deviation(resource, broker));
+      if (deviation > largest) {
+        largest = deviation;
+        worst = resource;
+      }
+    }
+    return worst;
   }
 
-  private double cost(int resource, int broker, double load) {
-    double deviation = deviation(resource, broker, load);
+  /** The largest deviation of any resource, with its sign. */
+  double deviation(PlacedBroker broker) {
+    return deviation(worst(broker), broker);
+  }
+
+  double cost() {
+    double cost = 0;
+    for (Resource resource : RESOURCES) {
+      for (PlacedBroker broker : brokers) {
+        cost += cost(resource, broker, 0);
+      }
+    }
+    return cost;
+  }
+
+  private double cost(Resource resource, PlacedBroker broker, double more) {
+    double deviation = deviation(resource, broker, more);
     return deviation * deviation;
   }
 
-  /** How much the cost falls if load moves, less the price of that. */
-  double gain(Resource resource, double moved, int from, double giving, int to, double taking) {
-    int index = resource.index();
-    double share = shares[index][to];
+  /** How much the cost falls if a replica moves, less the price of that. */
+  double gain(PlacedPartition partition, int position, PlacedBroker to) {
+    PlacedBroker from = partition.replica(position);
+    double gain = 0;
+    for (Resource resource : RESOURCES) {
+      gain += gain(resource, partition.load(resource, position == 0), from, to);
+    }
+    return gain;
+  }
+
+  /** The same if another replica leads. */
+  double leadershipGain(PlacedPartition partition, int position) {
+    double gain = 0;
+    for (Resource resource : RESOURCES) {
+      double moved = partition.load(resource, true) - partition.load(resource, false);
+      gain += gain(resource, moved, partition.replica(0), partition.replica(position));
+    }
+    return gain;
+  }
+
+  private double gain(Resource resource, double moved, PlacedBroker from, PlacedBroker to) {
+    double share = share(resource, to);
     if (moved <= 0 || share <= 0) {
       return 0;
     }
-    return cost(index, from, giving)
-        - cost(index, from, giving - moved)
-        + cost(index, to, taking)
-        - cost(index, to, taking + moved)
+    return cost(resource, from, 0)
+        - cost(resource, from, -moved)
+        + cost(resource, to, 0)
+        - cost(resource, to, moved)
         - PRICE * moved / share;
   }
 }

@@ -2,12 +2,16 @@ package dev.ritsem.metadata.balance;
 
 import dev.ritsem.metadata.balance.BalancePlan.Cause;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
-import java.util.BitSet;
+import dev.ritsem.metadata.placement.PlacedBroker;
+import dev.ritsem.metadata.placement.PlacedPartition;
+import dev.ritsem.model.BrokerId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A greedy search for a layout in which loads are even. It takes the broker with the largest
+ * A greedy search for a placement in which loads are even. It takes the broker with the largest
  * deviation, tries random replicas on random brokers, and takes the best move. If none helps, it
  * tries all of them, so that a second search of its result finds nothing.
  */
@@ -21,24 +25,27 @@ final class LoadSearch {
   /** Moves that make a topic less even are worth less. */
   private static final double CROWDING_VALUE = 0.5;
 
-  private static final int NONE = -1;
-
   private final PlanDraft draft;
-  private final Layout layout;
+  private final FairShares shares;
+  private final List<PlacedBroker> brokers;
   private final BalanceScope scope;
   private final RandomGenerator random;
 
-  // The best step that was tried.
-  private double bestValue;
-  private int bestPartition;
-  private int bestPosition;
+  /** Of the steps that were tried since the last one was taken; null if none helps. */
+  private @Nullable Step best;
 
-  /** {@link #NONE} for another leader. */
-  private int bestTarget;
+  /**
+   * A replica moves or becomes the leader.
+   *
+   * @param target null if it becomes the leader
+   */
+  private record Step(
+      double value, PlacedPartition partition, int position, @Nullable PlacedBroker target) {}
 
   LoadSearch(PlanDraft draft, BalanceScope scope, RandomGenerator random) {
     this.draft = draft;
-    this.layout = draft.layout();
+    this.shares = draft.shares();
+    this.brokers = draft.placement().brokers();
     this.scope = scope;
     this.random = random;
   }
@@ -60,64 +67,44 @@ final class LoadSearch {
 
   /** Takes each broker until nothing helps it. */
   private boolean improveOnce(double tolerance) {
-    BitSet stuck = new BitSet();
+    List<PlacedBroker> left = new ArrayList<>(brokers.stream().filter(this::isConcerned).toList());
     boolean improved = false;
-    for (int worst = worst(stuck, tolerance); worst != NONE; worst = worst(stuck, tolerance)) {
-      if (layout.isExhausted()) {
+    for (var worst = worst(left, tolerance); worst != null; worst = worst(left, tolerance)) {
+      if (draft.isExhausted()) {
         return false;
       }
       if (tryRandomSteps(worst) || tryAllSteps(worst, tolerance)) {
         improved = true;
       } else {
-        stuck.set(worst);
+        left.remove(worst);
       }
     }
     return improved;
   }
 
-  private int worst(BitSet stuck, double tolerance) {
-    int worst = NONE;
+  private @Nullable PlacedBroker worst(List<PlacedBroker> candidates, double tolerance) {
+    PlacedBroker worst = null;
     double largest = tolerance;
-    for (int broker = 0; broker < layout.brokerCount(); broker++) {
-      if (!stuck.get(broker) && isConcerned(broker)) {
-        double deviation = deviation(broker);
-        if (deviation > largest) {
-          largest = deviation;
-          worst = broker;
-        }
+    for (PlacedBroker broker : candidates) {
+      double deviation = Math.abs(shares.deviation(broker));
+      if (deviation > largest) {
+        largest = deviation;
+        worst = broker;
       }
     }
     return worst;
   }
 
-  private boolean isConcerned(int broker) {
-    return layout.standing(broker) == Standing.JOINING
-        || (scope.allNodes() && layout.standing(broker) == Standing.OPEN);
+  private boolean isConcerned(PlacedBroker broker) {
+    return isJoining(broker) || (scope.allNodes() && broker.isOpen());
   }
 
-  /** The largest one of any resource. */
-  private double deviation(int broker) {
-    double largest = 0;
-    for (Resource resource : Resource.ALL) {
-      largest = Math.max(largest, Math.abs(layout.deviation(resource, broker)));
-    }
-    return largest;
+  private boolean isJoining(PlacedBroker broker) {
+    return draft.standing(broker) == Standing.JOINING;
   }
 
-  /** Whether its largest deviation is upwards. */
-  private boolean hasTooMuch(int broker) {
-    double most = 0;
-    double least = 0;
-    for (Resource resource : Resource.ALL) {
-      most = Math.max(most, layout.deviation(resource, broker));
-      least = Math.min(least, layout.deviation(resource, broker));
-    }
-    return most > -least;
-  }
-
-  private boolean tryRandomSteps(int broker) {
-    bestValue = 0;
-    if (hasTooMuch(broker)) {
+  private boolean tryRandomSteps(PlacedBroker broker) {
+    if (shares.deviation(broker) > 0) {
       tryGivingSome(broker);
     } else {
       tryTakingSome(broker);
@@ -126,43 +113,45 @@ final class LoadSearch {
   }
 
   /** Takes each step that helps, until the broker needs no other. */
-  private boolean tryAllSteps(int broker, double tolerance) {
+  private boolean tryAllSteps(PlacedBroker broker, double tolerance) {
     boolean improved = false;
-    for (int partition = 0;
-        partition < layout.partitionCount() && deviation(broker) > tolerance;
-        partition++) {
-      bestValue = 0;
-      tryAll(partition, broker);
-      improved |= takeBest();
+    double deviation = shares.deviation(broker);
+    for (PlacedPartition partition : draft.placement().partitions()) {
+      if (Math.abs(deviation) <= tolerance) {
+        break;
+      }
+      tryAll(partition, broker, deviation > 0);
+      if (takeBest()) {
+        improved = true;
+        deviation = shares.deviation(broker);
+      }
     }
     return improved;
   }
 
   private boolean takeBest() {
-    if (bestValue > 0) {
-      takeStep();
-      return true;
+    Step step = best;
+    best = null;
+    if (step == null) {
+      return false;
     }
-    return false;
-  }
-
-  private void takeStep() {
-    if (bestTarget == NONE) {
-      draft.lead(bestPartition, bestPosition, Cause.LEADERSHIP);
+    PlacedBroker target = step.target();
+    if (target == null) {
+      draft.lead(step.partition(), step.position());
     } else {
-      boolean joins = layout.standing(bestTarget) == Standing.JOINING;
-      draft.move(bestPartition, bestPosition, bestTarget, joins ? Cause.SHARE : Cause.LOAD);
+      draft.move(
+          step.partition(), step.position(), target, isJoining(target) ? Cause.SHARE : Cause.LOAD);
     }
+    return true;
   }
 
-  private void tryGivingSome(int broker) {
-    HostedPartitions own = layout.hosted(broker);
-    for (int i = 0; i < REPLICAS_TRIED && own.size() > 0; i++) {
-      int partition = own.get(random.nextInt(own.size()));
-      int position = layout.position(partition, broker);
+  private void tryGivingSome(PlacedBroker broker) {
+    for (int i = 0; i < REPLICAS_TRIED && broker.replicas() > 0; i++) {
+      PlacedPartition partition = anyPartition(broker);
+      int position = partition.position(broker);
       if (scope.allNodes()) {
         for (int j = 0; j < BROKERS_TRIED; j++) {
-          tryMove(partition, position, random.nextInt(layout.brokerCount()));
+          tryMove(partition, position, anyBroker());
         }
       } else {
         tryReturns(partition, position);
@@ -172,100 +161,94 @@ final class LoadSearch {
   }
 
   /** A new node has got too much in this plan: its replica stays where it is now. */
-  private void tryReturns(int partition, int position) {
-    for (int target : layout.presentReplicas(partition)) {
-      tryMove(partition, position, target);
+  private void tryReturns(PlacedPartition partition, int position) {
+    for (BrokerId target : draft.present(partition).replicas()) {
+      tryMove(partition, position, draft.placement().broker(target.value()));
     }
   }
 
-  private void tryTakingSome(int broker) {
+  private void tryTakingSome(PlacedBroker broker) {
     for (int i = 0; i < BROKERS_TRIED; i++) {
-      int from = random.nextInt(layout.brokerCount());
-      HostedPartitions others = layout.hosted(from);
-      for (int j = 0; j < REPLICAS_TRIED / 2 && others.size() > 0; j++) {
-        int partition = others.get(random.nextInt(others.size()));
-        tryMove(partition, layout.position(partition, from), broker);
+      PlacedBroker from = anyBroker();
+      for (int j = 0; j < REPLICAS_TRIED / 2 && from.replicas() > 0; j++) {
+        PlacedPartition partition = anyPartition(from);
+        tryMove(partition, partition.position(from), broker);
       }
     }
-    HostedPartitions own = layout.hosted(broker);
-    for (int i = 0; i < REPLICAS_TRIED && own.size() > 0; i++) {
-      int partition = own.get(random.nextInt(own.size()));
-      tryLeader(partition, layout.position(partition, broker));
+    for (int i = 0; i < REPLICAS_TRIED && broker.replicas() > 0; i++) {
+      PlacedPartition partition = anyPartition(broker);
+      tryLeader(partition, partition.position(broker));
     }
   }
 
-  private void tryAll(int partition, int broker) {
-    int own = layout.position(partition, broker);
-    if (own != NONE) {
+  private PlacedBroker anyBroker() {
+    return brokers.get(random.nextInt(brokers.size()));
+  }
+
+  private PlacedPartition anyPartition(PlacedBroker broker) {
+    return broker.partition(random.nextInt(broker.replicas()));
+  }
+
+  private void tryAll(PlacedPartition partition, PlacedBroker broker, boolean hasTooMuch) {
+    int own = partition.position(broker);
+    if (own != PlacedPartition.NONE) {
       if (!scope.allNodes()) {
         tryReturns(partition, own);
-      } else if (hasTooMuch(broker)) {
-        for (int target = 0; target < layout.brokerCount(); target++) {
-          tryMove(partition, own, target);
-        }
+      } else if (hasTooMuch) {
+        brokers.forEach(target -> tryMove(partition, own, target));
       }
       tryLeaders(partition, own);
-    } else if (!hasTooMuch(broker)) {
-      for (int position = 0; position < layout.replicas(partition).length; position++) {
+    } else if (!hasTooMuch) {
+      for (int position = 0; position < partition.size(); position++) {
         tryMove(partition, position, broker);
       }
     }
   }
 
-  private void tryMove(int partition, int position, int target) {
-    int from = layout.replicas(partition)[position];
-    if (from == target
-        || !draft.isMovable(partition)
-        || !layout.standing(from).takes()
-        || !isInScope(partition, from, target)
-        || !layout.fits(partition, target)
-        || layout.rackNeighbours(partition, position, target)
-            > layout.rackNeighbours(partition, position, from)) {
-      return;
-    }
-    double gain = layout.gain(partition, position, target);
-    if (gain > 0) {
-      double value = layout.crowdsTopic(partition, position, target) ? gain * CROWDING_VALUE : gain;
-      keepIfBest(value, partition, position, target);
+  private void tryMove(PlacedPartition partition, int position, PlacedBroker target) {
+    PlacedBroker from = partition.replica(position);
+    if (draft.isMovable(partition)
+        && from.isOpen()
+        && partition.fits(target)
+        && partition.keepsRacks(position, target)
+        && isInScope(partition, from, target)) {
+      double gain = shares.gain(partition, position, target);
+      boolean crowds = gain > 0 && draft.crowdsTopic(partition, position, target);
+      keepIfBest(crowds ? gain * CROWDING_VALUE : gain, partition, position, target);
     }
   }
 
-  private boolean isInScope(int partition, int from, int target) {
+  private boolean isInScope(PlacedPartition partition, PlacedBroker from, PlacedBroker target) {
     return scope.allNodes()
-        || (layout.standing(from) == Standing.OPEN && layout.standing(target) == Standing.JOINING)
-        || IntStream.of(layout.presentReplicas(partition)).anyMatch(broker -> broker == target);
+        || (!isJoining(from) && isJoining(target))
+        || draft.present(partition).replicas().contains(new BrokerId(target.id()));
   }
 
   /** Tries each other leader if this replica leads, and this one if it does not. */
-  private void tryLeaders(int partition, int position) {
+  private void tryLeaders(PlacedPartition partition, int position) {
     if (position > 0) {
       tryLeader(partition, position);
       return;
     }
-    for (int other = 1; other < layout.replicas(partition).length; other++) {
+    for (int other = 1; other < partition.size(); other++) {
       tryLeader(partition, other);
     }
   }
 
-  private void tryLeader(int partition, int position) {
-    int[] replicas = layout.replicas(partition);
+  private void tryLeader(PlacedPartition partition, int position) {
     if (position > 0
         && draft.isMovable(partition)
-        && layout.standing(replicas[position]).takes()
-        && layout.standing(replicas[0]).takes()) {
-      double gain = layout.leadershipGain(partition, position);
-      if (gain > 0) {
-        keepIfBest(gain * LEADERSHIP_VALUE, partition, position, NONE);
-      }
+        && partition.replica(position).isOpen()
+        && partition.replica(0).isOpen()) {
+      keepIfBest(
+          shares.leadershipGain(partition, position) * LEADERSHIP_VALUE, partition, position, null);
     }
   }
 
-  private void keepIfBest(double value, int partition, int position, int target) {
-    if (value > bestValue) {
-      bestValue = value;
-      bestPartition = partition;
-      bestPosition = position;
-      bestTarget = target;
+  private void keepIfBest(
+      double value, PlacedPartition partition, int position, @Nullable PlacedBroker target) {
+    if (value > (best == null ? 0 : best.value())) {
+      best = new Step(value, partition, position, target);
     }
   }
 }

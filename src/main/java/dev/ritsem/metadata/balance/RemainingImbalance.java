@@ -2,46 +2,41 @@ package dev.ritsem.metadata.balance;
 
 import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
+import dev.ritsem.metadata.placement.PlacedBroker;
+import dev.ritsem.metadata.placement.PlacedPartition;
+import dev.ritsem.metadata.placement.Resource;
+import dev.ritsem.model.TopicPartition;
 
 /** Explains why some nodes keep more or less than their share. */
 final class RemainingImbalance {
   private static final int PERCENT = 100;
-  private static final int NONE = -1;
 
   private final PlanDraft draft;
-  private final Layout layout;
+  private final FairShares shares;
   private final BalanceScope scope;
 
   RemainingImbalance(PlanDraft draft, BalanceScope scope) {
     this.draft = draft;
-    this.layout = draft.layout();
+    this.shares = draft.shares();
     this.scope = scope;
   }
 
   void explain() {
-    for (int broker = 0; broker < layout.brokerCount(); broker++) {
-      BalancedBroker one = layout.broker(broker);
-      if (!one.standing().text().isEmpty()) {
+    for (PlacedBroker broker : draft.placement().brokers()) {
+      Standing standing = draft.standing(broker);
+      if (!standing.text().isEmpty()) {
         draft.addObstacle(
             new Obstacle(
-                name(broker),
-                "it gets no replicas: it " + one.standing().text(),
-                one.standing().remedy()));
-      } else if (scope.allNodes() || one.standing() == Standing.JOINING) {
+                name(broker), "it gets no replicas: it " + standing.text(), standing.remedy()));
+      } else if (scope.allNodes() || standing == Standing.JOINING) {
         explain(broker);
       }
     }
   }
 
-  private void explain(int broker) {
-    Resource worst = Resource.DATA;
-    for (Resource resource : Resource.ALL) {
-      if (Math.abs(layout.deviation(resource, broker))
-          > Math.abs(layout.deviation(worst, broker))) {
-        worst = resource;
-      }
-    }
-    double deviation = layout.deviation(worst, broker);
+  private void explain(PlacedBroker broker) {
+    Resource worst = shares.worst(broker);
+    double deviation = shares.deviation(worst, broker);
     if (deviation > FairShares.ACT) {
       draft.addObstacle(tooMuch(broker, worst, deviation));
     } else if (deviation < -FairShares.ACT) {
@@ -54,40 +49,37 @@ final class RemainingImbalance {
     }
   }
 
-  private Obstacle tooMuch(int broker, Resource resource, double deviation) {
-    int largest = NONE;
+  private Obstacle tooMuch(PlacedBroker broker, Resource resource, double deviation) {
+    TopicPartition largest = null;
     double most = 0;
-    int fixed = NONE;
-    HostedPartitions own = layout.hosted(broker);
-    for (int i = 0; i < own.size(); i++) {
-      int partition = own.get(i);
-      double load = layout.load(resource, partition, layout.replicas(partition)[0] == broker);
+    Obstacle why = null;
+    for (int i = 0; i < broker.replicas(); i++) {
+      PlacedPartition partition = broker.partition(i);
+      double load = partition.load(resource, partition.position(broker) == 0);
       if (load > most) {
         most = load;
-        largest = partition;
+        largest = draft.present(partition).id();
       }
       if (!draft.isMovable(partition)) {
-        fixed = partition;
+        why = draft.whyFixed(partition);
       }
     }
     String much =
         "it has %d %% more %s than its share"
             .formatted(Math.round(deviation * PERCENT), resource.text());
-    Obstacle why = fixed == NONE ? null : draft.whyFixed(fixed);
+
     if (why != null) {
       return new Obstacle(
           name(broker), much + ", and " + why.subject() + " stays: " + why.reason(), why.remedy());
     }
-    if (largest != NONE && most > deviation * layout.share(resource, broker) / 2) {
+    if (largest != null && most > deviation * shares.share(resource, broker) / 2) {
       return new Obstacle(
           name(broker),
           "%s; %s alone is %d %% of a share"
               .formatted(
-                  much,
-                  layout.partition(largest).id(),
-                  Math.round(most / layout.share(resource, broker) * PERCENT)),
+                  much, largest, Math.round(most / shares.share(resource, broker) * PERCENT)),
           "add partitions to topic %s, unless a few keys have most of its records"
-              .formatted(layout.partition(largest).id().topic()));
+              .formatted(largest.topic()));
     }
     return new Obstacle(
         name(broker),
@@ -95,7 +87,7 @@ final class RemainingImbalance {
         "add a node: 'ritsem join'");
   }
 
-  private String name(int broker) {
-    return "node " + layout.broker(broker).id();
+  private static String name(PlacedBroker broker) {
+    return "node " + broker.id();
   }
 }

@@ -61,7 +61,9 @@ class BalancePlannerTest {
   }
 
   private static double cost(RandomCluster cluster) {
-    return new Layout(cluster.brokers(), cluster.partitions(), BalanceScope.LOAD).cost();
+    return new PlanDraft(cluster.brokers(), cluster.partitions(), BalanceScope.LOAD)
+        .shares()
+        .cost();
   }
 
   /** Moves out of a rack may cost evenness. */

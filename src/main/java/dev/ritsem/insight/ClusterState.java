@@ -1,7 +1,8 @@
 package dev.ritsem.insight;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import dev.ritsem.metadata.topic.BrokerLoads;
+import dev.ritsem.metadata.placement.PlacedPartition;
+import dev.ritsem.metadata.placement.Placement;
 import dev.ritsem.model.BrokerId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -173,16 +175,26 @@ public record ClusterState(
   }
 
   /**
-   * Loads to plan with, without partitions. Of equally good brokers, the first one is chosen.
+   * The brokers to plan with, without partitions.
    *
-   * @param open brokers that may get more
+   * @param open of the brokers that are up, those that may get more
    */
-  BrokerLoads<Integer> loads(Predicate<Broker> open) {
-    return new BrokerLoads<>(
+  Placement placement(IntPredicate open) {
+    return new Placement(
         brokers.values().stream()
-            .map(one -> new BrokerLoads.Broker<>(one.id(), one.rack(), one.up(), open.test(one)))
+            .map(
+                one ->
+                    new Placement.Broker(
+                        one.id(), one.rack(), one.up(), one.up() && open.test(one.id())))
             .toList(),
-        () -> 0);
+        Placement.FIRST);
+  }
+
+  /** Adds all partitions to a placement. */
+  Map<TopicPartition, PlacedPartition> addTo(Placement placement) {
+    Map<TopicPartition, PlacedPartition> placed = new HashMap<>();
+    partitions().forEach(one -> placed.put(one.id(), placement.add(one.partition().replicas())));
+    return placed;
   }
 
   /** The leader of a partition, or {@link #NONE}. */

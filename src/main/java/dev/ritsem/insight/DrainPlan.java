@@ -3,14 +3,16 @@ package dev.ritsem.insight;
 import dev.ritsem.insight.ClusterState.Located;
 import dev.ritsem.insight.ClusterState.Partition;
 import dev.ritsem.insight.ReplicaMover.Move;
-import dev.ritsem.metadata.topic.BrokerLoads;
+import dev.ritsem.metadata.placement.PlacedBroker;
+import dev.ritsem.metadata.placement.PlacedPartition;
+import dev.ritsem.metadata.placement.Placement;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.function.BiPredicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -33,11 +35,11 @@ public final class DrainPlan {
 
   /** The partitions with a replica on the node. */
   public List<TopicPartition> replicas() {
-    return hosted().map(Located::id).toList();
-  }
-
-  private Stream<Located> hosted() {
-    return state.partitions().filter(one -> one.partition().replicas().contains(node));
+    return state
+        .partitions()
+        .filter(one -> one.partition().replicas().contains(node))
+        .map(Located::id)
+        .toList();
   }
 
   /**
@@ -45,7 +47,7 @@ public final class DrainPlan {
    * fewest leaderships. Partitions without such a replica stay.
    */
   public List<Move> leadershipsAway() {
-    return leadershipsAway(Set.of());
+    return leadershipsAway(state, Set.of(node), Set.of());
   }
 
   /**
@@ -56,54 +58,51 @@ public final class DrainPlan {
    */
   public static List<Move> leadershipsAway(
       ClusterState state, Set<Integer> nodes, Set<TopicPartition> moving) {
-    Map<TopicPartition, Move> moves = new LinkedHashMap<>();
-    for (int node : new TreeSet<>(nodes)) {
-      new DrainPlan(state, node)
-          .leadershipsAway(nodes)
-          .forEach(move -> moves.put(move.partition(), move));
-    }
-    moves.keySet().removeAll(moving);
-    return List.copyOf(moves.values());
+    Placement placement = state.placement(broker -> !nodes.contains(broker));
+    return moves(
+        state,
+        placement,
+        (now, planned) ->
+            !moving.contains(now.id()) && demote(nodes, now.partition(), planned, placement));
   }
 
-  private List<Move> leadershipsAway(Set<Integer> others) {
-    BrokerLoads<Integer> loads = loads(others);
-    List<Move> moves = new ArrayList<>();
-    hosted()
-        .filter(one -> one.partition().leader() == node || first(one.partition()) == node)
-        .forEach(
-            one ->
-                loads
-                    .nextLeader(one.partition().isr())
-                    .ifPresent(
-                        next -> {
-                          loads.moveLeader(node, next);
-                          List<Integer> order = ledBy(next, one.partition());
-                          order.remove(Integer.valueOf(node));
-                          order.add(node);
-                          moves.add(new Move(one.id(), order));
-                        }));
-    return moves;
+  private static boolean demote(
+      Set<Integer> nodes, Partition now, PlacedPartition planned, Placement placement) {
+    List<PlacedBroker> demoted =
+        planned.replicas().stream()
+            .filter(one -> nodes.contains(one.id()))
+            .filter(one -> one.id() == now.leader() || planned.position(one) == 0)
+            .toList();
+    Optional<PlacedBroker> next =
+        placement.nextLeader(now.isr().stream().map(placement::broker).toList());
+    if (demoted.isEmpty() || next.isEmpty()) {
+      return false;
+    }
+    planned.lead(planned.position(next.get()));
+    demoted.forEach(one -> planned.demote(planned.position(one)));
+    return true;
   }
 
   /** Gives the node partitions of those that lead most, until it has its share. */
   public List<Move> leadershipsBack() {
-    BrokerLoads<Integer> loads = loads(Set.of());
+    Placement placement = state.placement(broker -> true);
+    PlacedBroker own = placement.broker(node);
     int share =
         (int) state.partitions().count()
             / (int) Math.max(1, state.brokers().values().stream().filter(one -> one.up()).count());
-    List<Move> moves = new ArrayList<>();
-    hosted()
-        .filter(one -> one.partition().isr().contains(node))
-        .forEach(
-            one -> {
-              int now = first(one.partition());
-              if (loads.leaders(node) < share && loads.leaders(now) > share) {
-                loads.moveLeader(now, node);
-                moves.add(new Move(one.id(), ledBy(node, one.partition())));
-              }
-            });
-    return moves;
+    return moves(
+        state,
+        placement,
+        (now, planned) -> {
+          boolean takes =
+              now.partition().isr().contains(node)
+                  && own.leaders() < share
+                  && planned.replica(0).leaders() > share;
+          if (takes) {
+            planned.lead(planned.position(own));
+          }
+          return takes;
+        });
   }
 
   /**
@@ -114,43 +113,37 @@ public final class DrainPlan {
    * @param cordoned brokers that get no new replicas, such as those that were emptied before
    */
   public List<Move> replicasAway(Set<TopicPartition> moving, Set<Integer> cordoned) {
-    BrokerLoads<Integer> loads = loads(cordoned);
+    Placement placement = state.placement(broker -> !cordoned.contains(broker));
+    PlacedBroker own = placement.broker(node);
+    return moves(
+        state,
+        placement,
+        (now, planned) -> {
+          int position = planned.position(own);
+          if (position == PlacedPartition.NONE || moving.contains(now.id())) {
+            return false;
+          }
+          Optional<PlacedBroker> next = placement.nextReplica(planned, position);
+          next.ifPresent(to -> planned.move(position, to));
+          return next.isPresent();
+        });
+  }
+
+  /**
+   * Adds all partitions to a placement, and then plans them one by one.
+   *
+   * @param plan changes a partition, and says whether it has
+   */
+  private static List<Move> moves(
+      ClusterState state, Placement placement, BiPredicate<Located, PlacedPartition> plan) {
+    Map<TopicPartition, PlacedPartition> placed = state.addTo(placement);
     List<Move> moves = new ArrayList<>();
-    hosted()
-        .filter(one -> !moving.contains(one.id()))
-        .forEach(
-            one -> {
-              List<Integer> brokers = new ArrayList<>(one.partition().replicas());
-              int place = brokers.indexOf(node);
-              brokers.remove(place);
-              loads
-                  .nextReplica(brokers)
-                  .ifPresent(
-                      next -> {
-                        loads.moveReplica(node, next);
-                        brokers.add(place, next);
-                        moves.add(new Move(one.id(), brokers));
-                      });
-            });
+    for (Located now : state.partitions().toList()) {
+      PlacedPartition planned = Objects.requireNonNull(placed.get(now.id()));
+      if (plan.test(now, planned)) {
+        moves.add(new Move(now.id(), planned.ids()));
+      }
+    }
     return moves;
-  }
-
-  /** The brokers that may get what the node has. */
-  private BrokerLoads<Integer> loads(Set<Integer> closed) {
-    BrokerLoads<Integer> loads =
-        state.loads(broker -> broker.up() && broker.id() != node && !closed.contains(broker.id()));
-    state.partitions().forEach(one -> loads.add(one.partition().replicas()));
-    return loads;
-  }
-
-  private static int first(Partition partition) {
-    return partition.replicas().get(0);
-  }
-
-  private static List<Integer> ledBy(Integer leader, Partition partition) {
-    List<Integer> order = new ArrayList<>(partition.replicas());
-    order.remove(leader);
-    order.add(0, leader);
-    return order;
   }
 }

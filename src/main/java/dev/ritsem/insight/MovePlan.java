@@ -3,8 +3,9 @@ package dev.ritsem.insight;
 import dev.ritsem.insight.ClusterState.Partition;
 import dev.ritsem.insight.ClusterState.Topic;
 import dev.ritsem.insight.ReplicaMover.Move;
-import dev.ritsem.metadata.topic.BrokerLoads;
-import java.util.ArrayList;
+import dev.ritsem.metadata.placement.PlacedBroker;
+import dev.ritsem.metadata.placement.PlacedPartition;
+import dev.ritsem.metadata.placement.Placement;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,19 +18,19 @@ public final class MovePlan {
   private static final int LEADER_ROUNDS = 3;
 
   private final List<Integer> nodes;
-  private final Map<TopicPartition, List<Integer>> planned = new LinkedHashMap<>();
+  private final Map<TopicPartition, PlacedPartition> planned = new LinkedHashMap<>();
 
-  /** What the nodes have of the planned partitions. */
-  private final BrokerLoads<Integer> loads;
+  /** Has only the planned partitions. */
+  private final Placement placement;
 
   private MovePlan(ClusterState state, List<Integer> nodes) {
     this.nodes = nodes;
-    this.loads = state.loads(broker -> nodes.contains(broker.id()));
+    this.placement = state.placement(nodes::contains);
   }
 
   /**
    * Spreads partitions over nodes. As few replicas as possible are copied. Partitions keep their
-   * number of replicas, so that a move weakens none.
+   * number of replicas, and as many racks as the nodes allow, so that a move weakens none.
    *
    * @param nodes if one partition moves and has as many replicas, they get it in this order
    * @return the partitions whose replicas or their order change
@@ -47,15 +48,13 @@ public final class MovePlan {
     Map<TopicPartition, List<Integer>> before = new LinkedHashMap<>();
     partitions.forEach(id -> before.put(id, replicas(state, id)));
     before.forEach(plan::add);
-    if (partitions.size() > 1 || before.values().iterator().next().size() < plan.nodes.size()) {
-      plan.balance();
-      plan.balanceLeaders();
-    } else {
-      plan.planned.replaceAll((id, chosen) -> plan.nodes);
-    }
+    boolean takesAll =
+        before.size() == 1 && before.values().iterator().next().size() == plan.nodes.size();
+    plan.balance();
+    plan.balanceLeaders();
     return plan.planned.entrySet().stream()
-        .filter(one -> !one.getValue().equals(before.get(one.getKey())))
-        .map(one -> new Move(one.getKey(), one.getValue()))
+        .map(one -> new Move(one.getKey(), takesAll ? plan.nodes : one.getValue().ids()))
+        .filter(move -> !move.replicas().equals(before.get(move.partition())))
         .toList();
   }
 
@@ -74,27 +73,19 @@ public final class MovePlan {
       throw new IllegalArgumentException(
           "%s has %d replicas: name at least as many nodes".formatted(id, before.size()));
     }
-    List<Integer> chosen = new ArrayList<>(before);
-    chosen.retainAll(nodes);
-    while (chosen.size() < before.size()) {
-      chosen.add(loads.nextReplica(chosen).orElseThrow());
-    }
-    loads.add(chosen);
-    planned.put(id, chosen);
+    PlacedPartition partition = placement.add(before.stream().filter(nodes::contains).toList());
+    placement.grow(partition, before.size());
+    planned.put(id, partition);
   }
 
-  /** Each step brings two nodes closer to each other, so it ends. */
+  /** Each step brings two nodes closer to each other, and keeps the replicas in as many racks. */
   private void balance() {
-    for (List<Integer> chosen : planned.values()) {
-      for (int i = 0; i < chosen.size(); i++) {
-        int from = chosen.get(i);
-        int to = loads.nextReplica(chosen).orElse(from);
-        if (loads.replicas(from) - loads.replicas(to) > 1) {
-          chosen.set(i, to);
-          loads.moveReplica(from, to);
-          if (i == 0) {
-            loads.moveLeader(from, to);
-          }
+    for (PlacedPartition partition : planned.values()) {
+      for (int position = 0; position < partition.size(); position++) {
+        PlacedBroker from = partition.replica(position);
+        PlacedBroker to = placement.nextReplica(partition, position).orElse(from);
+        if (from.replicas() - to.replicas() > 1 && partition.keepsRacks(position, to)) {
+          partition.move(position, to);
         }
       }
     }
@@ -103,13 +94,11 @@ public final class MovePlan {
   /** Of each partition, the node that should lead the fewest comes first. */
   private void balanceLeaders() {
     for (int round = 0; round < LEADER_ROUNDS; round++) {
-      for (List<Integer> chosen : planned.values()) {
-        Integer first = chosen.get(0);
-        Integer next = loads.nextLeader(chosen).orElse(first);
-        if (loads.leaders(first) - loads.leaders(next) > 1) {
-          loads.moveLeader(first, next);
-          chosen.remove(next);
-          chosen.add(0, next);
+      for (PlacedPartition partition : planned.values()) {
+        PlacedBroker first = partition.replica(0);
+        PlacedBroker next = placement.nextLeader(partition.replicas()).orElse(first);
+        if (first.leaders() - next.leaders() > 1) {
+          partition.lead(partition.position(next));
         }
       }
     }

@@ -2,9 +2,11 @@ package dev.ritsem.plan;
 
 import static dev.ritsem.plan.AdminAnswers.get;
 
-import dev.ritsem.metadata.topic.BrokerLoads;
+import dev.ritsem.metadata.placement.PlacedPartition;
+import dev.ritsem.metadata.placement.Placement;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -113,38 +115,34 @@ public final class KafkaClusterWriter implements ClusterWriter {
     Map<TopicPartition, PartitionReassignment> moves =
         get(admin.listPartitionReassignments().reassignments());
     Collection<Node> nodes = get(admin.describeCluster().nodes());
-    BrokerLoads<Integer> loads =
-        new BrokerLoads<>(
+    Placement placement =
+        new Placement(
             nodes.stream()
-                .map(node -> new BrokerLoads.Broker<>(node.id(), node.rack(), true, true))
+                .sorted(Comparator.comparingInt(Node::id))
+                .map(node -> new Placement.Broker(node.id(), node.rack(), true, true))
                 .toList(),
-            () -> 0);
-    Map<TopicPartitionInfo, List<Integer>> before = new LinkedHashMap<>();
+            Placement.FIRST);
+    Map<TopicPartitionInfo, PlacedPartition> placed = new LinkedHashMap<>();
     for (TopicPartitionInfo partition : description.partitions()) {
       List<Integer> ids = new ArrayList<>(ids(partition.replicas()));
       PartitionReassignment move = moves.get(new TopicPartition(topic, partition.partition()));
       if (move != null) {
         ids.removeAll(move.removingReplicas());
       }
-      loads.add(ids);
-      before.put(partition, ids);
+      placed.put(partition, placement.add(ids));
     }
     Map<TopicPartition, Optional<NewPartitionReassignment>> after = new HashMap<>();
-    before.forEach(
-        (partition, ids) -> {
-          if (ids.size() != replicas) {
-            Integer leader = partition.leader() == null ? null : partition.leader().id();
-            List<Integer> resized =
-                loads
-                    .resize(ids, ids(partition.isr()), leader, replicas)
-                    .orElseThrow(
-                        () ->
-                            new InvalidReplicationFactorException(
-                                "%d replicas need as many brokers, and %d run"
-                                    .formatted(replicas, nodes.size())));
+    placed.forEach(
+        (partition, planned) -> {
+          if (planned.size() != replicas) {
+            int leader = Objects.requireNonNullElse(partition.leader(), Node.noNode()).id();
+            if (!placement.resize(planned, ids(partition.isr()), leader, replicas)) {
+              throw new InvalidReplicationFactorException(
+                  "%d replicas need as many brokers, and %d run".formatted(replicas, nodes.size()));
+            }
             after.put(
                 new TopicPartition(topic, partition.partition()),
-                Optional.of(new NewPartitionReassignment(resized)));
+                Optional.of(new NewPartitionReassignment(planned.ids())));
           }
         });
     return checking ? DONE : admin.alterPartitionReassignments(after).all();

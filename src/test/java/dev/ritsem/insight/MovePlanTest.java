@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -23,9 +24,13 @@ class MovePlanTest {
 
   /** Four nodes; all partitions lie on the first two. */
   private static ClusterState cluster() {
+    return cluster(id -> "rack");
+  }
+
+  private static ClusterState cluster(IntFunction<String> racks) {
     SortedMap<Integer, Broker> brokers = new TreeMap<>();
     IntStream.rangeClosed(1, NODES)
-        .forEach(id -> brokers.put(id, new Broker(id, "host", 9_092, null, id < NODES)));
+        .forEach(id -> brokers.put(id, new Broker(id, "host", 9_092, racks.apply(id), id < NODES)));
     List<Partition> partitions =
         IntStream.range(0, PARTITIONS)
             .mapToObj(index -> new Partition(index, 1, List.of(1, 2), List.of(1, 2)))
@@ -65,6 +70,16 @@ class MovePlanTest {
       assertThat(after.values()).filteredOn(replicas -> replicas.contains(node)).hasSize(4);
       assertThat(after.values()).filteredOn(replicas -> replicas.get(0) == node).hasSize(2);
     }
+  }
+
+  @Test
+  void evenSharesDoNotCostARack() {
+    ClusterState state = cluster(id -> id == 1 ? "small" : "large");
+
+    assertThat(MovePlan.to(state, state.allPartitions(), List.of(1, 2, 3)))
+        .allSatisfy(move -> assertThat(move.replicas()).contains(1))
+        .filteredOn(move -> move.replicas().contains(3))
+        .hasSize(PARTITIONS / 2);
   }
 
   @Test

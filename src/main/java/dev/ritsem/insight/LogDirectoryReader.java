@@ -94,6 +94,13 @@ public final class LogDirectoryReader {
       return new LogDirectories(known.stream().map(one -> one.of(topics)).toList(), missing);
     }
 
+    /** Why the directories of a running broker are not known; null if they are. */
+    @Nullable String whyUnknown(int broker) {
+      return known.stream().anyMatch(directory -> directory.broker() == broker)
+          ? null
+          : missing.getOrDefault(broker, "it has just started");
+    }
+
     /**
      * Whether a broker has replicas of topics that a state lacks, as for a user with few rights.
      */

@@ -61,6 +61,12 @@ public record RestartCheck(boolean allowed, String reason) {
       return new RestartCheck(
           false, "the other voters are no majority: there would be no controller");
     }
+    // Only they show the topics that the user may not see.
+    String unread = directories.whyUnknown(node);
+    if (unread != null) {
+      return new RestartCheck(
+          false, "not known: its log directories cannot be read (%s)".formatted(unread));
+    }
     List<String> stopped =
         affected(state, node).filter(Located::isStoppedByRestarts).map(Located::name).toList();
     if (!stopped.isEmpty()) {

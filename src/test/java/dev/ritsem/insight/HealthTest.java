@@ -31,6 +31,9 @@ class HealthTest {
 
   private static final List<Integer> ALL = List.of(1, 2, 3);
 
+  private static final LogDirectories EMPTY_DISKS =
+      directories(emptyDisk(1), emptyDisk(2), emptyDisk(3));
+
   /** Three nodes, of which some are down, and a topic that needs two in-sync replicas. */
   private static ClusterState cluster(List<Integer> up, Partition... partitions) {
     SortedMap<Integer, Broker> brokers = new TreeMap<>();
@@ -50,14 +53,17 @@ class HealthTest {
     return new LogDirectories(List.of(known), new TreeMap<>());
   }
 
+  private static LogDirectory emptyDisk(int node) {
+    return new LogDirectory(node, "/data", false, false, 100_000_000_000L, Map.of(), NO_DETAILS);
+  }
+
   private static Partition partition(int leader, Integer... isr) {
     return new Partition(0, leader, ALL, List.of(isr));
   }
 
   @Test
   void aClusterInSyncIsHealthyAndEveryNodeMayRestart() {
-    Health health =
-        Health.of(cluster(ALL, partition(1, 1, 2, 3)), LogDirectories.NONE, GroupLags.NONE);
+    Health health = Health.of(cluster(ALL, partition(1, 1, 2, 3)), EMPTY_DISKS, GroupLags.NONE);
 
     assertThat(health.status()).isEqualTo(Status.HEALTHY);
     assertThat(health.summary()).isEqualTo("All 3 nodes run, and all replicas are in sync");
@@ -207,11 +213,10 @@ class HealthTest {
   void aRestartThatWouldStopWritesIsForbidden() {
     ClusterState state = cluster(List.of(1, 2), partition(1, 1, 2));
 
-    assertThat(RestartCheck.of(state, LogDirectories.NONE, 1))
+    assertThat(RestartCheck.of(state, EMPTY_DISKS, 1))
         .isEqualTo(new RestartCheck(false, "orders-0 would fall below min.insync.replicas"));
-    assertThat(RestartCheck.of(state, LogDirectories.NONE, 3).allowed()).isTrue();
-    assertThat(RestartCheck.of(state, LogDirectories.NONE, 9).reason())
-        .isEqualTo("there is no node 9");
+    assertThat(RestartCheck.of(state, EMPTY_DISKS, 3).allowed()).isTrue();
+    assertThat(RestartCheck.of(state, EMPTY_DISKS, 9).reason()).isEqualTo("there is no node 9");
   }
 
   @Test
@@ -219,7 +224,8 @@ class HealthTest {
     ClusterState state = cluster(ALL, partition(1, 1, 2, 3));
     Map<TopicPartition, Long> hidden = Map.of(new TopicPartition("secret", 0), 1L);
     LogDirectories disks =
-        directories(new LogDirectory(2, "/data", false, false, 0, hidden, NO_DETAILS));
+        directories(
+            emptyDisk(1), new LogDirectory(2, "/data", false, false, 0, hidden, NO_DETAILS));
 
     assertThat(RestartCheck.of(state, disks, 1).allowed()).isTrue();
     assertThat(RestartCheck.of(state, disks, 2))
@@ -228,8 +234,24 @@ class HealthTest {
   }
 
   @Test
+  void aRestartIsNotAllowedWithoutKnowingTheLogDirectoriesOfTheNode() {
+    ClusterState state = cluster(ALL, partition(1, 1, 2, 3));
+    LogDirectories disks =
+        new LogDirectories(List.of(emptyDisk(1)), new TreeMap<>(Map.of(2, "it does not respond")));
+
+    assertThat(RestartCheck.of(state, disks, 1).allowed()).isTrue();
+    assertThat(RestartCheck.of(state, disks, 2))
+        .isEqualTo(
+            new RestartCheck(
+                false, "not known: its log directories cannot be read (it does not respond)"));
+    assertThat(RestartCheck.of(state, disks, 3).allowed())
+        .as("it was down at the reading")
+        .isFalse();
+  }
+
+  @Test
   void aRestartThatWouldLeaveNoMajorityOfVotersIsForbidden() {
-    assertThat(RestartCheck.of(cluster(List.of(1, 2)), LogDirectories.NONE, 1).reason())
+    assertThat(RestartCheck.of(cluster(List.of(1, 2)), EMPTY_DISKS, 1).reason())
         .startsWith("the other voters are no majority");
   }
 
@@ -237,7 +259,7 @@ class HealthTest {
   void aPartitionThatNoRestartCanSurviveForbidsNone() {
     ClusterState state = cluster(ALL, new Partition(0, 2, List.of(2), List.of(2)));
 
-    assertThat(RestartCheck.of(state, LogDirectories.NONE, 2))
+    assertThat(RestartCheck.of(state, EMPTY_DISKS, 2))
         .isEqualTo(
             new RestartCheck(
                 true, "1 partition without further replicas will be offline meanwhile"));
@@ -254,9 +276,9 @@ class HealthTest {
     assertThat(health.problems().get(0).examples()).containsExactly("orders-0");
     assertThat(health.problems().get(0).next())
         .endsWith("'ritsem configs --alter --topic orders --add-config min.insync.replicas=1'");
-    assertThat(RestartCheck.of(state, LogDirectories.NONE, 2).reason())
+    assertThat(RestartCheck.of(state, EMPTY_DISKS, 2).reason())
         .startsWith("but writes with acks=all to orders-0 fail meanwhile");
-    assertThat(RestartCheck.of(state, LogDirectories.NONE, 1).reason())
+    assertThat(RestartCheck.of(state, EMPTY_DISKS, 1).reason())
         .isEqualTo("all its partitions have other replicas in sync");
   }
 

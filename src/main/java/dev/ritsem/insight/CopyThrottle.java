@@ -1,5 +1,6 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.model.ErrorCode;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -8,6 +9,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
@@ -34,6 +36,7 @@ public final class CopyThrottle {
 
   /**
    * Sets the limit. All limited topics share one rate, which ends with the limit of the last one.
+   * It stays if the user cannot know that this is the last one.
    *
    * @param bytesPerSecond of each broker; 0 for no limit
    */
@@ -42,7 +45,10 @@ public final class CopyThrottle {
         ? alter(topics, bytesPerSecond, /* withRate= */ true)
         : cluster
             .state()
-            .thenCompose(state -> limitsOthers(state, topics))
+            .thenCompose(
+                state ->
+                    limitsOthers(state, topics)
+                        .thenCombine(mayHideTopics(state), Boolean::logicalOr))
             .thenCompose(others -> alter(topics, 0, !others));
   }
 
@@ -62,11 +68,25 @@ public final class CopyThrottle {
             ApiKeys.DESCRIBE_CONFIGS,
             new DescribeConfigsRequestData().setResources(others),
             DescribeConfigsResponseData.class)
+        .thenApply(response -> response.results().stream().anyMatch(CopyThrottle::mayBeLimited));
+  }
+
+  private static boolean mayBeLimited(DescribeConfigsResult topic) {
+    return topic.errorCode() == ErrorCode.NONE.code()
+        ? topic.configs().stream()
+            .anyMatch(replicas -> replicas.value() != null && !replicas.value().isEmpty())
+        : topic.errorCode() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code();
+  }
+
+  /** Log directories also show the topics that the user may not describe. */
+  private CompletionStage<Boolean> mayHideTopics(ClusterState state) {
+    return cluster
+        .logDirectories(state)
         .thenApply(
-            response ->
-                response.results().stream()
-                    .flatMap(topic -> topic.configs().stream())
-                    .anyMatch(replicas -> replicas.value() != null && !replicas.value().isEmpty()));
+            disks ->
+                !disks.missing().isEmpty()
+                    || state.brokers().keySet().stream()
+                        .anyMatch(broker -> disks.hasOtherTopics(broker, state)));
   }
 
   private CompletionStage<Void> alter(

@@ -105,7 +105,7 @@ class ConsoleRightsTest {
     return metrics;
   }
 
-  /** Both topics have ten records, of which the group has read all. */
+  /** Both topics have ten records, of which the groups have read all. */
   private static CompletionStage<ApiMessage> respond(ApiKeys api) {
     ApiMessage response =
         switch (api) {
@@ -142,20 +142,7 @@ class ConsoleRightsTest {
           case OFFSET_FETCH ->
               new OffsetFetchResponseData()
                   .setGroups(
-                      List.of(
-                          new OffsetFetchResponseGroup()
-                              .setGroupId(GROUP)
-                              .setTopics(
-                                  topics()
-                                      .map(
-                                          name ->
-                                              new OffsetFetchResponseTopics()
-                                                  .setName(name)
-                                                  .setPartitions(
-                                                      List.of(
-                                                          new OffsetFetchResponsePartitions()
-                                                              .setCommittedOffset(10))))
-                                      .toList())));
+                      List.of(offsets(GROUP, topics()), offsets(SECRET_GROUP, Stream.of(OPEN))));
           case LIST_OFFSETS ->
               new ListOffsetsResponseData()
                   .setTopics(
@@ -175,6 +162,21 @@ class ConsoleRightsTest {
           default -> throw new IllegalArgumentException("not expected: " + api);
         };
     return CompletableFuture.completedFuture(response);
+  }
+
+  private static OffsetFetchResponseGroup offsets(String group, Stream<String> topics) {
+    return new OffsetFetchResponseGroup()
+        .setGroupId(group)
+        .setTopics(
+            topics
+                .map(
+                    name ->
+                        new OffsetFetchResponseTopics()
+                            .setName(name)
+                            .setPartitions(
+                                List.of(
+                                    new OffsetFetchResponsePartitions().setCommittedOffset(10))))
+                .toList());
   }
 
   private static Stream<String> topics() {
@@ -250,6 +252,26 @@ class ConsoleRightsTest {
     JsonNode group = new ObjectMapper().readTree(((HttpReply.Document) reply).body().array());
     assertThat(group.get("partitions")).hasSize(1);
     assertThat(group.get("partitions").get(0).get("topic").asText()).isEqualTo(OPEN);
+  }
+
+  @Test
+  void aTopicDoesNotShowWhetherAHiddenGroupReadsIt() throws IOException {
+    allowed.add(SECRET);
+    assertThat(missingReaders(OPEN)).isNotEmpty().isEqualTo(missingReaders(SECRET));
+
+    // All groups, but one is denied.
+    allowed.add("*");
+    assertThat(missingReaders(OPEN)).isNotEmpty().isEqualTo(missingReaders(SECRET));
+
+    allowed.add(SECRET_GROUP);
+    assertThat(missingReaders(OPEN)).isEmpty();
+
+    allowed.remove("*");
+    assertThat(missingReaders(OPEN)).as("nor whether there is a hidden group").isNotEmpty();
+  }
+
+  private JsonNode missingReaders(String topic) throws IOException {
+    return new ObjectMapper().readTree(shown("/api/topics/" + topic, false)).path("missing");
   }
 
   @Test

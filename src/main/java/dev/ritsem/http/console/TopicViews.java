@@ -207,22 +207,20 @@ final class TopicViews {
                                       .get(new TopicPartition(topic.name(), one.index()))))
                       .toList(),
                   readers(topic.name(), VisibleParts.of(call, lags)),
-                  missingReaders(call, topic.name(), lags));
+                  missingReaders(call, lags));
             });
   }
 
-  /** Why the user may not know all groups that read a topic. */
-  private static List<String> missingReaders(HttpCall call, String topic, GroupLags lags) {
+  /** Why the user may not know all groups that read a topic, whatever the hidden ones read. */
+  private static List<String> missingReaders(HttpCall call, GroupLags lags) {
     List<String> missing = new ArrayList<>(lags.missing());
-    if (lags.groups().stream().anyMatch(one -> one.partitions().isEmpty() && one.lag() == null)) {
+    if (lags.groups().stream()
+        .filter(one -> VisibleParts.mayDescribe(call, one))
+        .anyMatch(one -> one.partitions().isEmpty() && one.lag() == null)) {
       missing.add("coordinators that have not sent their offsets");
     }
-    if (lags.groups().stream()
-        .anyMatch(
-            one ->
-                !VisibleParts.mayDescribe(call, one)
-                    && one.partitions().stream().anyMatch(read -> read.topic().equals(topic)))) {
-      missing.add("other users, which you may not see");
+    if (!VisibleParts.seesAllGroups(call, lags)) {
+      missing.add("other users, if there are any: that needs the right Describe on all groups");
     }
     return missing;
   }

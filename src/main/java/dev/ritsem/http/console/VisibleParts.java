@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** The part of what was read that the user of a call may see. */
@@ -40,6 +41,14 @@ final class VisibleParts {
 
   static boolean mayDescribe(HttpCall call, GroupLag group) {
     return call.access().allowsQuietly(AclOperation.DESCRIBE, ResourceType.GROUP, group.group());
+  }
+
+  /** False without the right on all groups, so that it does not show whether others exist. */
+  static boolean seesAllGroups(HttpCall call, GroupLags all) {
+    return call.access()
+            .allowsQuietly(
+                AclOperation.DESCRIBE, ResourceType.GROUP, ResourcePattern.WILDCARD_RESOURCE)
+        && all.groups().stream().allMatch(group -> mayDescribe(call, group));
   }
 
   /** A group with the topics that the user may see; nothing if it may not see the group. */

@@ -364,6 +364,17 @@ class InsightToolsTest {
   }
 
   @Test
+  void aMoveThatIsRefusedSetsNoThrottle() {
+    ToolRun refused = at(servers, "move orders --to 9 --throttle 1000");
+
+    assertThat(refused.err()).contains("node 9 does not run");
+    assertThat(refused.out()).isEmpty();
+    assertThat(at(servers, "configs --describe --topic orders").out())
+        .contains("orders")
+        .doesNotContain("throttled");
+  }
+
+  @Test
   void anUncleanElectionNeedsConsent() {
     assertThat(client("elect", "--unclean", "--accept-data-loss").exitCode())
         .isEqualTo(ExitCode.USAGE);
@@ -392,7 +403,7 @@ class InsightToolsTest {
 
   @Test
   @RitsemTest(nodes = 3)
-  void aDrainedNodeDoesNotStopAReassignment(RitsemCluster cluster) throws Exception {
+  void neitherADrainNorAnotherMoveChangesAReassignment(RitsemCluster cluster) throws Exception {
     TopicPartition partition = new TopicPartition("moving", 0);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
       admin.createTopics(List.of(new NewTopic("moving", Map.of(0, List.of(1, 2))))).all().get();
@@ -404,7 +415,9 @@ class InsightToolsTest {
           .get();
 
       ToolRun.of("drain", "1", "--bootstrap-server", cluster.bootstrapServers());
+      ToolRun move = at(cluster.bootstrapServers(), "move moving --to 2,1");
 
+      assertThat(move.err()).contains("moving-0 moves already", "move moving --cancel");
       assertThat(admin.listPartitionReassignments().reassignments().get().get(partition))
           .extracting(PartitionReassignment::removingReplicas)
           .isEqualTo(List.of(2));

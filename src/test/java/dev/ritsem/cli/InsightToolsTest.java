@@ -10,6 +10,7 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.insight.schema.TestRegistry;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.BootstrapServers;
+import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import java.io.InputStream;
@@ -456,6 +457,21 @@ class InsightToolsTest {
       assertThat(text(zip, "health.json")).contains("HEALTHY");
       assertThat(text(zip, "settings-1.json")).contains("log.retention");
       assertThat(text(zip, "groups.json")).contains("billing");
+    }
+  }
+
+  @Test
+  void aBundleIsWrittenWithoutAClusterButNotAfterAUsageError() throws Exception {
+    Path file = Files.writeString(data.resolve("earlier.zip"), "earlier");
+    String bundle = "debug bundle --file %s --data %s".formatted(file, data.resolve("none"));
+
+    assertThat(at("localhost:port", bundle).exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(file).hasBinaryContent("earlier".getBytes(UTF_8));
+
+    assertThat(at("localhost:" + FreePorts.next(), bundle).exitCode())
+        .isEqualTo(ExitCode.UNREACHABLE);
+    try (ZipFile zip = new ZipFile(file.toFile())) {
+      assertThat(text(zip, "state.json")).contains("no broker at");
     }
   }
 

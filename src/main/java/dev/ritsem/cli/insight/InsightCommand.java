@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.cli.tool.ConnectionOptions;
+import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import java.io.UncheckedIOException;
@@ -33,7 +34,7 @@ abstract class InsightCommand extends RitsemCommand {
       description = "Output format (default: table).")
   private Output output = Output.TABLE;
 
-  /** Runs the command; returns one of {@link dev.ritsem.cli.tool.ExitCode}. */
+  /** Runs the command; returns one of {@link ExitCode}. */
   abstract int run(ToolCluster cluster);
 
   @Override
@@ -42,6 +43,9 @@ abstract class InsightCommand extends RitsemCommand {
     try {
       opened = ToolCluster.open(connection);
     } catch (ToolException e) {
+      if (e.exitCode() != ExitCode.UNREACHABLE) {
+        throw e;
+      }
       return runWithoutCluster(e);
     }
     try (ToolCluster cluster = opened) {

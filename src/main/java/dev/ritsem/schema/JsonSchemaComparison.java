@@ -51,6 +51,9 @@ final class JsonSchemaComparison {
   /** By the alternatives of a union, the schema without them. */
   private final IdentityHashMap<JsonNode, JsonNode> withoutUnion = new IdentityHashMap<>();
 
+  /** By a copy that lacks a keyword, the schema of the writer that it was made from. */
+  private final IdentityHashMap<JsonNode, JsonNode> originals = new IdentityHashMap<>();
+
   private int steps;
   private int depth;
 
@@ -247,10 +250,31 @@ final class JsonSchemaComparison {
     return isAccepted;
   }
 
-  private static JsonNode without(JsonNode schema, String keyword) {
+  private JsonNode without(JsonNode schema, String keyword) {
     ObjectNode copy = ((ObjectNode) schema).objectNode();
     copy.setAll((ObjectNode) schema);
+    originals.put(copy, whole(schema));
     return copy.without(keyword);
+  }
+
+  /** A part of the writer's schema with the keywords that the comparison has taken out. */
+  JsonNode whole(JsonNode part) {
+    return originals.getOrDefault(part, part);
+  }
+
+  /** Schemas of the writer with all others that may apply to the same value. */
+  List<JsonNode> ofWriter(List<JsonNode> schemas) {
+    return JsonSchemaParts.inPlace(writer, schemas, alternative -> true, this::step);
+  }
+
+  /** The same for the reader, with the alternatives that accept all values of the writer. */
+  List<JsonNode> ofReader(JsonNode now, List<JsonNode> before, ValuePlace place) {
+    int found = problems.count();
+    List<JsonNode> schemas =
+        JsonSchemaParts.inPlace(
+            reader, List.of(now), alternative -> accepts(alternative, before, place), this::step);
+    problems.keep(found);
+    return schemas;
   }
 
   /** For several types that have become alternatives of one type each. */

@@ -11,17 +11,7 @@ import java.util.stream.Stream;
 
 /** Compares what schemas say about the properties of objects. */
 final class JsonSchemaObjectComparison {
-  /** Keywords that evaluate properties, besides {@code properties}. */
-  private static final List<String> EVALUATING =
-      List.of(
-          "$ref",
-          "additionalProperties",
-          "allOf",
-          "anyOf",
-          "dependentSchemas",
-          "if",
-          "oneOf",
-          "patternProperties");
+  private static final String UNEVALUATED = "unevaluatedProperties";
 
   private final JsonSchemaComparison comparison;
   private final Problems problems;
@@ -45,7 +35,7 @@ final class JsonSchemaObjectComparison {
       isAccepted &= property(name, now, before, place.inside(name));
     }
     isAccepted &= others(now, before, place.inside("*"));
-    for (String keyword : List.of("propertyNames", "unevaluatedProperties")) {
+    for (String keyword : List.of("propertyNames", UNEVALUATED)) {
       if (now.has(keyword)
           && before.stream()
               .noneMatch(schema -> comparison.areSame(now.get(keyword), schema.get(keyword)))) {
@@ -59,30 +49,49 @@ final class JsonSchemaObjectComparison {
   }
 
   /**
-   * A property that is removed falls to {@code unevaluatedProperties}. Not judged if another
-   * keyword may have taken it.
+   * A property that is removed, also from a composed schema, falls to {@code
+   * unevaluatedProperties}.
    */
   private boolean keepsEvaluated(JsonNode now, List<JsonNode> before, ValuePlace place) {
-    JsonNode rest = now.path("unevaluatedProperties");
-    if (rest.isMissingNode()
-        || rest.booleanValue()
-        || isLenient
-        || EVALUATING.stream().anyMatch(now::has)) {
+    JsonNode rest = now.path(UNEVALUATED);
+    if (rest.isMissingNode() || rest.booleanValue() || isLenient) {
       return true;
     }
-    boolean isAccepted = true;
-    for (JsonNode schema :
-        before.stream().filter(one -> one.has("unevaluatedProperties")).toList()) {
+    List<JsonNode> closed =
+        before.stream().filter(one -> one.has(UNEVALUATED)).map(comparison::whole).toList();
+    Set<String> names = names(comparison.ofWriter(closed));
+    // The comparison may be about one of the writer's alternatives only.
+    names.retainAll(names(comparison.ofWriter(before)));
+    for (JsonNode schema : comparison.ofReader(now, before, place)) {
+      if (schema.has("additionalProperties") || (schema.has(UNEVALUATED) && !schema.equals(now))) {
+        return true;
+      }
+      names.removeIf(name -> evaluates(schema, name));
+    }
+    for (String name : names) {
+      problems.add(
+          place.inside(name)
+              + ": the property was removed, and unevaluatedProperties applies to it");
+    }
+    return names.isEmpty();
+  }
+
+  private Set<String> names(List<JsonNode> schemas) {
+    Set<String> names = new LinkedHashSet<>();
+    for (JsonNode schema : schemas) {
       for (Map.Entry<String, JsonNode> property : schema.path("properties").properties()) {
-        if (!now.path("properties").has(property.getKey())) {
-          problems.add(
-              place.inside(property.getKey())
-                  + ": the property was removed, and unevaluatedProperties applies to it");
-          isAccepted = false;
-        }
+        comparison.step();
+        names.add(property.getKey());
       }
     }
-    return isAccepted;
+    return names;
+  }
+
+  private boolean evaluates(JsonNode schema, String name) {
+    comparison.step();
+    return schema.path("properties").has(name)
+        || schema.path("patternProperties").properties().stream()
+            .anyMatch(pattern -> patterns.matches(pattern.getKey(), name));
   }
 
   /** Readers fill in a property that is missing, if it has a default. */

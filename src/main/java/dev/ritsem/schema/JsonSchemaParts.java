@@ -2,13 +2,55 @@ package dev.ritsem.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Finds the schemas that a schema has for the members of an object or array. */
+/** Finds the schemas that a schema has for a value, or for the members of an object or array. */
 final class JsonSchemaParts {
   private JsonSchemaParts() {}
+
+  /**
+   * Some schemas with those that they apply to the same value, the in-place applicators of the
+   * specification.
+   *
+   * @param applies chooses among the alternatives of {@code anyOf} and {@code oneOf}
+   * @param step counts the work
+   */
+  static List<JsonNode> inPlace(
+      LinkedJsonSchema linked, List<JsonNode> schemas, Predicate<JsonNode> applies, Runnable step) {
+    Set<JsonNode> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    List<JsonNode> found = new ArrayList<>();
+    Deque<JsonNode> open = new ArrayDeque<>(schemas);
+    while (!open.isEmpty()) {
+      step.run();
+      JsonNode schema = open.remove();
+      if (!schema.isObject() || !seen.add(schema)) {
+        continue;
+      }
+      found.add(schema);
+      Stream.ofNullable(linked.target(schema)).forEach(open::add);
+      Stream.of("if", "then", "else").filter(schema::has).map(schema::get).forEach(open::add);
+      Stream.of("allOf", "dependentSchemas")
+          .map(schema::path)
+          .forEach(all -> all.forEach(open::add));
+      for (String union : List.of("anyOf", "oneOf")) {
+        for (JsonNode alternative : schema.path(union)) {
+          if (applies.test(alternative)) {
+            open.add(alternative);
+          }
+        }
+      }
+    }
+    return found;
+  }
 
   /** The schema of the item at a position. */
   static JsonNode item(JsonNode schema, int position) {

@@ -91,6 +91,18 @@ class JsonSchemaComparisonTest {
           'required':['x'],'oneOf':[{'anyOf':[{'required':['a']},{'required':['b']}]},{'required':['z']}] | 'oneOf':[{'anyOf':[{'required':['a']},{'required':['b']}]},{'required':['z']}] |
           'anyOf':[{'required':['a']},{'required':['b']}] | 'oneOf':[{'required':['a']},{'required':['b']}] | #: anyOf became oneOf
           'properties':{'a':{}},'unevaluatedProperties':false | 'unevaluatedProperties':false | #/a: the property was removed, and unevaluatedProperties applies to it
+          'allOf':[{'properties':{'a':{}}}],'unevaluatedProperties':false | 'allOf':[{}],'unevaluatedProperties':false | #/a: the property was removed, and unevaluatedProperties
+          'allOf':[{'properties':{'a':{}}}],'unevaluatedProperties':false | 'unevaluatedProperties':false | #/a: the property was removed, and unevaluatedProperties
+          'properties':{'a':{}},'unevaluatedProperties':false | 'allOf':[{'properties':{'a':{}}}],'unevaluatedProperties':false |
+          'properties':{'a':{}},'unevaluatedProperties':false | 'allOf':[{'patternProperties':{'^a':{}}}],'unevaluatedProperties':false |
+          'properties':{'a':{}},'unevaluatedProperties':false | 'allOf':[{'additionalProperties':true}],'unevaluatedProperties':false |
+          'allOf':[{'$ref':'#/$defs/b'}],'$defs':{'b':{'properties':{'a':{}}}},'unevaluatedProperties':false | 'allOf':[{'$ref':'#/$defs/b'}],'$defs':{'b':{}},'unevaluatedProperties':false | #/a: the property was removed, and unevaluatedProperties
+          'allOf':[{'unevaluatedProperties':{'type':'string'}},{'properties':{'b':{}}}] | 'allOf':[{'unevaluatedProperties':{'type':'string'}}] |
+          'anyOf':[{'properties':{'a':{}}},{'properties':{'b':{}}}],'unevaluatedProperties':false | 'anyOf':[{'properties':{'a':{}}}],'unevaluatedProperties':false | #/b: the property was removed, and unevaluatedProperties
+          'oneOf':[{'required':['a'],'properties':{'a':{}}},{'required':['b'],'properties':{'b':{}}}],'unevaluatedProperties':false | 'oneOf':[{'required':['a'],'properties':{'a':{}}},{'required':['b'],'properties':{'b':{},'c':{}}}],'unevaluatedProperties':false |
+          'oneOf':[{'required':['a'],'properties':{'a':{},'c':{}}},{'required':['b'],'properties':{'b':{},'c':{}}}],'unevaluatedProperties':false | 'oneOf':[{'required':['a'],'properties':{'a':{}}},{'required':['b'],'properties':{'b':{},'c':{}}}],'unevaluatedProperties':false | #/c: the property was removed, and unevaluatedProperties
+          'if':{'required':['a']},'then':{'properties':{'a':{}}},'minProperties':1,'unevaluatedProperties':false | 'if':{'required':['a']},'then':{'properties':{'a':{}}},'unevaluatedProperties':false |
+          'if':{'required':['a']},'then':{'properties':{'a':{}}},'unevaluatedProperties':false | 'unevaluatedProperties':false | #/a: the property was removed, and unevaluatedProperties
           'properties':{'id':{'type':'string'}} | 'properties':{'id':{'type':'integer'}} | #/id: values of type string are no longer allowed
           'required':['a'] | 'required':['a','b'] | #/b: the property is now required, and has no default
           'properties':{'a':{'default':1}} | 'required':['a'],'properties':{'a':{'default':1}} |

@@ -261,7 +261,7 @@ final class ClassicMembers {
 
   private ConsumerGroupMemberMetadata mergedMetadata(
       JoinGroup join, String memberId, ConsumerProtocol.Subscription subscription) {
-    Member before = core.state().find(memberId);
+    Member before = core.predecessor(memberId, join.instanceId());
     String oldRack = before == null ? null : before.requireMetadata().rackId();
     return new ConsumerGroupMemberMetadata(
         core.groupId(),

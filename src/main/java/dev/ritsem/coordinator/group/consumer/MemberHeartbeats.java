@@ -58,7 +58,8 @@ final class MemberHeartbeats {
     } else {
       checkMember(heartbeat);
     }
-    core.checkRoom(mergedMetadata(heartbeat, memberId, core.state().find(memberId)));
+    core.checkRoom(
+        mergedMetadata(heartbeat, memberId, core.predecessor(memberId, heartbeat.instanceId())));
     PatternMatch match = heartbeat.match();
     WireException invalid = match == null ? null : match.refusal();
     if (invalid != null) {

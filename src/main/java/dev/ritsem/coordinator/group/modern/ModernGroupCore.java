@@ -126,13 +126,17 @@ public abstract class ModernGroupCore<M extends ModernMember, S extends ModernGr
     }
   }
 
+  /**
+   * The member whose data a request builds on: a static member takes over those of its instance.
+   */
+  public @Nullable M predecessor(String memberId, @Nullable String instanceId) {
+    M holder = instanceId == null ? null : state.findInstance(instanceId);
+    return holder != null ? holder : state.find(memberId);
+  }
+
   /** Checks whether the group has room for the data of a member, in place of what it had before. */
   public void checkRoom(MemberMetadata next) {
-    String instanceId = next.instanceId();
-    M before = state.find(next.memberId());
-    if (before == null && instanceId != null) {
-      before = state.findInstance(instanceId);
-    }
+    M before = predecessor(next.memberId(), next.instanceId());
     if (before != null && next.equals(before.metadata())) {
       return;
     }

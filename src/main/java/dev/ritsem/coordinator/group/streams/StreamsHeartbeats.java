@@ -58,7 +58,7 @@ final class StreamsHeartbeats {
       checkMember(heartbeat);
     }
     String memberId = heartbeat.memberId();
-    StreamsMember known = core.state().find(memberId);
+    StreamsMember known = core.predecessor(memberId, heartbeat.instanceId());
     core.checkRoom(metadata(heartbeat, known == null ? null : known.requireMetadata()));
     if (heartbeat.joins()) {
       takeOverInstance(heartbeat, output);

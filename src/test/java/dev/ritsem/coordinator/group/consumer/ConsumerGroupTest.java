@@ -8,7 +8,9 @@ import dev.ritsem.coordinator.Answer;
 import dev.ritsem.coordinator.group.classic.ReleaseHeartbeat;
 import dev.ritsem.coordinator.group.consumer.ConsumerGroupDriver.Heartbeat;
 import dev.ritsem.coordinator.group.modern.HeartbeatIntervals;
+import dev.ritsem.coordinator.group.modern.ModernGroupCore;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
+import dev.ritsem.coordinator.group.record.MemberMetadata;
 import dev.ritsem.coordinator.group.type.MemberDisconnected;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
@@ -307,6 +309,32 @@ class ConsumerGroupTest {
 
     group.join("member-3", "one");
     group.join("late", topics);
+  }
+
+  @Test
+  void whatARestartedStaticMemberInheritsCountsForTheLimit() {
+    group.tell(Heartbeat.join("a", "t".repeat(1_000)).as("instance")).response();
+    for (int i = 0; room() > 2_000; i++) {
+      group.join("member-" + i, namesOf(Math.min(10_000_000, room() - 1_500)));
+    }
+    group.tell(Heartbeat.of("a", -2).as("instance")).response();
+
+    // Without names, it has those of its predecessor.
+    Heartbeat again = Heartbeat.join("a2").as("instance");
+    refused(again.subscribing(null, "p".repeat(900)), ErrorCode.GROUP_MAX_SIZE_REACHED);
+    group.tell(again.subscribing(null, "p")).response();
+  }
+
+  private int room() {
+    return Math.toIntExact(
+        ModernGroupCore.HEAP_BYTES_MAX - group.describe().group().all().heapBytes());
+  }
+
+  /** Topic names that need about so many bytes, and no more. */
+  private static String[] namesOf(int bytes) {
+    int count = bytes / 30_000 + 1;
+    String rest = "t".repeat(bytes / count - MemberMetadata.TEXT_BYTES - 3);
+    return IntStream.range(100, 100 + count).mapToObj(i -> i + rest).toArray(String[]::new);
   }
 
   @Test

@@ -28,10 +28,10 @@ public final class EffectiveSettings implements Supplier<Settings> {
   private final DynamicBrokerSettings dynamic;
   private final ImagePublisher images;
   private final BrokerId self;
-  private volatile Known known;
+  private final Cache published;
 
-  /** The last result of {@link #in}. */
-  private volatile Known decided;
+  /** Apart from the other one: the controller decides on images that are not published yet. */
+  private final Cache decided;
 
   /** Names of settings without effect that the log has named. */
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
@@ -39,36 +39,40 @@ public final class EffectiveSettings implements Supplier<Settings> {
   /** The settings that follow from these configs. */
   private record Known(BrokerConfigsImage configs, Settings settings) {}
 
+  /** The settings for the configs that were last used. */
+  private final class Cache {
+    private volatile Known known = new Known(BrokerConfigsImage.PART.empty(), atStart);
+
+    Settings of(BrokerConfigsImage configs) {
+      Known last = known;
+      return last.configs().equals(configs) ? last.settings() : renew(configs);
+    }
+
+    Settings renew(BrokerConfigsImage configs) {
+      Settings settings = with(configs);
+      known = new Known(configs, settings);
+      return settings;
+    }
+  }
+
   public EffectiveSettings(
       Settings atStart, DynamicBrokerSettings dynamic, ImagePublisher images, BrokerId self) {
     this.atStart = atStart;
     this.dynamic = dynamic;
     this.images = images;
     this.self = self;
-    this.known = new Known(BrokerConfigsImage.PART.empty(), atStart);
-    this.decided = known;
+    this.published = new Cache();
+    this.decided = new Cache();
   }
 
   @Override
   public Settings get() {
-    BrokerConfigsImage configs = configs();
-    Known last = known;
-    if (!last.configs().equals(configs)) {
-      last = new Known(configs, with(configs));
-      known = last;
-    }
-    return last.settings();
+    return published.of(configs());
   }
 
   /** The settings that follow from an image, which need not be published yet. */
   public Settings in(ClusterImage image) {
-    BrokerConfigsImage configs = BrokerConfigsImage.of(image);
-    Known last = decided;
-    if (!last.configs().equals(configs)) {
-      last = new Known(configs, with(configs));
-      decided = last;
-    }
-    return last.settings();
+    return decided.of(BrokerConfigsImage.of(image));
   }
 
   /** The settings of the broker's start. */
@@ -84,8 +88,7 @@ public final class EffectiveSettings implements Supplier<Settings> {
   /** Lets the metadata override settings that only plug-ins know. */
   public void addForPlugins(Collection<String> names) {
     dynamic.addForPlugins(names);
-    BrokerConfigsImage configs = configs();
-    known = new Known(configs, with(configs));
+    published.renew(configs());
   }
 
   /**

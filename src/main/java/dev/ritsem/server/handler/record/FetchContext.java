@@ -31,8 +31,11 @@ record FetchContext(
   private static final int FULL_WITHOUT_SESSION = -1;
   private static final int FULL = 0;
 
-  /** In one session. A client needs no right to name them, so their memory must not stay. */
-  private static final int UNKNOWN_PARTITIONS_MAX = 100;
+  /**
+   * Unknown or forbidden ones in one session. A client needs no right to name them, so their memory
+   * must not stay.
+   */
+  private static final int INACCESSIBLE_PARTITIONS_MAX = 100;
 
   private static final short FIRST_VERSION_WITH_SESSIONS = 7;
   private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
@@ -97,7 +100,7 @@ record FetchContext(
    */
   FetchResponseData throttled(int throttleMs, List<PartitionData> parts) {
     FetchResponseData response = new FetchResponseData().setThrottleTimeMs(throttleMs);
-    if (session != null && incremental && !hasTooManyUnknown(parts)) {
+    if (session != null && incremental && !hasTooManyInaccessible(parts)) {
       response.setSessionId(session.id());
     } else if (session != null) {
       sessions.remove(session.id());
@@ -136,7 +139,7 @@ record FetchContext(
       }
       topic.partitions().add(part);
     }
-    if (session != null && hasTooManyUnknown(parts)) {
+    if (session != null && hasTooManyInaccessible(parts)) {
       sessions.remove(session.id());
     } else if (session != null) {
       response.setSessionId(session.id());
@@ -145,13 +148,13 @@ record FetchContext(
     return response;
   }
 
-  private static boolean hasTooManyUnknown(List<PartitionData> parts) {
-    return parts.size() > UNKNOWN_PARTITIONS_MAX
-        && parts.stream().filter(part -> isUnknown(part.errorCode())).count()
-            > UNKNOWN_PARTITIONS_MAX;
+  private static boolean hasTooManyInaccessible(List<PartitionData> parts) {
+    return parts.size() > INACCESSIBLE_PARTITIONS_MAX
+        && parts.stream().filter(part -> isUnknownOrForbidden(part.errorCode())).count()
+            > INACCESSIBLE_PARTITIONS_MAX;
   }
 
-  private static boolean isUnknown(short error) {
+  private static boolean isUnknownOrForbidden(short error) {
     return error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()
         || error == ErrorCode.UNKNOWN_TOPIC_ID.code()
         || error == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code();

@@ -129,7 +129,6 @@ public record GroupLag(
             null,
             shown,
             heldBy == null || visible.test(heldBy.topic()) ? heldBy : null,
-
             // The reason of the whole group may name hidden topics.
             sum(shown) == null
                 ? "some of its partitions cannot be read now"

@@ -334,6 +334,10 @@ final class HttpConsumer {
                             "the consumer does not have all these partitions");
                       }
                       positions.putAll(offsets);
+                      // The client may go back because a response was lost.
+                      received.replaceAll(
+                          (partition, next) ->
+                              Math.min(next, offsets.getOrDefault(partition, next)));
                       return true;
                     }));
   }

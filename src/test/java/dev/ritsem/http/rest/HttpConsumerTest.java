@@ -106,6 +106,16 @@ class HttpConsumerTest {
     assertThat(read()).containsExactly(1 - first.get(0));
   }
 
+  @Test
+  void aLostResponseIsNotCommittedAfterThePositionsWereSetBack() throws IOException {
+    assertThat(read()).hasSize(2);
+    join(consumer.seek(Map.of(PARTITIONS.get(0), 0L)));
+
+    assertThat(read()).containsExactly(0);
+
+    assertThat(committed).isEqualTo(Map.of(0, 0L, 1, 1L));
+  }
+
   /** The partition of each record in the next response. */
   private List<Integer> read() throws IOException {
     return new ObjectMapper()

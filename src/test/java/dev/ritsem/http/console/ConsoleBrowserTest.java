@@ -204,9 +204,26 @@ class ConsoleBrowserTest {
     browser.awaitText("120 records will be read again.");
     browser.awaitText("--group 'bill'\\''s' --all-topics --to-earliest --execute");
     browser.screenshot(SCREENSHOTS.resolve("reset.png"));
+
+    // The plan for another choice does not arrive, and the earlier one must not be used for it.
+    browser.evaluate(
+        "{ const send = fetch; window.fetch = (url, options) => url.includes('to=latest') ? new Promise(() => {}) : send(url, options); }");
+    chooseTarget("latest");
+    assertThat(browser.evaluate("document.querySelector('dialog[open] .primary').disabled"))
+        .isEqualTo("true");
+    assertThat(browser.text()).doesNotContain("will be read again");
+
+    chooseTarget("earliest");
     browser.click("Reset 1 offset");
     browser.awaitText("bill's: 1 offset reset.");
     assertThat(browser.errors()).isEmpty();
+  }
+
+  private void chooseTarget(String target) {
+    browser.evaluate(
+        "{ const to = document.querySelector('dialog[open] select'); to.value = '%s'; to.dispatchEvent(new Event('change')); }"
+            .formatted(target));
+    browser.awaitText("--to-" + target);
   }
 
   @Test

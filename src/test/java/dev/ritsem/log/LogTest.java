@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.disk.BrokenLogException;
+import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
@@ -18,10 +19,13 @@ import dev.ritsem.testing.Seeds;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class LogTest extends LogFixture {
@@ -370,6 +374,42 @@ class LogTest extends LogFixture {
     assertThat(values(0)).containsExactly("value-0", "value-1", "value-2", "fits");
     killAndReopen();
     assertThat(values(0)).containsExactly("value-0", "value-1", "value-2", "fits");
+  }
+
+  @Test
+  void aRollThatCannotOpenItsFileHidesNoLaterRecords() {
+    log.close();
+    Disk failing = openingOnce(DIRECTORY.resolve("00000000000000000001.log"));
+    log = Log.open(failing, DIRECTORY, ID, config, clock, OpenState.UNKNOWN);
+    append("before");
+    assertThatThrownBy(log::roll).isInstanceOf(LogIoException.class);
+
+    append("after");
+    closeAndReopen();
+
+    assertThat(segmentCount()).isEqualTo(1);
+    assertThat(values(0)).containsExactly("before", "after");
+  }
+
+  /** The disk of a process that runs out of file descriptors after it has created a file. */
+  private Disk openingOnce(Path file) {
+    AtomicInteger opens = new AtomicInteger();
+    return (Disk)
+        Proxy.newProxyInstance(
+            Disk.class.getClassLoader(),
+            new Class<?>[] {Disk.class},
+            (self, method, arguments) -> {
+              if (method.getReturnType() == DiskFile.class
+                  && file.equals(arguments[0])
+                  && opens.getAndIncrement() > 0) {
+                throw new IOException("Too many open files");
+              }
+              try {
+                return method.invoke(disk, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
   }
 
   @Test

@@ -9,6 +9,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -98,8 +100,50 @@ class FrameConnectionTest {
     channel.finishAndReleaseAll();
   }
 
+  @Test
+  void aReceiverIsNotCalledInTheMiddleOfItsOwnFrame() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    RespondingReceiver receiver = new RespondingReceiver(channel);
+    receiver.connection.attach(channel, null);
+
+    channel.writeInbound(Unpooled.buffer().writeInt(1).writeByte(1));
+
+    assertThat(receiver.events).containsExactly("response begun", "response ended", "writable");
+    channel.finishAndReleaseAll();
+  }
+
   private static boolean isStalled(FrameConnection connection, ManualClock clock) {
     return connection.isStalled(TimeUnit.MILLISECONDS.toNanos(clock.nowMs()), STALL_MS);
+  }
+
+  /** Responds in two parts, of which the first is so large that it is flushed at once. */
+  private static final class RespondingReceiver implements FrameConnection.Receiver {
+    private static final int LARGE_BYTES = 300_000;
+
+    private final List<String> events = new ArrayList<>();
+    private final FrameConnection connection;
+
+    RespondingReceiver(EmbeddedChannel channel) {
+      connection = new FrameConnection(channel.eventLoop(), new ManualClock(1_000), 1_000, this);
+    }
+
+    @Override
+    public void onFrame(ByteBuf holder, int start, int length) {
+      events.add("response begun");
+      connection.sender().write(LARGE_BYTES, part -> part.put(new byte[LARGE_BYTES]));
+      connection.sender().write(Integer.BYTES, part -> part.putInt(0));
+      events.add("response ended");
+    }
+
+    @Override
+    public void onWritable() {
+      events.add("writable");
+    }
+
+    @Override
+    public void onClosed(String reason) {
+      // The test ends the connection.
+    }
   }
 
   private final class FailingReceiver implements FrameConnection.Receiver {

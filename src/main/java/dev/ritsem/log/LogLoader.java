@@ -86,7 +86,6 @@ final class LogLoader {
     removeStraySnapshots(files);
     ProducerStates producers = new ProducerStates(partition);
     new ProducerReplay(disk, directory, producers, segments, rebuiltFrom)
-        .trustingSnapshotsUpTo(state.cleanShutdown() ? logEndOffset : state.recoveryPoint())
         .upTo(logEndOffset, files.snapshots());
     forceTransactionsFrom(rebuiltFrom);
     transactionChecksums.noteUnknown(segments, rebuiltFrom);

@@ -5,8 +5,8 @@ import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
-import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.RecordBatch;
@@ -14,16 +14,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Set;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Restores the producers' state at the end of a log from the newest valid snapshot and the batches
  * after it. Damaged snapshots are removed.
+ *
+ * <p>Compaction may have removed the marker of a transaction that the snapshot has as open. It does
+ * so only after all batches of the transaction, and it never passes an open one. So a transaction
+ * without a batch has ended when the replay reaches an offset that compaction has removed.
  */
 final class ProducerReplay {
   private final Disk disk;
@@ -35,8 +35,11 @@ final class ProducerReplay {
 
   private final ProducerStates producers;
 
-  /** Snapshots up to this offset are those that the log has written for its present records. */
-  private long flushedUpTo = -1;
+  /** The offset after those that are replayed. */
+  private long nextOffset;
+
+  /** After that, each open transaction has a batch in the log, and so keeps its marker. */
+  private boolean hasPassedGap;
 
   /**
    * @param producers an empty state, to be filled
@@ -52,12 +55,6 @@ final class ProducerReplay {
     this.producers = producers;
     this.segments = segments;
     this.indexTransactionsFrom = indexTransactionsFrom;
-  }
-
-  /** Lets the snapshots up to an offset correct the replay of the segments before them. */
-  ProducerReplay trustingSnapshotsUpTo(long offset) {
-    flushedUpTo = offset;
-    return this;
   }
 
   /**
@@ -76,25 +73,18 @@ final class ProducerReplay {
     }
     if (from < logEndOffset) {
       replay(from);
+      reach(logEndOffset);
     }
   }
 
   private boolean restore(long offset) throws IOException {
-    Collection<ProducerState> written = read(offset);
-    if (written != null) {
-      written.forEach(producers::restore);
-    }
-    return written != null;
-  }
-
-  /** Null if the snapshot is missing, or was damaged. */
-  private @Nullable Collection<ProducerState> read(long offset) throws IOException {
     Path snapshot = snapshot(offset);
     try {
-      return ProducerSnapshotFile.read(disk, snapshot);
+      ProducerSnapshotFile.read(disk, snapshot).forEach(producers::restore);
+      return true;
     } catch (NoSuchFileException | CorruptFileException e) {
       disk.delete(snapshot);
-      return null;
+      return false;
     }
   }
 
@@ -103,61 +93,29 @@ final class ProducerReplay {
   }
 
   private void replay(long from) throws IOException {
-    for (int i = 0; i < segments.size(); i++) {
-      Segment segment = segments.get(i);
-      boolean endsBefore = i + 1 < segments.size() && segments.get(i + 1).baseOffset() <= from;
+    nextOffset = from;
+    for (Segment segment : segmentsFrom(from)) {
       if (segment.baseOffset() > from) {
-        endCompactedTransactions(segment.baseOffset());
+        reach(segment.baseOffset());
         // An existing snapshot may be incomplete, and earlier segments may be deleted later.
         ProducerSnapshotFile.write(disk, snapshot(segment.baseOffset()), producers.all());
       }
-      if (!endsBefore && segment.sizeInBytes() > 0) {
+      if (segment.sizeInBytes() > 0) {
         replay(segment, from);
       }
     }
   }
 
-  /**
-   * Compaction may have removed the marker of a transaction that an earlier snapshot has as open.
-   * Then only a later snapshot knows that it has ended.
-   */
-  private void endCompactedTransactions(long baseOffset) throws IOException {
-    Set<Long> open = firstOffsetsOfTransactions(producers.all());
-    if (open.isEmpty() || baseOffset > flushedUpTo) {
-      return;
-    }
-    Collection<ProducerState> written = read(baseOffset);
-    if (written != null && !firstOffsetsOfTransactions(written).containsAll(open)) {
-      producers.clear();
-      written.forEach(producers::restore);
-    }
-  }
-
-  private static Set<Long> firstOffsetsOfTransactions(Collection<ProducerState> states) {
-    return states.stream()
-        .filter(ProducerState::hasOpenTransaction)
-        .map(ProducerState::transactionFirstOffset)
-        .collect(Collectors.toSet());
-  }
-
   private void replay(Segment segment, long from) throws IOException {
     DiskFile file = segment.file().acquire();
     try {
-      int start =
-          from <= segment.baseOffset()
-              ? 0
-              : SegmentLookup.positionOf(segment, file, from, segment.sizeInBytes());
-      if (start == SegmentLookup.NOT_FOUND) {
-        return;
-      }
-      BatchScanner batches =
-          new BatchScanner(
-              file,
-              start,
-              segment.sizeInBytes(),
-              ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES));
+      BatchScanner batches = batchesFrom(segment, file, from);
       while (batches.next()) {
         RecordBatch batch = batches.batch();
+        // Kafka may keep the batch of a marker that it has removed.
+        boolean isRemoved = batch.isControl() && batch.isEmpty();
+        reach(isRemoved ? batch.nextOffset() : batch.baseOffset());
+        nextOffset = batch.nextOffset();
         if (batch.hasProducerId()) {
           EndTransactionMarker marker =
               batch.isControl() ? EndTransactionMarker.in(batches.wholeBatch()) : null;
@@ -170,5 +128,61 @@ final class ProducerReplay {
     } finally {
       segment.file().release();
     }
+  }
+
+  /** Ends the transactions without a batch if offsets are missing before this one. */
+  private void reach(long offset) throws IOException {
+    if (offset <= nextOffset || hasPassedGap) {
+      return;
+    }
+    hasPassedGap = true;
+    for (ProducerListing producer : producers.listing()) {
+      if (producer.transactionFirstOffset() >= 0 && !hasBatchBeforeGap(producer)) {
+        producers.forgetTransaction(producer.producerId());
+      }
+    }
+  }
+
+  /** Whether the log has a batch of a producer's open transaction before the next offset. */
+  private boolean hasBatchBeforeGap(ProducerListing producer) throws IOException {
+    long from = producer.transactionFirstOffset();
+    for (Segment segment : segmentsFrom(from)) {
+      if (segment.baseOffset() >= nextOffset || segment.sizeInBytes() == 0) {
+        continue;
+      }
+      DiskFile file = segment.file().acquire();
+      try {
+        BatchScanner batches = batchesFrom(segment, file, from);
+        while (batches.next() && batches.batch().baseOffset() < nextOffset) {
+          if (batches.batch().producerId() == producer.producerId()) {
+            return true;
+          }
+        }
+      } finally {
+        segment.file().release();
+      }
+    }
+    return false;
+  }
+
+  /** The segments without those that end at or before an offset. */
+  private List<Segment> segmentsFrom(long offset) {
+    int first = segments.size() - 1;
+    while (first > 0 && segments.get(first).baseOffset() > offset) {
+      first--;
+    }
+    return segments.subList(first, segments.size());
+  }
+
+  private static BatchScanner batchesFrom(Segment segment, DiskFile file, long offset)
+      throws IOException {
+    int end = segment.sizeInBytes();
+    int start =
+        offset <= segment.baseOffset() ? 0 : SegmentLookup.positionOf(segment, file, offset, end);
+    return new BatchScanner(
+        file,
+        start == SegmentLookup.NOT_FOUND ? end : start,
+        end,
+        ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES));
   }
 }

@@ -2,49 +2,151 @@ package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerState;
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.Compression;
+import dev.ritsem.record.ControlRecordType;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** A transaction begins at offset 0, and is open in the snapshot of the second segment. */
 class ProducerReplayTest extends LogFixture {
   private static final long PRODUCER = 7;
+  private static final long SECOND_BASE = 2;
+  private static final long THIRD_BASE = 5;
+  private static final CleanerLimits LIMITS = new CleanerLimits(1 << 20, 0.9, 4096, 1 << 20);
 
-  @Test
-  void aTransactionWhoseMarkerWasCompactedAwayIsNotOpenedAgain() throws IOException {
-    Path snapshot = LogFileNames.file(DIRECTORY, 1, LogFileNames.PRODUCER_SNAPSHOT);
-    beginTransaction();
-    byte[] withOpenTransaction = disk.content(snapshot);
-    log.truncateTo(0);
-    // As after the compaction: neither records nor marker of the transaction are left.
-    appendAndRoll();
-    appendAndRoll();
-    disk.put(snapshot, withOpenTransaction);
+  /** Two segments with such a value are not merged. */
+  private static final int LARGE_BYTES = 600;
 
-    killAndReopen();
-
-    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isFalse();
+  @BeforeEach
+  void beginTransaction() {
+    config = config.with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
+    log.reconfigure(config);
+    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, NOW_MS, 1), 0);
+    appendKeyed(LARGE_BYTES);
+    log.roll();
   }
 
   @Test
-  void aTransactionThatIsOpenStaysSo() {
-    beginTransaction();
-    appendAndRoll();
+  void aCompactedTransactionStaysEndedAfterACrashBeforeTheCheckpoint() {
+    abortAndCompact();
+
+    disk.killProcess();
+    log = open(new OpenState(false, SECOND_BASE + 1, 0, THIRD_BASE));
+
+    assertThat(log.view().lastStableOffset()).isEqualTo(THIRD_BASE);
+  }
+
+  @Test
+  void aCompactedTransactionStaysEndedAfterATruncation() {
+    abortAndCompact();
+
+    log.truncateTo(THIRD_BASE - 1);
+
+    assertThat(log.view().lastStableOffset()).isEqualTo(THIRD_BASE - 1);
+  }
+
+  @Test
+  void aCompactedTransactionStaysEndedIfTheLogEndsInTheGapOfItsMarker() {
+    abortAndCompact();
+
+    log.truncateTo(SECOND_BASE + 1);
+
+    assertThat(log.view().lastStableOffset()).isEqualTo(SECOND_BASE + 1);
+  }
+
+  @Test
+  void aCompactedTransactionIsEndedInASnapshotForTieredStorage() throws IOException {
+    abortAndCompact();
+    Path snapshot = LogFileNames.file(DIRECTORY, THIRD_BASE, LogFileNames.PRODUCER_SNAPSHOT);
+    disk.delete(snapshot);
+
+    assertThat(log.tiering().closedSegments(0)).hasSize(2);
+
+    assertThat(ProducerSnapshotFile.read(disk, snapshot))
+        .noneMatch(ProducerState::hasOpenTransaction);
+  }
+
+  @Test
+  void aCompactedTransactionStaysEndedIfRetentionHasDeletedItsSegment() {
+    abortAndCompact();
+    deleteFirstSegment();
+
+    log.truncateTo(THIRD_BASE - 1);
+
+    assertThat(log.view().lastStableOffset()).isEqualTo(THIRD_BASE - 1);
+  }
+
+  @Test
+  void anOpenTransactionStaysOpenAcrossAGapThatAFollowerHasCopied() {
+    log.appendAsFollower(TestBatches.placed(THIRD_BASE, 0, NOW_MS, "after a gap"));
 
     killAndReopen();
 
     assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
   }
 
-  private void beginTransaction() {
-    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, NOW_MS, 1), 0);
-    log.roll();
+  @Test
+  void anOpenTransactionStaysOpenIfRetentionHasDeletedItsSegment() {
+    appendKeyed(1);
     log.flush();
+    deleteFirstSegment();
+
+    killAndReopen();
+
+    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
   }
 
-  private void appendAndRoll() {
-    append("value");
+  private void abortAndCompact() {
+    ByteBuffer marker =
+        BatchBuilder.endTransaction(ControlRecordType.ABORT, 1, PRODUCER, (short) 0, NOW_MS);
+    log.appendAsLeader(TestBatches.validated(marker, NOW_MS), 0);
+    appendKeyed(LARGE_BYTES);
+    appendKeyed(1);
     log.roll();
     log.flush();
+    // One compaction each removes the batch, sets the marker's delete horizon, and removes it.
+    for (int i = 0; i < 3; i++) {
+      clock.advanceMs(Duration.ofDays(2).toMillis());
+      log.expireProducers();
+      compact();
+    }
+  }
+
+  private void compact() {
+    LogCompaction compaction =
+        log.cleaning().begin(log.cleaning().candidate(0), LIMITS, /* deletionsExpire= */ true);
+    for (LogWork.Step step = compaction.step();
+        step != LogWork.End.DONE;
+        step = compaction.step()) {
+      if (step instanceof LogWork.Commit commit) {
+        assertThat(commit.change().test(log)).isTrue();
+      }
+    }
+  }
+
+  private void deleteFirstSegment() {
+    log.deleteRecordsBefore(SECOND_BASE);
+    assertThat(log.applyRetention()).isOne();
+  }
+
+  /** Each record has a key of its own, so compaction keeps it. */
+  private void appendKeyed(int valueBytes) {
+    ByteBuffer key = StandardCharsets.UTF_8.encode("key-" + log.view().logEndOffset());
+    try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
+      builder.append(NOW_MS, key, ByteBuffer.allocate(valueBytes), List.of());
+      log.appendAsLeader(TestBatches.validated(builder.build(), NOW_MS), 0);
+    }
+    log.advanceHighWatermark(Long.MAX_VALUE);
   }
 }

@@ -68,7 +68,7 @@ public final class ProducerState {
   }
 
   /** First offset of the open transaction, or -1. */
-  public long transactionFirstOffset() {
+  long transactionFirstOffset() {
     return transactionFirstOffset;
   }
 
@@ -149,6 +149,11 @@ public final class ProducerState {
     moveToEpoch(markerEpoch);
     coordinatorEpoch = markerCoordinatorEpoch;
     lastTimestamp = timestamp;
+    transactionFirstOffset = NO_OFFSET;
+  }
+
+  /** Ends the open transaction without a marker. */
+  void forgetTransaction() {
     transactionFirstOffset = NO_OFFSET;
   }
 

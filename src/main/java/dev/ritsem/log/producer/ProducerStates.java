@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -216,6 +217,14 @@ public final class ProducerStates {
     long lastStableOffset =
         openTransactions.isEmpty() ? lastOffset + 1 : openTransactions.firstKey();
     return new AbortedTransaction(state.producerId(), firstOffset, lastOffset, lastStableOffset);
+  }
+
+  /** Ends a producer's open transaction whose batches and marker compaction has removed. */
+  public void forgetTransaction(long producerId) {
+    ProducerState state = Objects.requireNonNull(producers.get(producerId));
+    openTransactions.remove(state.transactionFirstOffset());
+    open.ended(producerId);
+    state.forgetTransaction();
   }
 
   /** Removes ended transactions whose marker is below the high watermark. */

@@ -26,6 +26,7 @@ import dev.ritsem.replication.ReplicaState.Assignment;
 import dev.ritsem.replication.ReplicaState.Follower;
 import dev.ritsem.replication.ReplicaState.Leader;
 import dev.ritsem.replication.journal.LocalJournal;
+import dev.ritsem.replication.journal.LocalSnapshots;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.LeaderReplica;
 import java.util.Optional;
@@ -168,12 +169,14 @@ public final class PartitionReplica
   }
 
   /**
-   * Frees what the journal has of deleted topics, whose ids are never given again.
+   * Frees the events and snapshots of deleted topics, whose ids are never given again.
    *
-   * @param exists called on the journal's thread
+   * @param exists called on the threads of the journal and the snapshot store
    */
   public static void dropDeletedTopics(ActorSystem<?> system, Predicate<TopicId> exists) {
-    LocalJournal.drop(system, JOURNAL, id -> topicOf(id).filter(exists.negate()).isPresent());
+    Predicate<String> isOver = id -> topicOf(id).filter(exists.negate()).isPresent();
+    LocalJournal.drop(system, JOURNAL, isOver);
+    LocalSnapshots.drop(system, SNAPSHOTS, isOver);
   }
 
   /** Empty for the ids of other actors. */

@@ -1,5 +1,10 @@
 package dev.ritsem.replication.journal;
 
+import akka.actor.ActorRef;
+import akka.actor.NoSerializationVerificationNeeded;
+import akka.actor.typed.ActorSystem;
+import akka.japi.pf.ReceiveBuilder;
+import akka.persistence.Persistence;
 import akka.persistence.SelectedSnapshot;
 import akka.persistence.SnapshotMetadata;
 import akka.persistence.SnapshotSelectionCriteria;
@@ -7,13 +12,17 @@ import akka.persistence.serialization.Snapshot;
 import akka.persistence.snapshot.japi.SnapshotStore;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import scala.PartialFunction;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
+import scala.runtime.BoxedUnit;
 
 /**
  * The Akka Persistence snapshot plugin of this node, with its files in {@link SnapshotFiles}. An
@@ -22,6 +31,9 @@ import scala.jdk.javaapi.FutureConverters;
 public final class LocalSnapshots extends SnapshotStore {
   private final OpenedFiles<SnapshotFiles> files;
   private final Serialization serialization;
+
+  /** From {@link #drop}. */
+  private record Drop(Predicate<String> isOver) implements NoSerializationVerificationNeeded {}
 
   public LocalSnapshots() {
     LocalJournalSetup setup = LocalJournalSetup.of(context().system());
@@ -34,6 +46,23 @@ public final class LocalSnapshots extends SnapshotStore {
     if (files.failure() != null) {
       log().error(files.failure(), "The snapshot store cannot be opened");
     }
+  }
+
+  /**
+   * Has a snapshot store delete the snapshots of persistence ids that are never used again.
+   *
+   * @param pluginId of a store of this class
+   * @param isOver called on the store's thread
+   */
+  public static void drop(ActorSystem<?> system, String pluginId, Predicate<String> isOver) {
+    Persistence.get(system)
+        .snapshotStoreFor(pluginId, ConfigFactory.empty())
+        .tell(new Drop(isOver), ActorRef.noSender());
+  }
+
+  @Override
+  public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
+    return ReceiveBuilder.create().match(Drop.class, this::onDrop).build().onMessage();
   }
 
   @Override
@@ -70,6 +99,14 @@ public final class LocalSnapshots extends SnapshotStore {
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
     return runVoid(() -> files.get().delete(matching(persistenceId, criteria)));
+  }
+
+  private void onDrop(Drop drop) {
+    try {
+      files.get().drop(drop.isOver());
+    } catch (IOException e) {
+      log().warning("Obsolete snapshots were not deleted; the next start tries again: {}", e);
+    }
   }
 
   /**

@@ -20,8 +20,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Snapshots, one file each: a record batch with one record, whose key is the persistence id and
@@ -47,6 +49,9 @@ final class SnapshotFiles {
 
   /** By the hash of the persistence id. */
   private final Map<String, List<Entry>> byHash = new HashMap<>();
+
+  /** The persistence ids that {@link #drop} has read from the files. */
+  private final Map<String, String> idsByHash = new HashMap<>();
 
   private SnapshotFiles(Disk disk, Path directory) {
     this.disk = disk;
@@ -119,16 +124,7 @@ final class SnapshotFiles {
    * @throws IOException if it cannot be read or is corrupt
    */
   byte[] read(Entry snapshot) throws IOException {
-    ByteBuffer bytes;
-    try (DiskFile file = disk.openForReading(snapshot.path())) {
-      bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-      file.read(bytes, 0);
-      bytes.flip();
-    }
-    if (!RecordBatch.fits(bytes, 0) || !RecordBatch.at(bytes, 0).hasValidCrc()) {
-      throw new IOException(snapshot.path() + " is corrupt");
-    }
-    LogRecord record = RecordIterator.toList(RecordBatch.at(bytes, 0)).get(0);
+    LogRecord record = recordIn(snapshot.path());
     ByteBuffer value = record.value();
     if (value == null
         || !StandardCharsets.UTF_8.encode(snapshot.persistenceId()).equals(record.key())) {
@@ -139,11 +135,54 @@ final class SnapshotFiles {
     return content;
   }
 
+  private LogRecord recordIn(Path path) throws IOException {
+    ByteBuffer bytes;
+    try (DiskFile file = disk.openForReading(path)) {
+      bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+      file.read(bytes, 0);
+      bytes.flip();
+    }
+    if (!RecordBatch.fits(bytes, 0) || !RecordBatch.at(bytes, 0).hasValidCrc()) {
+      throw new IOException(path + " is corrupt");
+    }
+    return RecordIterator.toList(RecordBatch.at(bytes, 0)).get(0);
+  }
+
   void delete(List<Entry> snapshots) throws IOException {
     remove(snapshots);
     for (Entry snapshot : snapshots) {
       disk.delete(snapshot.path());
     }
+  }
+
+  /**
+   * Deletes the snapshots of ids that are never used again. Those of an id stay if none of them can
+   * be read, because only the content names the id.
+   */
+  void drop(Predicate<String> isOver) throws IOException {
+    for (String hash : List.copyOf(byHash.keySet())) {
+      String persistenceId = idsByHash.computeIfAbsent(hash, this::readId);
+      if (persistenceId != null && isOver.test(persistenceId)) {
+        delete(list(persistenceId));
+        byHash.remove(hash);
+        idsByHash.remove(hash);
+      }
+    }
+  }
+
+  private @Nullable String readId(String hash) {
+    for (Entry snapshot : byHash.getOrDefault(hash, List.of())) {
+      try {
+        ByteBuffer key = recordIn(snapshot.path()).key();
+        String id = key == null ? "" : StandardCharsets.UTF_8.decode(key.duplicate()).toString();
+        if (hash(id).equals(hash)) {
+          return id;
+        }
+      } catch (IOException e) {
+        // Another snapshot may name the id. A load of this one reports the fault.
+      }
+    }
+    return null;
   }
 
   private void add(String hash, Entry entry) {

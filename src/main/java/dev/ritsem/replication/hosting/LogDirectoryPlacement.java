@@ -69,6 +69,11 @@ final class LogDirectoryPlacement {
     return directories.stream().allMatch(ReplicaDirectory::hasFailed);
   }
 
+  /** Whether files with the name of this replica do not have its topic id. */
+  boolean mayHoldOtherTopic(TopicIdPartition id) {
+    return directories.stream().anyMatch(one -> one.mayHoldOtherTopic(id));
+  }
+
   /** The directory of a replica, chosen now if it has none. */
   ReplicaDirectory place(TopicIdPartition id) {
     ReplicaDirectory known = placed.get(id);

@@ -42,6 +42,12 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   /** Partitions that the metadata do not have here were set aside. */
   private boolean tidied;
 
+  /** Whether an image had the registration of this start, so that no file is newer than it. */
+  private boolean isNewerThanFiles;
+
+  /** Replicas that start only then, because files of their name may belong to a newer topic. */
+  private final Set<TopicIdPartition> postponed = new HashSet<>();
+
   /** Whether the journal may have entries of deleted topics. */
   private boolean hasDeletions = true;
 
@@ -65,7 +71,12 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
 
   void follow(ClusterImage next) {
     image = next;
+    isNewerThanFiles |= isCurrentRegistration();
     changes.follow(image);
+    if (isNewerThanFiles) {
+      postponed.forEach(changes::repeat);
+      postponed.clear();
+    }
   }
 
   /** Version of the image whose roles the replicas get; 0 before the first one. */
@@ -161,9 +172,13 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
         || isClosing(id.topicPartition())) {
       return;
     }
+    HostedReplica running = replicas.find(id);
+    if (running == null && !isNewerThanFiles && parts.placement().mayHoldOtherTopic(id)) {
+      postponed.add(id);
+      return;
+    }
     // A replica that only starts has no role to end. Journaling that for all replicas would delay
     // the start of a cluster.
-    HostedReplica running = replicas.find(id);
     if (running == null && staysIdle(id, registration, config)) {
       return;
     }

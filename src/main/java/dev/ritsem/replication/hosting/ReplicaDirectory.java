@@ -165,6 +165,12 @@ final class ReplicaDirectory implements LogHome {
     return known != null && known.topicId().isPresent();
   }
 
+  /** Whether files of this name lie here that have another topic id, or none. */
+  boolean mayHoldOtherTopic(TopicIdPartition id) {
+    PartitionDirectory known = found.get(id.topicPartition());
+    return known != null && (known.topicId().isEmpty() || !known.belongsTo(id.topicId()));
+  }
+
   /**
    * Whether files of this name lay here when the node started that say another topic id, but have
    * no checksum for it: what the replica has journaled decides whose they are.

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.metadata.broker.BrokerEvent.BrokerRegistered;
+import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionChange;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,6 +51,7 @@ class ReplicasTest {
   private static final TopicId FIRST_ID = new TopicId(1, 1);
   private static final TopicId SECOND_ID = new TopicId(2, 2);
   private static final TopicId THIRD_ID = new TopicId(3, 3);
+  private static final long NEXT_BROKER_EPOCH = Leaders.BROKER_EPOCH + 1;
   private static final BrokerId OTHER = new BrokerId(2);
   private static final ClusterImage FORMATTED =
       Leaders.cluster(ReplicationTestNode.CLUSTER_ID, ReplicationTestNode.SELF);
@@ -55,6 +59,7 @@ class ReplicasTest {
   @TempDir Path home;
 
   private final AppendOutcomes answers = new AppendOutcomes();
+  private final AtomicBoolean leaseAfterStart = new AtomicBoolean();
 
   @Test
   void aNewTopicCanBeWrittenAndReadByNameAndById() {
@@ -477,6 +482,66 @@ class ReplicasTest {
       node.publish(moved(OTHER, 3, 3));
       Patience.await("now it is gone for good", () -> partitionDirectories().isEmpty());
     }
+  }
+
+  @Test
+  void anOldImageDuringAStartLeavesTheFilesOfARecreatedTopic() {
+    ClusterImage old = FORMATTED.apply(topicCreated(FIRST_ID, 1));
+    ClusterImage recreated =
+        old.apply(new TopicDeleted(FIRST_ID)).apply(topicCreated(SECOND_ID, 1));
+    appendAndStop(recreated);
+
+    try (ReplicationTestNode node = startUnregistered(old)) {
+      node.openAll();
+      node.tell(recreated.apply(registeredAgain()));
+      node.awaitPublished();
+      leaseAfterStart.set(true);
+
+      assertThat(read(node.leader("topic", 0), 0).highWatermark()).isOne();
+    }
+  }
+
+  @Test
+  void aRecreatedTopicReplacesTheOldFilesWhenTheImageHasTheRegistration() {
+    ClusterImage old = FORMATTED.apply(topicCreated(FIRST_ID, 1));
+    appendAndStop(old);
+
+    try (ReplicationTestNode node =
+        startUnregistered(
+            old.apply(new TopicDeleted(FIRST_ID)).apply(topicCreated(SECOND_ID, 1)))) {
+      node.publish(registeredAgain());
+      node.awaitPublished();
+      leaseAfterStart.set(true);
+
+      Partition partition = node.leader("topic", 0);
+      assertThat(partition.id().topicId()).isEqualTo(SECOND_ID);
+      assertThat(partition.view().leaderLog(-1).logEndOffset()).isZero();
+    }
+  }
+
+  private void appendAndStop(ClusterImage image) {
+    try (ReplicationTestNode node = ReplicationTestNode.start(image, home)) {
+      node.leader("topic", 0).append(Batches.allReplicas("a"), answers);
+      assertThat(answers.next().isStored()).isTrue();
+    }
+  }
+
+  /** A node without its lease, whose image lacks {@link #registeredAgain}. */
+  private ReplicationTestNode startUnregistered(ClusterImage image) {
+    ReplicationTestNode node =
+        ReplicationTestNode.member(
+            ReplicationTestNode.Member.with(leaseAfterStart::get, NEXT_BROKER_EPOCH),
+            image,
+            home,
+            new ManualClock(1_700_000_000_000L));
+    node.awaitReady();
+    return node;
+  }
+
+  private static BrokerRegistered registeredAgain() {
+    return new BrokerRegistered(
+        new BrokerRegistration(
+            ReplicationTestNode.SELF, new UUID(1, 1), NEXT_BROKER_EPOCH, List.of(), null, true));
   }
 
   @Test

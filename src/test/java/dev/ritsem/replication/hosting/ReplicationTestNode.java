@@ -89,13 +89,17 @@ final class ReplicationTestNode implements AutoCloseable {
     }
 
     static Member with(LeadershipLease lease) {
+      return with(lease, Leaders.BROKER_EPOCH);
+    }
+
+    static Member with(LeadershipLease lease, long brokerEpoch) {
       Member alone = alone();
       return new Member(
           alone.id(),
           alone.settings(),
           alone.links(),
           alone.controller(),
-          alone.brokerEpoch(),
+          () -> brokerEpoch,
           lease,
           alone.host(),
           alone.akka());

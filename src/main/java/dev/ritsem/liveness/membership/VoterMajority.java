@@ -108,7 +108,8 @@ final class VoterMajority extends DowningStrategy {
     majority.setReachability(counted);
     for (Member member : CollectionConverters.asJava(allMembersInDC())) {
       UniqueAddress address = member.uniqueAddress();
-      if (!all.isReachable(address)) {
+      // The resolver never reports that its own member is reachable again.
+      if (!address.equals(self) && !all.isReachable(address)) {
         if (counted.isReachable(address)) {
           majority.addReachable(member);
         } else {

@@ -8,8 +8,9 @@ import java.util.Map;
 
 /**
  * Finds out whether a member is cut off from the voters that it takes for members. After a pause a
- * node can miss its removal: the others drop its messages, and the Split Brain Resolver does not
- * always down it. Counts probes and not time, so that a pause of its own proves nothing.
+ * node can miss its removal: the others drop its messages, and this is the fallback if the Split
+ * Brain Resolver does not down it. Counts probes and not time, so that a pause of its own proves
+ * nothing.
  */
 final class VoterProbes {
   /** Voters that respond are probed in one of so many rounds. */

@@ -151,6 +151,41 @@ class VoterMajorityTest {
     assertThat(downed()).containsExactly(THIRD);
   }
 
+  @Test
+  void aMemberThatWasOnceMissedDownsItselfAfterAPause() {
+    missSelfForAMoment();
+
+    miss(SECOND, THIRD);
+
+    assertThat(unreachable()).containsExactlyInAnyOrder(SECOND, THIRD);
+    assertThat(downed()).containsExactly(SELF);
+  }
+
+  @Test
+  void aMemberThatWasOnceMissedStillCountsForTheMajority() {
+    missSelfForAMoment();
+    assertThat(downed()).isEmpty();
+
+    miss(THIRD);
+
+    assertThat(downed()).containsExactly(THIRD);
+  }
+
+  /** The resolver passes on the reports about its own member, but no events. */
+  private void missSelfForAMoment() {
+    majority.setReachability(Reachability.empty().unreachable(SECOND, SELF));
+    majority.setReachability(Reachability.empty());
+  }
+
+  private void miss(UniqueAddress... missed) {
+    Reachability reports = Reachability.empty();
+    for (UniqueAddress address : missed) {
+      majority.addUnreachable(member(address, MemberStatus.up()));
+      reports = reports.unreachable(SELF, address);
+    }
+    majority.setReachability(reports);
+  }
+
   private Set<UniqueAddress> unreachable() {
     return CollectionConverters.asJava(majority.unreachable());
   }

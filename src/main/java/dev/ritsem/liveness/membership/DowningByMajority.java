@@ -5,7 +5,10 @@ import akka.actor.Props;
 import akka.cluster.Cluster;
 import akka.cluster.DowningProvider;
 import com.typesafe.config.Config;
+import dev.ritsem.model.BrokerId;
 import java.time.Duration;
+import java.util.Set;
+import java.util.function.Supplier;
 import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
@@ -18,8 +21,23 @@ import scala.jdk.javaapi.DurationConverters;
 public final class DowningByMajority extends DowningProvider {
   private final ActorSystem system;
 
+  /** Replaced once, after Akka has created this. */
+  private volatile Supplier<Set<BrokerId>> voters = Set::of;
+
   public DowningByMajority(ActorSystem system) {
     this.system = system;
+  }
+
+  /**
+   * From now on only these members count as voters. Spare controllers have the same role.
+   *
+   * @param voters the current ones; called on the resolver's thread
+   */
+  public static void countVoters(
+      akka.actor.typed.ActorSystem<?> system, Supplier<Set<BrokerId>> voters) {
+    if (Cluster.get(system).downingProvider() instanceof DowningByMajority provider) {
+      provider.voters = voters;
+    }
   }
 
   @Override
@@ -33,7 +51,8 @@ public final class DowningByMajority extends DowningProvider {
     return Option.apply(
         MembershipTickScheduler.props(
             duration("akka.cluster.split-brain-resolver.stable-after"),
-            new VoterMajority(cluster.selfDataCenter(), cluster.selfUniqueAddress())));
+            new VoterMajority(
+                cluster.selfDataCenter(), cluster.selfUniqueAddress(), () -> voters.get())));
   }
 
   private FiniteDuration duration(String path) {

@@ -8,6 +8,8 @@ import akka.cluster.UniqueAddress;
 import akka.cluster.sbr.DowningStrategy;
 import akka.cluster.sbr.KeepMajority;
 import dev.ritsem.liveness.ClusterRoles;
+import dev.ritsem.model.BrokerId;
+import java.util.function.Supplier;
 import scala.Option;
 import scala.collection.immutable.Set;
 import scala.collection.immutable.Set$;
@@ -38,11 +40,22 @@ final class VoterMajority extends DowningStrategy {
   private static final int OBSERVERS_WITHOUT_VOTER_MIN = 5;
 
   private final UniqueAddress self;
+  private final Supplier<java.util.Set<BrokerId>> currentVoters;
+
+  /** Its members have the role of a voter only if they are among {@link #voters}. */
   private final KeepMajority majority;
 
-  VoterMajority(String selfDataCenter, UniqueAddress self) {
+  /** While it is empty, all members with the role count. */
+  private java.util.Set<BrokerId> voters = java.util.Set.of();
+
+  /**
+   * @param currentVoters empty while they are unknown
+   */
+  VoterMajority(
+      String selfDataCenter, UniqueAddress self, Supplier<java.util.Set<BrokerId>> currentVoters) {
     super(selfDataCenter, self);
     this.self = self;
+    this.currentVoters = currentVoters;
     this.majority = new KeepMajority(selfDataCenter, Option.apply(ClusterRoles.VOTER), self);
   }
 
@@ -57,6 +70,7 @@ final class VoterMajority extends DowningStrategy {
    */
   @Override
   public Set<UniqueAddress> unreachable() {
+    followVoters();
     Set<UniqueAddress> unreachable = majority.unreachable();
     return unreachable.isEmpty() || downsNobody() ? Set$.MODULE$.empty() : unreachable;
   }
@@ -71,6 +85,7 @@ final class VoterMajority extends DowningStrategy {
 
   @Override
   public Decision decide() {
+    followVoters();
     return majority.decide();
   }
 
@@ -93,9 +108,35 @@ final class VoterMajority extends DowningStrategy {
    */
   private boolean reachesMajority(UniqueAddress member) {
     Set<UniqueAddress> missed = reachability().allUnreachableFrom(member);
-    SortedSet<Member> voters = majority.membersWithRole();
-    int reached = voters.count(voter -> !missed.contains(voter.uniqueAddress()));
-    return 2 * reached > voters.size();
+    SortedSet<Member> voting = majority.membersWithRole();
+    int reached = voting.count(voter -> !missed.contains(voter.uniqueAddress()));
+    return 2 * reached > voting.size();
+  }
+
+  private void followVoters() {
+    java.util.Set<BrokerId> current = currentVoters.get();
+    if (!current.equals(voters)) {
+      voters = current;
+      CollectionConverters.asJava(allMembersInDC())
+          .forEach(member -> majority.add(counted(member)));
+      updateMajority();
+    }
+  }
+
+  /**
+   * A member for Akka's strategy. Roles never change, so a spare controller has that of a voter.
+   */
+  private Member counted(Member member) {
+    if (voters.isEmpty()
+        || ClusterRoles.broker(member.getRoles()).filter(voters::contains).isPresent()) {
+      return member;
+    }
+    return new Member(
+        member.uniqueAddress(),
+        member.upNumber(),
+        member.status(),
+        member.roles().excl(ClusterRoles.VOTER),
+        member.appVersion());
   }
 
   /**
@@ -104,16 +145,16 @@ final class VoterMajority extends DowningStrategy {
    */
   private void updateMajority() {
     Reachability all = reachability();
-    Reachability counted = all.filterRecords(this::counts);
-    majority.setReachability(counted);
+    Reachability believed = all.filterRecords(this::counts);
+    majority.setReachability(believed);
     for (Member member : CollectionConverters.asJava(allMembersInDC())) {
       UniqueAddress address = member.uniqueAddress();
       // The resolver never reports that its own member is reachable again.
       if (!address.equals(self) && !all.isReachable(address)) {
-        if (counted.isReachable(address)) {
-          majority.addReachable(member);
+        if (believed.isReachable(address)) {
+          majority.addReachable(counted(member));
         } else {
-          majority.addUnreachable(member);
+          majority.addUnreachable(counted(member));
         }
       }
     }
@@ -127,7 +168,8 @@ final class VoterMajority extends DowningStrategy {
   }
 
   private boolean isActiveVoter(UniqueAddress address) {
-    return allMembersInDC()
+    return majority
+        .allMembersInDC()
         .exists(
             member ->
                 member.uniqueAddress().equals(address)
@@ -140,7 +182,7 @@ final class VoterMajority extends DowningStrategy {
   @Override
   public void add(Member member) {
     super.add(member);
-    majority.add(member);
+    majority.add(counted(member));
   }
 
   @Override
@@ -152,14 +194,14 @@ final class VoterMajority extends DowningStrategy {
   @Override
   public void addUnreachable(Member member) {
     super.addUnreachable(member);
-    majority.addUnreachable(member);
+    majority.addUnreachable(counted(member));
     updateMajority();
   }
 
   @Override
   public void addReachable(Member member) {
     super.addReachable(member);
-    majority.addReachable(member);
+    majority.addReachable(counted(member));
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.ritsem.liveness.BrokerSession;
 import dev.ritsem.liveness.ClusterTimings;
 import dev.ritsem.liveness.ControllerSingleton;
 import dev.ritsem.liveness.VoterCandidates;
+import dev.ritsem.liveness.membership.DowningByMajority;
 import dev.ritsem.liveness.membership.LastToLeave;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.directory.LogDirectory;
@@ -197,6 +198,8 @@ public final class ClusteredControl implements NodeControl {
                 parts.clock(),
                 () -> founder = true,
                 parts.observer()::waitingFor));
+    DowningByMajority.countVoters(
+        system, () -> Set.copyOf(VotersImage.idsIn(parts.images().current(), voters)));
     LastToLeave.watchWhenLeaving(system);
     Consumer<List<Voter>> journal = unused -> {};
     CompletionStage<Done> usable = CompletableFuture.completedFuture(Done.getInstance());

@@ -9,7 +9,10 @@ import akka.cluster.Reachability;
 import akka.cluster.UniqueAddress;
 import akka.util.Version;
 import dev.ritsem.liveness.ClusterRoles;
+import dev.ritsem.model.BrokerId;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.CollectionConverters;
@@ -23,7 +26,12 @@ class VoterMajorityTest {
   /** Has no vote. */
   private static final UniqueAddress FOURTH = address(4);
 
-  private final VoterMajority majority = new VoterMajority("default", SELF);
+  private static final UniqueAddress FIFTH = address(5);
+
+  /** Empty until they are known. */
+  private Set<BrokerId> voters = Set.of();
+
+  private final VoterMajority majority = new VoterMajority("default", SELF, () -> voters);
 
   @BeforeEach
   void join() {
@@ -171,6 +179,48 @@ class VoterMajorityTest {
     assertThat(downed()).containsExactly(THIRD);
   }
 
+  @Test
+  void spareControllersMakeNoMajority() {
+    votersAre(SELF, SECOND, THIRD);
+    majority.add(member(FOURTH, MemberStatus.up()));
+    majority.add(member(FIFTH, MemberStatus.up()));
+
+    miss(SECOND, THIRD);
+
+    assertThat(downed()).containsExactlyInAnyOrder(SELF, FOURTH, FIFTH);
+  }
+
+  @Test
+  void theCurrentVotersDecide() {
+    majority.add(member(FOURTH, MemberStatus.up()));
+    majority.add(member(FIFTH, MemberStatus.up()));
+    votersAre(SELF, SECOND, THIRD);
+    miss(THIRD, FOURTH, FIFTH);
+    assertThat(downed()).containsExactlyInAnyOrder(THIRD, FOURTH, FIFTH);
+
+    votersAre(SELF, THIRD, FOURTH);
+
+    assertThat(downed()).containsExactlyInAnyOrder(SELF, SECOND);
+  }
+
+  @Test
+  void whatOnlyASpareControllerMissesStays() {
+    votersAre(SELF, SECOND, THIRD);
+    majority.add(member(FOURTH, MemberStatus.up()));
+    majority.addUnreachable(member(SECOND, MemberStatus.up()));
+    majority.setReachability(Reachability.empty().unreachable(FOURTH, SECOND));
+
+    assertThat(downed()).isEmpty();
+  }
+
+  private void votersAre(UniqueAddress... addresses) {
+    voters = Stream.of(addresses).map(VoterMajorityTest::id).collect(Collectors.toSet());
+  }
+
+  private static BrokerId id(UniqueAddress address) {
+    return new BrokerId((int) address.longUid());
+  }
+
   /** The resolver passes on the reports about its own member, but no events. */
   private void missSelfForAMoment() {
     majority.setReachability(Reachability.empty().unreachable(SECOND, SELF));
@@ -199,7 +249,10 @@ class VoterMajorityTest {
   }
 
   private static Member member(UniqueAddress address, MemberStatus status) {
-    return member(address, status, Set.of(ClusterRoles.VOTER, "dc-default"));
+    return member(
+        address,
+        status,
+        Set.of(ClusterRoles.VOTER, ClusterRoles.broker(id(address)), "dc-default"));
   }
 
   private static Member broker(UniqueAddress address) {

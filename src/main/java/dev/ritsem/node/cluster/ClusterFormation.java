@@ -266,8 +266,9 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
       return this;
     }
     logger.warn(
-        "A majority of the voters has not responded for {} s, and has probably removed this node; restarting to join again",
-        VoterProbes.FAILURES_MAX * TICK_AS_MEMBER.toSeconds());
+        "No response for {} s from {}, a majority of the voters, which has probably removed this node; restarting to join again",
+        VoterProbes.FAILURES_MAX * TICK_AS_MEMBER.toSeconds(),
+        MissingNodes.named(probes.silent()));
     return leave();
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.node.cluster;
 
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.node.cluster.ClusterSettings.VoterAddress;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,15 @@ final class VoterProbes {
    * @param voters the number of all, also of those that are no members
    */
   boolean isCutOff(int voters) {
-    return 2 * failures.values().stream().filter(count -> count >= FAILURES_MAX).count() > voters;
+    return 2 * silent().size() > voters;
+  }
+
+  /** The voters that have not responded to the last {@link #FAILURES_MAX} probes, by id. */
+  List<BrokerId> silent() {
+    return failures.entrySet().stream()
+        .filter(voter -> voter.getValue() >= FAILURES_MAX)
+        .map(Map.Entry::getKey)
+        .sorted(Comparator.comparingInt(BrokerId::value))
+        .toList();
   }
 }

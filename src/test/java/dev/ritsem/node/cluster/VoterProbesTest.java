@@ -27,6 +27,7 @@ class VoterProbesTest {
   @Test
   void oneSilentVoterOfThreeIsNoReason() {
     run(10 * ROUNDS, OTHERS, Set.of(2));
+    assertThat(probes.silent()).containsExactly(new BrokerId(1));
     assertThat(probes.isCutOff(VOTERS)).isFalse();
   }
 

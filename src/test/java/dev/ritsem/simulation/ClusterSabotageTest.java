@@ -46,13 +46,13 @@ class ClusterSabotageTest {
 
   @Test
   void aRoleThatDoesNotWaitForTheTruncationOfTheOneBefore() {
-    assertCaught(TruncationInNextRole::new, InSyncReplicasAgree::new);
+    assertCaughtFrom(143, TruncationInNextRole::new, InSyncReplicasAgree::new);
   }
 
   @Test
   void aReplicaThatIsCountedWithoutBeingInSync() {
     assertCaught(NonMemberCounted::new, InSyncReplicasAgree::new);
-    assertCaught(NonMemberCounted::new, AcknowledgedRecordsStay::new);
+    assertCaughtFrom(14, NonMemberCounted::new, AcknowledgedRecordsStay::new);
   }
 
   @Test
@@ -73,12 +73,12 @@ class ClusterSabotageTest {
 
   @Test
   void anElectionOfAReplicaThatIsNotInSync() {
-    assertCaught(UncleanElection::new, InSyncReplicasAgree::new);
+    assertCaughtFrom(13, UncleanElection::new, InSyncReplicasAgree::new);
   }
 
   @Test
   void aReplicaTakesNewBatchesForRepeatedOnes() {
-    assertCaught(BatchesTakenForRepeated::new, RefusedBatchesMayComeAgain::new);
+    assertCaughtFrom(8, BatchesTakenForRepeated::new, RefusedBatchesMayComeAgain::new);
   }
 
   @Test
@@ -94,7 +94,7 @@ class ClusterSabotageTest {
 
   @Test
   void aVoterForgetsConfirmedEntries() {
-    assertCaught(VoterForgets::new, CommittedMetadataStays::new);
+    assertCaughtFrom(62, VoterForgets::new, CommittedMetadataStays::new);
   }
 
   @Test
@@ -103,6 +103,7 @@ class ClusterSabotageTest {
     // it.
     assertThat(
             firstFailure(
+                1,
                 OlderWriterAppends::new,
                 CommittedMetadataStays::new,
                 IllegalStateException.class::isInstance))
@@ -110,16 +111,23 @@ class ClusterSabotageTest {
   }
 
   private static void assertCaught(Supplier<ClusterSabotage> sabotage, Supplier<Invariant> alone) {
-    assertThat(firstFailure(sabotage, alone, Violation.class::isInstance))
+    assertCaughtFrom(1, sabotage, alone);
+  }
+
+  private static void assertCaughtFrom(
+      int knownSeed, Supplier<ClusterSabotage> sabotage, Supplier<Invariant> alone) {
+    assertThat(firstFailure(knownSeed, sabotage, alone, Violation.class::isInstance))
         .extracting(caught -> ((Violation) caught).invariant())
         .isEqualTo(alone.get().getClass());
   }
 
   private static Throwable firstFailure(
+      int knownSeed,
       Supplier<ClusterSabotage> sabotage,
       Supplier<Invariant> alone,
       Predicate<Throwable> expected) {
     return Seeds.firstFailure(
+        knownSeed,
         SEEDS_MAX,
         expected,
         seed -> new Simulation(seed, sabotage.get(), List.of(alone.get())).run());

@@ -45,7 +45,19 @@ public final class Seeds {
    */
   public static Throwable firstFailure(
       int count, Predicate<Throwable> expected, LongConsumer body) {
-    for (long seed = 1; seed <= count; seed++) {
+    return firstFailure(1, count, expected, body);
+  }
+
+  /**
+   * The same for a fault that few seeds reach.
+   *
+   * @param known a seed that has reached it, which is tried first; if the case has changed since,
+   *     the others are tried
+   */
+  public static Throwable firstFailure(
+      int known, int count, Predicate<Throwable> expected, LongConsumer body) {
+    for (int tried = 0; tried < count; tried++) {
+      long seed = 1L + (known - 1 + tried) % count;
       try {
         body.accept(seed);
       } catch (AssertionError | RuntimeException failure) {

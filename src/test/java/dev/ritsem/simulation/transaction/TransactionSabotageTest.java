@@ -79,14 +79,21 @@ class TransactionSabotageTest {
 
   @Test
   void aPartitionAcceptsRecordsOutsideOfATransaction() {
+    TransactionSabotage sabotage =
+        new TransactionSabotage() {
+          @Override
+          boolean verifies() {
+            return false;
+          }
+        };
+    int knownSeed = 201;
+
     assertThat(
-            firstFailure(
-                new TransactionSabotage() {
-                  @Override
-                  boolean verifies() {
-                    return false;
-                  }
-                }))
+            Seeds.firstFailure(
+                knownSeed,
+                SEEDS_MAX,
+                failure -> true,
+                seed -> new TransactionSimulation(seed, sabotage).run()))
         .isInstanceOf(AssertionError.class);
   }
 

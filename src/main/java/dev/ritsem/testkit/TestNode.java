@@ -6,7 +6,6 @@ import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.Clock;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
-import dev.ritsem.node.StartObserver;
 import dev.ritsem.node.SystemResources;
 import dev.ritsem.testkit.Link.Kind;
 import java.nio.file.Path;
@@ -96,8 +95,7 @@ final class TestNode implements AutoCloseable {
   CompletionStage<RitsemNode> start(
       Map<String, String> wanted, List<TestNode> voters, Config akka, Clock clock) {
     ports.values().forEach(ReservedPort::awaitFree);
-    return RitsemNode.start(
-        settings(wanted, voters), akka, new SystemResources(clock, disk), StartObserver.NONE);
+    return NodeStart.of(settings(wanted, voters), akka, new SystemResources(clock, disk));
   }
 
   void started(RitsemNode node) {

@@ -8,7 +8,6 @@ import dev.ritsem.model.SystemClock;
 import dev.ritsem.node.BoundEndpoint;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
-import dev.ritsem.node.StartObserver;
 import dev.ritsem.node.SystemResources;
 import java.util.Collection;
 import java.util.HashMap;
@@ -79,11 +78,10 @@ public final class StartedNode implements AutoCloseable {
     all.put("listeners", "PLAINTEXT://127.0.0.1:0");
     all.putAll(settings);
     return new StartedNode(
-        RitsemNode.start(
+        NodeStart.of(
             NodeSettings.of(all),
             ConfigFactory.empty(),
-            new SystemResources(clock, NioDisk.INSTANCE),
-            StartObserver.NONE));
+            new SystemResources(clock, NioDisk.INSTANCE)));
   }
 
   /** Starts a node with these settings only. */

@@ -7,6 +7,7 @@ import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.JsonOutput;
 import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.Health;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -40,15 +41,21 @@ final class ClusterStatusCommand extends RitsemCommand {
    */
   private record Report(
       Map<PidFile.Entry, NodeState> nodes, List<Integer> stopped, @Nullable Health health) {
+    /** Without a controller, what the metadata say about nodes may be old. */
+    private @Nullable Health current() {
+      return health == null || health.controller() == ClusterState.NONE ? null : health;
+    }
+
     /** Whether the cluster has the node, too. */
     boolean serves(PidFile.Entry node) {
+      Health current = current();
       return nodes.get(node) == NodeState.RUNNING
-          && health != null
-          && health.nodes().stream().anyMatch(one -> one.id() == node.nodeId() && one.up());
+          && current != null
+          && current.nodes().stream().anyMatch(one -> one.id() == node.nodeId() && one.up());
     }
 
     String text(PidFile.Entry node, NodeState state) {
-      if (state != NodeState.RUNNING || health == null) {
+      if (state != NodeState.RUNNING || current() == null) {
         return state.text(node);
       }
       return serves(node) ? "serving" : "running, but not serving";

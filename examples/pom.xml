@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Programs that use Ritsem as any program would: by its artifact. "mvn install -DskipTests" in the directory above puts that
+  Programs that use Ritsem as any program would: by its artifact. "mvn install -Pquick" in the directory above puts that
   where this build finds it. The tests of the directory above build and test this one as well (ExamplesIT).
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"

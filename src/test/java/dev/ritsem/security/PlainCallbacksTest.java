@@ -13,12 +13,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class PlainCallbacksTest {
-  private static final int ITERATIONS = 16_384;
+  private static final int FEW_ITERATIONS = 3;
+  private static final int MOST_ITERATIONS = 16_384;
 
-  private static PlainCallbacks callbacks(ScramMechanism mechanism, String password)
+  private static PlainCallbacks callbacks(ScramMechanism mechanism, String password, int iterations)
       throws Exception {
     ScramCredential credential =
-        new ScramFormatter(mechanism).generateCredential(password, ITERATIONS);
+        new ScramFormatter(mechanism).generateCredential(password, iterations);
     PlainCallbacks callbacks = new PlainCallbacks((user, wanted) -> credential, List.of(mechanism));
     callbacks.configure(Map.of(), "PLAIN", List.of());
     return callbacks;
@@ -29,7 +30,7 @@ class PlainCallbacksTest {
   void passwordsOfAnyLengthFitTheirScramKeys(ScramMechanism mechanism) throws Exception {
     for (int length : new int[] {1, 64, 65, 128, 129, 1_000}) {
       String password = "ß" + "x".repeat(length - 1);
-      PlainCallbacks callbacks = callbacks(mechanism, password);
+      PlainCallbacks callbacks = callbacks(mechanism, password, FEW_ITERATIONS);
 
       assertThat(callbacks.authenticate("user", password.toCharArray())).isTrue();
       assertThat(callbacks.authenticate("user", (password + "x").toCharArray())).isFalse();
@@ -40,7 +41,7 @@ class PlainCallbacksTest {
   @Test
   @Timeout(30)
   void aHugePasswordCostsNoMoreThanAnother() throws Exception {
-    PlainCallbacks callbacks = callbacks(ScramMechanism.SCRAM_SHA_512, "secret");
+    PlainCallbacks callbacks = callbacks(ScramMechanism.SCRAM_SHA_512, "secret", MOST_ITERATIONS);
 
     assertThat(callbacks.authenticate("user", new char[5_000_000])).isFalse();
   }

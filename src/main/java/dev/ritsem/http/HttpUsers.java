@@ -54,7 +54,7 @@ record HttpUsers(
    * @param place as {@link #placeFor} has returned it
    */
   CompletionStage<KafkaPrincipal> user(HttpVisitor visitor, FairExecutor.@Nullable Place place) {
-    checkPassage(visitor);
+    checkEncryption(visitor);
     return CompletableFuture.completedFuture(visitor)
         .thenApplyAsync(
             one ->
@@ -68,7 +68,7 @@ record HttpUsers(
             place != null ? place : login.needsPassword() ? workers : Runnable::run);
   }
 
-  private void checkPassage(HttpVisitor visitor) {
+  private void checkEncryption(HttpVisitor visitor) {
     if (login.needsPassword() && !login.encrypts() && !visitor.address().isLoopbackAddress()) {
       throw new HttpFault(
           HttpFault.FORBIDDEN,

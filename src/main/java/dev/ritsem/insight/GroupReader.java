@@ -1,8 +1,8 @@
 package dev.ritsem.insight;
 
 import dev.ritsem.insight.GroupLag.PartitionLag;
-import dev.ritsem.insight.GroupPlaces.Place;
-import dev.ritsem.insight.GroupPlaces.Places;
+import dev.ritsem.insight.GroupOffsetReader.GroupOffset;
+import dev.ritsem.insight.GroupOffsetReader.GroupOffsets;
 import dev.ritsem.insight.ListedGroups.Listed;
 import dev.ritsem.insight.UnreadRecords.Position;
 import dev.ritsem.model.Clock;
@@ -35,7 +35,7 @@ public final class GroupReader {
 
   private final ClusterReader reader;
   private final ListedGroups listing;
-  private final GroupPlaces places;
+  private final GroupOffsetReader offsetReader;
   private final Clock clock;
   private final UnreadRecords unread;
   private final HoldingTransactions transactions;
@@ -46,7 +46,7 @@ public final class GroupReader {
   public GroupReader(ClusterReader reader, Clock clock) {
     this.reader = reader;
     this.listing = new ListedGroups(reader);
-    this.places = new GroupPlaces(reader);
+    this.offsetReader = new GroupOffsetReader(reader);
     this.clock = clock;
     this.unread = new UnreadRecords(reader, clock);
     this.transactions = new HoldingTransactions(reader, clock);
@@ -84,7 +84,7 @@ public final class GroupReader {
               trends.keySet().retainAll(found.groups().keySet());
               List<Listed> groups =
                   found.groups().values().stream().filter(one -> wanted.test(one.group())).toList();
-              return places
+              return offsetReader
                   .read(state, groups)
                   .thenCompose(
                       positions -> {
@@ -121,23 +121,24 @@ public final class GroupReader {
   private static List<GroupLag> lags(
       ClusterState state,
       Collection<Listed> groups,
-      Map<String, Places> places,
+      Map<String, GroupOffsets> offsets,
       Map<TopicPartition, Long> ends) {
     return groups.stream()
         .map(
             group -> {
-              Places own =
-                  places.getOrDefault(
-                      group.group(), new Places(Map.of(), "its coordinator has not named it"));
+              GroupOffsets own =
+                  offsets.getOrDefault(
+                      group.group(),
+                      new GroupOffsets(Map.of(), "its coordinator has not named it"));
               List<PartitionLag> partitions = new ArrayList<>();
               List<String> unknown = new ArrayList<>();
               own.known()
                   .forEach(
-                      (partition, place) -> {
+                      (partition, committed) -> {
                         // The offsets of a deleted topic stay until they expire.
                         if (state.topics().containsKey(partition.topic())) {
                           PartitionLag lag =
-                              lag(partition, place, ends.get(partition), group.isShare());
+                              lag(partition, committed, ends.get(partition), group.isShare());
                           partitions.add(lag);
                           if (lag.lag() == null) {
                             unknown.add(unknownEnd(state, partition));
@@ -161,13 +162,15 @@ public final class GroupReader {
   }
 
   private static PartitionLag lag(
-      TopicPartition partition, Place place, @Nullable Long end, boolean isShare) {
+      TopicPartition partition, GroupOffset committed, @Nullable Long end, boolean isShare) {
     return new PartitionLag(
         partition.topic(),
         partition.partition(),
-        place.offset(),
+        committed.offset(),
         end,
-        isShare ? place.unfinished() : end == null ? null : Math.max(0, end - place.offset()),
+        isShare
+            ? committed.unfinished()
+            : end == null ? null : Math.max(0, end - committed.offset()),
         null);
   }
 

@@ -73,7 +73,7 @@ public final class MemberCounts {
                     Collectors.mapping(
                         group -> CoordinatorKey.byGroupId(group.group()), Collectors.toList())));
     return reader
-        .askEach(coordinators, GroupPlaces.GROUPS_PER_REQUEST_MAX, operation)
+        .askEach(coordinators, GroupOffsetReader.GROUPS_PER_REQUEST_MAX, operation)
         .thenApply(
             found -> {
               Map<String, Integer> members = new HashMap<>();

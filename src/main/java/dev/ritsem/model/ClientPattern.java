@@ -89,7 +89,7 @@ public final class ClientPattern {
   /** The end of a selection's time. Processor time, because a paused node is no expensive one. */
   private static final class TimeLimit {
     /** Reading the time costs as much as some hundred steps. */
-    private static final int CHARACTERS_PER_LOOK = 32;
+    private static final int CHARACTERS_PER_CHECK = 32;
 
     private final LongSupplier cpuNanos;
     private final long start;
@@ -101,7 +101,7 @@ public final class ClientPattern {
     }
 
     void read() {
-      if (++characters % CHARACTERS_PER_LOOK == 0
+      if (++characters % CHARACTERS_PER_CHECK == 0
           && cpuNanos.getAsLong() - start > SELECTION_NANOS_MAX) {
         throw invalid(TOO_EXPENSIVE);
       }

@@ -190,16 +190,16 @@ final class RecordCursor {
       target.write(window.array(), window.arrayOffset() + position, count);
     } else {
       // Direct memory has no array to hand to a stream, so it passes through one.
-      byte[] passage = passage();
-      count = Math.min(count, passage.length);
-      window.get(position, passage, 0, count);
-      target.write(passage, 0, count);
+      byte[] copyBuffer = copyBuffer();
+      count = Math.min(count, copyBuffer.length);
+      window.get(position, copyBuffer, 0, count);
+      target.write(copyBuffer, 0, count);
     }
     position += count;
     return count;
   }
 
-  private byte[] passage() {
+  private byte[] copyBuffer() {
     if (chunk.length == 0) {
       chunk = new byte[WINDOW_BYTES];
     }

@@ -40,7 +40,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   private ClusterImage image = ClusterImage.EMPTY;
 
   /** Partitions that the metadata do not have here were set aside. */
-  private boolean tidied;
+  private boolean straysSetAside;
 
   /** Whether an image had the registration of this start, so that no file is newer than it. */
   private boolean isNewerThanFiles;
@@ -90,10 +90,10 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
    * a replica may have been moved away and back since.
    */
   void removeStrayReplicasOnce() {
-    if (tidied || image.version() == 0 || !parts.lease().held()) {
+    if (straysSetAside || image.version() == 0 || !parts.lease().held()) {
       return;
     }
-    tidied = true;
+    straysSetAside = true;
     Set<TopicIdPartition> known = new HashSet<>(replicas.ids());
     known.addAll(idle.ids());
     for (TopicIdPartition id : known) {
@@ -114,7 +114,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
 
   /** Whether replicas were deleted since this last returned true, and the image is up to date. */
   boolean takeDeletions() {
-    boolean isDue = hasDeletions && tidied && parts.placement().isOf(image);
+    boolean isDue = hasDeletions && straysSetAside && parts.placement().isOf(image);
     if (isDue) {
       hasDeletions = replicas.isDeletingAny();
     }
@@ -135,7 +135,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   public void changed(TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
     if (registration.hasReplica(parts.self())) {
       assign(id, registration, config);
-    } else if (tidied) {
+    } else if (straysSetAside) {
       deleted(id);
     } else {
       // It stays until removeStrayReplicasOnce, without a role.

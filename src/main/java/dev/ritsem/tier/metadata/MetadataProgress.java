@@ -188,7 +188,7 @@ final class MetadataProgress {
         .toList();
   }
 
-  private @Nullable Phase laneOf(Cursor cursor) {
+  private @Nullable Phase phaseOf(Cursor cursor) {
     for (Phase phase : Phase.values()) {
       if (cursor.equals(phase(phase).get(cursor.partition))) {
         return phase;
@@ -199,7 +199,7 @@ final class MetadataProgress {
 
   /** Notes where a partition starts and ends. */
   synchronized void located(Cursor cursor, long start, long end) {
-    if (laneOf(cursor) == Phase.BEHIND) {
+    if (phaseOf(cursor) == Phase.BEHIND) {
       cursor.next = start;
       cursor.end = end;
       succeeded(cursor);
@@ -216,7 +216,7 @@ final class MetadataProgress {
    */
   synchronized List<CompletableFuture<Void>> read(
       Cursor cursor, long from, List<OffsetMetadata> records, long next, int epoch) {
-    Phase phase = laneOf(cursor);
+    Phase phase = phaseOf(cursor);
     if (phase == null || cursor.next != from) {
       return List.of();
     }
@@ -270,7 +270,7 @@ final class MetadataProgress {
 
   /** Begins again for the members of a cursor whose records are gone, or were replaced. */
   synchronized void restart(Cursor cursor, String problem, long notBeforeNanos) {
-    Phase phase = laneOf(cursor);
+    Phase phase = phaseOf(cursor);
     if (phase != null) {
       phase(phase).remove(cursor.partition);
       cursor.members.values().forEach(TrackedPartition::restart);

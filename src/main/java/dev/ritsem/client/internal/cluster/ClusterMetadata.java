@@ -129,13 +129,13 @@ public final class ClusterMetadata {
 
   private static TopicMetadata merge(
       @Nullable TopicMetadata before, MetadataResponseTopic response) {
-    boolean sameLife = before != null && before.id().equals(response.topicId());
+    boolean sameTopicId = before != null && before.id().equals(response.topicId());
     List<PartitionMetadata> partitions = new ArrayList<>();
     List<MetadataResponsePartition> sorted = new ArrayList<>(response.partitions());
     sorted.sort(Comparator.comparingInt(MetadataResponsePartition::partitionIndex));
     for (MetadataResponsePartition partition : sorted) {
       PartitionMetadata known =
-          sameLife && before != null ? before.partition(partition.partitionIndex()) : null;
+          sameTopicId && before != null ? before.partition(partition.partitionIndex()) : null;
       boolean stale = known != null && known.leaderEpoch() > partition.leaderEpoch();
       partitions.add(
           stale && partition.leaderEpoch() >= 0

@@ -25,13 +25,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the coordinators where groups continue. */
-final class GroupPlaces {
+final class GroupOffsetReader {
   /** Groups in one request, so that no event loop is busy for long. */
   static final int GROUPS_PER_REQUEST_MAX = 100;
 
   private final ClusterReader reader;
 
-  GroupPlaces(ClusterReader reader) {
+  GroupOffsetReader(ClusterReader reader) {
     this.reader = reader;
   }
 
@@ -40,19 +40,19 @@ final class GroupPlaces {
    *
    * @param unfinished records of a share group; null for other groups, or if not known
    */
-  record Place(long offset, @Nullable Long unfinished) {}
+  record GroupOffset(long offset, @Nullable Long unfinished) {}
 
   /**
-   * The places of one group.
+   * The offsets of one group.
    *
    * @param unknown why they are not known; null if they are
    */
-  record Places(Map<TopicPartition, Place> known, @Nullable String unknown) {}
+  record GroupOffsets(Map<TopicPartition, GroupOffset> known, @Nullable String unknown) {}
 
-  CompletionStage<Map<String, Places>> read(ClusterState state, Collection<Listed> groups) {
+  CompletionStage<Map<String, GroupOffsets>> read(ClusterState state, Collection<Listed> groups) {
     Map<Uuid, String> names =
         state.topics().values().stream().collect(Collectors.toMap(Topic::id, Topic::name));
-    List<CompletionStage<Map<String, Places>>> found = new ArrayList<>();
+    List<CompletionStage<Map<String, GroupOffsets>>> found = new ArrayList<>();
     groups.stream()
         .collect(Collectors.groupingBy(one -> List.of(one.coordinator(), one.isShare())))
         .values()
@@ -68,24 +68,24 @@ final class GroupPlaces {
                                     ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
                                     shareOffsetsOf(some),
                                     DescribeShareGroupOffsetsResponseData.class)
-                                .thenApply(GroupPlaces::places)
+                                .thenApply(GroupOffsetReader::offsets)
                             : reader
                                 .askOne(
                                     coordinator,
                                     ApiKeys.OFFSET_FETCH,
                                     offsetsOf(some),
                                     OffsetFetchResponseData.class)
-                                .thenApply(response -> places(response, names)))
+                                .thenApply(response -> offsets(response, names)))
                         .exceptionally(failure -> unknown(some, coordinator, failure)));
               }
             });
     return ClusterReader.merged(found);
   }
 
-  private static Map<String, Places> unknown(
+  private static Map<String, GroupOffsets> unknown(
       List<Listed> groups, int coordinator, Throwable failure) {
-    Places unknown =
-        new Places(
+    GroupOffsets unknown =
+        new GroupOffsets(
             Map.of(),
             "its coordinator, node %d: %s".formatted(coordinator, ClusterReader.reason(failure)));
     return groups.stream().collect(Collectors.toMap(Listed::group, one -> unknown));
@@ -111,45 +111,46 @@ final class GroupPlaces {
                 .toList());
   }
 
-  private static Map<String, Places> places(
+  private static Map<String, GroupOffsets> offsets(
       OffsetFetchResponseData response, Map<Uuid, String> names) {
-    Map<String, Places> groups = new HashMap<>();
+    Map<String, GroupOffsets> groups = new HashMap<>();
     for (var group : response.groups()) {
-      Map<TopicPartition, Place> places = new HashMap<>();
+      Map<TopicPartition, GroupOffset> offsets = new HashMap<>();
       for (var topic : group.topics()) {
         // Newer versions have ids, older ones names.
         String name = names.getOrDefault(topic.topicId(), topic.name());
         for (var partition : topic.partitions()) {
           if (partition.committedOffset() >= 0) {
-            places.put(
+            offsets.put(
                 new TopicPartition(name, partition.partitionIndex()),
-                new Place(partition.committedOffset(), null));
+                new GroupOffset(partition.committedOffset(), null));
           }
         }
       }
-      groups.put(group.groupId(), new Places(places, refusal(group.errorCode(), null)));
+      groups.put(group.groupId(), new GroupOffsets(offsets, refusal(group.errorCode(), null)));
     }
     return groups;
   }
 
   /** Partitions in which a share group has not begun have no start offset. */
-  private static Map<String, Places> places(DescribeShareGroupOffsetsResponseData response) {
-    Map<String, Places> groups = new HashMap<>();
+  private static Map<String, GroupOffsets> offsets(DescribeShareGroupOffsetsResponseData response) {
+    Map<String, GroupOffsets> groups = new HashMap<>();
     for (var group : response.groups()) {
-      Map<TopicPartition, Place> places = new HashMap<>();
+      Map<TopicPartition, GroupOffset> offsets = new HashMap<>();
       String unknown = refusal(group.errorCode(), group.errorMessage());
       for (var topic : group.topics()) {
         for (var partition : topic.partitions()) {
           if (partition.errorCode() != ErrorCode.NONE.code()) {
             unknown = refusal(partition.errorCode(), partition.errorMessage());
           } else if (partition.startOffset() >= 0) {
-            places.put(
+            offsets.put(
                 new TopicPartition(topic.topicName(), partition.partitionIndex()),
-                new Place(partition.startOffset(), partition.lag() < 0 ? null : partition.lag()));
+                new GroupOffset(
+                    partition.startOffset(), partition.lag() < 0 ? null : partition.lag()));
           }
         }
       }
-      groups.put(group.groupId(), new Places(places, unknown));
+      groups.put(group.groupId(), new GroupOffsets(offsets, unknown));
     }
     return groups;
   }

@@ -175,6 +175,12 @@ public final class Setting<T> {
     return rules;
   }
 
+  /** The same setting with the prefix of a listener, and without a default. */
+  public Setting<T> forListener(String listener) {
+    return named(
+        SettingsCatalogue.LISTENER_PREFIX + listener.toLowerCase(Locale.ROOT) + "." + name());
+  }
+
   /** The same setting for one listener: under this name, and without a default. */
   Setting<T> named(String fullName) {
     return new Setting<>(this, fullName);

@@ -3,7 +3,6 @@ package dev.ritsem.config;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -106,12 +105,7 @@ public final class Settings {
 
   /** The value that was set for one listener, or the general one. */
   public <T> T get(Setting<T> setting, String listener) {
-    String name =
-        SettingsCatalogue.LISTENER_PREFIX
-            + listener.toLowerCase(Locale.ROOT)
-            + "."
-            + setting.name();
-    return optional(setting.named(name)).orElseGet(() -> get(setting));
+    return optional(setting.forListener(listener)).orElseGet(() -> get(setting));
   }
 
   /** Whether the setting was given, as opposed to being left at its default. */

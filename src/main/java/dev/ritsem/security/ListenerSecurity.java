@@ -73,10 +73,7 @@ public final class ListenerSecurity implements AutoCloseable {
 
   /** A client with a password needs no certificate, so as in Kafka none is requested. */
   private @Nullable String clientAuth(Settings settings) {
-    String own =
-        ListenerName.normalised(listener).configPrefix()
-            + BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG;
-    boolean given = settings.given().stream().anyMatch(setting -> setting.name().equals(own));
+    boolean given = settings.isGiven(TlsSettings.CLIENT_AUTH.forListener(listener));
     return authenticates() && !given ? BrokerSecurityConfigs.SSL_CLIENT_AUTH_DEFAULT : null;
   }
 

@@ -41,12 +41,9 @@ public final class NodeCertificates {
    * Whether a listener requests certificates of its clients. With SASL only its own setting counts.
    */
   public static boolean areRequestedAt(Settings settings, String listener, String protocol) {
-    ListenerName name = ListenerName.normalised(listener);
-    String key = BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG;
-    boolean hasOwn =
-        settings.given().stream().anyMatch(one -> one.name().equals(name.configPrefix() + key));
+    boolean hasOwn = settings.isGiven(TlsSettings.CLIENT_AUTH.forListener(listener));
     return (protocol.equals("SSL") || (protocol.equals("SASL_SSL") && hasOwn))
-        && !"none".equalsIgnoreCase(String.valueOf(ListenerConfigs.of(settings, name).get(key)));
+        && !"none".equalsIgnoreCase(settings.get(TlsSettings.CLIENT_AUTH, listener));
   }
 
   /** Whether a certificate with this distinguished name belongs to a node. */

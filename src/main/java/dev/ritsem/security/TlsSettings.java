@@ -24,6 +24,15 @@ public final class TlsSettings {
           .documentation("The format of the key store: JKS, PKCS12 or PEM.")
           .build();
 
+  public static final Setting<String> CLIENT_AUTH =
+      text(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG)
+          .defaultValue(BrokerSecurityConfigs.SSL_CLIENT_AUTH_DEFAULT)
+          .oneOf("none", "requested", "required")
+          .documentation(
+              "Whether clients show a certificate. On a SASL_SSL listener only the value with"
+                  + " the listener's prefix counts.")
+          .build();
+
   private static final List<Setting<?>> ALL =
       List.of(
           KEYSTORE_LOCATION,
@@ -55,13 +64,7 @@ public final class TlsSettings {
           kafkas(
               SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG,
               "The certificate authorities as PEM text, instead of a file."),
-          text(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG)
-              .defaultValue(BrokerSecurityConfigs.SSL_CLIENT_AUTH_DEFAULT)
-              .oneOf("none", "requested", "required")
-              .documentation(
-                  "Whether clients show a certificate. On a SASL_SSL listener only the value with"
-                      + " the listener's prefix counts.")
-              .build(),
+          CLIENT_AUTH,
           kafkas(
               BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG,
               "How the distinguished name of a client's certificate becomes a user name:"

@@ -5,8 +5,10 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsCatalogue.Section;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.security.SaslSettings;
+import dev.ritsem.security.TlsSettings;
 import dev.ritsem.transport.EventLoops;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -244,7 +246,8 @@ public record SocketServerSettings(
   }
 
   /**
-   * Settings with one more listener, if all are for controllers.
+   * Settings with one more listener, if all are for controllers. It demands certificates if theirs
+   * does.
    *
    * @param name its name; empty for that of the controllers' security protocol
    * @param portBeside its port, given that of the listener for controllers
@@ -271,11 +274,17 @@ public record SocketServerSettings(
                 added,
                 host.contains(":") ? "[" + host + "]" : host,
                 portBeside.applyAsInt(own.get().port())));
-    return settings.overriddenBy(
-        Map.of(
-            LISTENERS, String.join(",", listeners),
-            SECURITY_PROTOCOL_MAP, String.join(",", protocols)),
-        "the listener " + own.get().name());
+    Map<Setting<?>, String> values = new HashMap<>();
+    values.put(LISTENERS, String.join(",", listeners));
+    values.put(SECURITY_PROTOCOL_MAP, String.join(",", protocols));
+    Setting<String> clientAuth = TlsSettings.CLIENT_AUTH.forListener(added);
+    if (!settings.isGiven(clientAuth)) {
+      settings
+          .optional(TlsSettings.CLIENT_AUTH.forListener(own.get().name()))
+          .filter("required"::equalsIgnoreCase)
+          .ifPresent(required -> values.put(clientAuth, required));
+    }
+    return settings.overriddenBy(values, "the listener " + own.get().name());
   }
 
   /** The listener for the other nodes of the cluster, if there is one. */

@@ -1,9 +1,11 @@
 package dev.ritsem.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsLoader;
+import dev.ritsem.security.TestCertificate;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +70,19 @@ class KafkaSettingsFilesTest {
       advertised.listeners=PLAINTEXT://localhost:%3$d,CONTROLLER://localhost:%4$d
       controller.listener.names=CONTROLLER
       log.dirs=%s
+      """;
+
+  /** Follows a file, and replaces its protocols. */
+  private static final String TLS =
+      """
+      listener.security.protocol.map=CONTROLLER:SSL,PLAINTEXT:SSL
+      inter.broker.listener.name=PLAINTEXT
+      listener.name.controller.ssl.client.auth=required
+      ssl.keystore.type=PEM
+      ssl.keystore.location=%s
+      ssl.truststore.type=PKCS12
+      ssl.truststore.location=%s
+      ssl.truststore.password=%s
       """;
 
   @TempDir Path data;
@@ -123,6 +139,32 @@ class KafkaSettingsFilesTest {
     String bootstrap = "localhost:" + clients.get(1);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
       write(admin, bootstrap);
+    }
+  }
+
+  @Test
+  void theSecondPortOfAControllerDemandsCertificatesIfItsListenerDoes() throws Exception {
+    TestCertificate certificate = TestCertificate.make(data, "CN=node", "dns:localhost");
+    String tls =
+        TLS.formatted(certificate.pemFile(), certificate.trustStore(), TestCertificate.PASSWORD);
+    int second = FreePorts.next();
+    int controller = portBelow(second);
+    String servers = "localhost:" + controller;
+    startAll(
+        BROKER.formatted(2, servers, portBelow(FreePorts.next()), data.resolve("2")) + tls,
+        CONTROLLER.formatted(1, servers, controller, data.resolve("1")) + tls);
+
+    try (Admin stranger =
+        Admin.create(
+            Map.of(
+                "bootstrap.servers", "localhost:" + second,
+                "security.protocol", "SSL",
+                "ssl.enabled.protocols", "TLSv1.2",
+                "ssl.protocol", "TLSv1.2",
+                "ssl.truststore.type", "PEM",
+                "ssl.truststore.certificates", certificate.certificateText()))) {
+      assertThatThrownBy(() -> stranger.describeCluster().clusterId().get())
+          .hasCauseInstanceOf(SslAuthenticationException.class);
     }
   }
 

@@ -72,8 +72,8 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
   /**
    * The parts that it needs.
    *
-   * @param ready complete when the registry has all replicas of the broker; before that, nothing
-   *     replaces the checkpoints, and a stop is not an orderly one
+   * @param allOpened complete when the registry has all replicas of the broker; before that,
+   *     nothing replaces the checkpoints, and a stop is not an orderly one
    * @param supervisor gets the faults
    */
   record Parts(
@@ -83,7 +83,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
       ReplicaRegistry registry,
       Clock clock,
       Executor blockingIo,
-      CompletableFuture<Done> ready,
+      CompletableFuture<Done> allOpened,
       LongSupplier brokerEpoch,
       ActorRef<ReplicaSupervisor.Command> supervisor) {}
 
@@ -234,7 +234,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
   }
 
   private boolean areAllClosed(List<PartitionHandle> here, Set<PartitionHandle> closedCleanly) {
-    return parts.ready().isDone()
+    return parts.allOpened().isDone()
         && here.stream().allMatch(one -> one.isAtRest() || closedCleanly.contains(one));
   }
 
@@ -244,7 +244,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
       ReplicaDirectory directory,
       List<PartitionHandle> here,
       List<Checkpointed> logs) {
-    if (parts.ready().isDone() && here.stream().noneMatch(PartitionHandle::isOpening)) {
+    if (parts.allOpened().isDone() && here.stream().noneMatch(PartitionHandle::isOpening)) {
       directory.write(checkpoint, logs);
     }
   }

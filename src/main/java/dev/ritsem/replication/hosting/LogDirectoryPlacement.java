@@ -156,6 +156,13 @@ final class LogDirectoryPlacement {
         && directories.stream().allMatch(one -> one.clusterId().equals(image.clusterId()));
   }
 
+  /** Whether an image has a replica on this broker for all files that have a topic id. */
+  boolean isCoveredBy(ClusterImage image) {
+    return directories.stream()
+        .flatMap(directory -> directory.found().stream())
+        .noneMatch(found -> isStray(found, image));
+  }
+
   private boolean isStray(PartitionDirectory found, ClusterImage image) {
     if (found.topicId().isEmpty()) {
       return false;

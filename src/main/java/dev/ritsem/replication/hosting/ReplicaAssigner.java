@@ -79,6 +79,11 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     }
   }
 
+  /** Whether all logs have a replica, except those that are known to be strays. */
+  boolean hasAllLogs() {
+    return isNewerThanFiles || (postponed.isEmpty() && parts.placement().isCoveredBy(image));
+  }
+
   /** Version of the image whose roles the replicas get; 0 before the first one. */
   long version() {
     return image.version();

@@ -156,6 +156,10 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private final Set<PartitionHandle> closedCleanly = new HashSet<>();
   private final ActorRef<LogDirectoryMaintenance.Command> directoryMaintenance;
   private final AtomicReference<ClusterImage> image = new AtomicReference<>(ClusterImage.EMPTY);
+
+  /** Later than {@link Parts#ready} if the first images are older than some files. */
+  private final CompletableFuture<Done> allOpened = new CompletableFuture<>();
+
   private @Nullable CompletableFuture<Done> shutdown;
   private boolean closingDirectories;
 
@@ -186,7 +190,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
                     parts.registry(),
                     node.leading().clock(),
                     parts.blockingIo(),
-                    parts.ready(),
+                    allOpened,
                     parts.brokerEpoch(),
                     context.getSelf())),
             "directories");
@@ -312,7 +316,9 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
 
   private void completeWhenSettled() {
     if (settling.isEmpty() && assigner.version() > 0) {
-      if (parts.ready().complete(Done.getInstance())) {
+      parts.ready().complete(Done.getInstance());
+      if (!allOpened.isDone() && assigner.hasAllLogs()) {
+        allOpened.complete(Done.getInstance());
         directoryChanges.continueInterrupted();
       }
       settling.completeUpTo(assigner.version());

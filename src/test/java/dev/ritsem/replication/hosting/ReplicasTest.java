@@ -519,6 +519,22 @@ class ReplicasTest {
     }
   }
 
+  @Test
+  void aStopOnAnOldImageIsNotOrderlyForLogsThatWereNotOpened() {
+    ClusterImage old = FORMATTED.apply(topicCreated(FIRST_ID, 1));
+    ClusterImage recreated =
+        old.apply(new TopicDeleted(FIRST_ID)).apply(topicCreated(SECOND_ID, 1));
+    Path cleanMark = home.resolve("data/.kafka_cleanshutdown");
+
+    for (ClusterImage stale : List.of(old, FORMATTED)) {
+      appendAndStop(recreated);
+      startUnregistered(stale).close();
+      assertThat(cleanMark).doesNotExist();
+    }
+    startUnregistered(recreated).close();
+    assertThat(cleanMark).exists();
+  }
+
   private void appendAndStop(ClusterImage image) {
     try (ReplicationTestNode node = ReplicationTestNode.start(image, home)) {
       node.leader("topic", 0).append(Batches.allReplicas("a"), answers);

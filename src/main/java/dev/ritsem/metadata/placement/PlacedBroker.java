@@ -92,12 +92,17 @@ public final class PlacedBroker {
     loads[resource.index()] += load;
   }
 
-  void add(PlacedPartition partition) {
+  /** Returns the index of the replica. */
+  int add(PlacedPartition partition) {
     partitions.add(partition);
+    return partitions.size() - 1;
   }
 
-  void remove(PlacedPartition partition) {
-    partitions.set(partitions.indexOf(partition), partitions.get(partitions.size() - 1));
+  /** Gives its index to the last replica. */
+  void remove(int index) {
+    PlacedPartition last = partitions.get(partitions.size() - 1);
+    partitions.set(index, last);
+    last.setIndex(this, index);
     partitions.remove(partitions.size() - 1);
   }
 }

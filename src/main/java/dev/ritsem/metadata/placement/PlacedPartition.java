@@ -21,6 +21,9 @@ public final class PlacedPartition {
   /** On different brokers. Only {@link #assign} changes them. */
   private List<PlacedBroker> replicas = List.of();
 
+  /** By position: the index at the broker, so that a move needs no search among 100,000 others. */
+  private int[] indexes = {};
+
   PlacedPartition(int number, PartitionLoad load) {
     this.number = number;
     this.load = load;
@@ -116,19 +119,25 @@ public final class PlacedPartition {
   }
 
   void assign(List<PlacedBroker> next) {
-    for (PlacedBroker broker : replicas) {
-      if (!next.contains(broker)) {
-        broker.remove(this);
-      }
+    int[] nextIndexes = new int[next.size()];
+    for (int position = 0; position < next.size(); position++) {
+      PlacedBroker broker = next.get(position);
+      nextIndexes[position] =
+          replicas.contains(broker) ? indexes[position(broker)] : broker.add(this);
     }
-    for (PlacedBroker broker : next) {
-      if (!replicas.contains(broker)) {
-        broker.add(this);
+    for (int position = 0; position < size(); position++) {
+      if (!next.contains(replica(position))) {
+        replica(position).remove(indexes[position]);
       }
     }
     count(-1);
     replicas = List.copyOf(next);
+    indexes = nextIndexes;
     count(1);
+  }
+
+  void setIndex(PlacedBroker broker, int index) {
+    indexes[position(broker)] = index;
   }
 
   private void count(int times) {

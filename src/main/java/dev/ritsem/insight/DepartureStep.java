@@ -91,16 +91,11 @@ public sealed interface DepartureStep {
     }
     if (!left.isEmpty()) {
       List<Move> moves = plan.replicasAway(view.moving(), view.cordoned());
-      Optional<TopicPartition> stays =
-          left.stream()
-              .filter(one -> !view.moving().contains(one))
-              .filter(one -> moves.stream().noneMatch(move -> move.partition().equals(one)))
-              .findFirst();
       if (!moves.isEmpty()) {
         return new MoveReplicas(moves);
       }
-      return stays.isPresent() && view.moving().isEmpty()
-          ? new Stuck(left.size(), stays.get())
+      return view.moving().isEmpty()
+          ? new Stuck(left.size(), left.get(0))
           : new AwaitCopies(left.size(), blocked(view.state(), left, node));
     }
     return withoutReplicas(view, node);

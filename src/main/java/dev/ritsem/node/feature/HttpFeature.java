@@ -123,9 +123,19 @@ public final class HttpFeature implements Feature {
     }
     HttpAddress.of(node.settings())
         .ifPresentOrElse(
-            address -> node.blockingIo().execute(() -> serve(node, address)),
+            address -> node.blockingIo().execute(() -> tryToServe(node, address)),
             () -> observer.console("none, by the settings"));
     node.shutdown().onUnbind("http", () -> stop().thenApply(ended -> Done.getInstance()));
+  }
+
+  /** The node serves its clients also without HTTP. */
+  private void tryToServe(NodeContext node, HttpAddress address) {
+    try {
+      serve(node, address);
+    } catch (RuntimeException e) {
+      log.error("The HTTP server has not started", e);
+      observer.console("none: " + e.getMessage());
+    }
   }
 
   private synchronized void serve(NodeContext node, HttpAddress address) {

@@ -164,7 +164,11 @@ public final class Judge {
 
   /** Runs the Maven of this build on another project, to its end. */
   public static Verdict build(Path pom, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(maven(), "-q", "-B", "-f", pom.toString()));
+    // A short run, for which the optimising compiler would take half of the processor time.
+    String options = System.getenv().getOrDefault("MAVEN_OPTS", "") + " -XX:TieredStopAtLevel=1";
+    List<String> command =
+        new ArrayList<>(
+            List.of("env", "MAVEN_OPTS=" + options, maven(), "-q", "-B", "-f", pom.toString()));
     command.addAll(Arrays.asList(arguments));
     return execute(command, "", RESOLVE_LIMIT);
   }

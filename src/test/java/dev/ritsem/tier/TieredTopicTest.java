@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.ritsem.cli.ToolRun;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.StartedNode;
-import java.io.IOException;
+import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,10 +156,17 @@ class TieredTopicTest {
     return Stream.iterate(from, i -> i < upTo, i -> i + 1).map(i -> "k" + i).toList();
   }
 
-  private long files() throws IOException {
-    try (Stream<Path> all = Files.walk(storage)) {
-      return all.filter(Files::isRegularFile).count();
+  private long files() {
+    return filesIn(storage.toFile());
+  }
+
+  /** {@link Files#walk} would fail at a file that the node deletes meanwhile. */
+  private static long filesIn(File place) {
+    File[] entries = place.listFiles();
+    if (entries == null) {
+      return place.isFile() ? 1 : 0;
     }
+    return Stream.of(entries).mapToLong(TieredTopicTest::filesIn).sum();
   }
 
   @Test

@@ -133,8 +133,16 @@ public final class HttpFeature implements Feature {
     try {
       serve(node, address);
     } catch (RuntimeException e) {
-      log.error("The HTTP server has not started", e);
-      observer.console("none: " + e.getMessage());
+      log.error(
+          "The start of HTTP at {}:{} (ritsem.http.address) has failed. Kafka clients are served;"
+              + " mend the cause and restart the node",
+          address.host(),
+          address.port(),
+          e);
+      // The console may be served although the port of another service is not.
+      if (url.isEmpty()) {
+        observer.console("none: its start has failed, see the log");
+      }
     }
   }
 

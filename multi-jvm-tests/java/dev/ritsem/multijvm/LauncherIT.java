@@ -238,6 +238,7 @@ class LauncherIT {
     return options.group(1).replace("9999", Integer.toString(port));
   }
 
+  @SuppressWarnings("BanJNDI") // The address is that of the test's own node.
   private static Set<ObjectName> groupBeans(int port) throws Exception {
     JMXServiceURL url =
         new JMXServiceURL("service:jmx:rmi:///jndi/rmi://127.0.0.1:%d/jmxrmi".formatted(port));

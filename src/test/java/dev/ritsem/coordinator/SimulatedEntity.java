@@ -28,6 +28,7 @@ public final class SimulatedEntity<
    *
    * @param value null for a tombstone
    */
+  @SuppressWarnings("ArrayRecordComponent") // written once, never compared
   public record Stored(byte[] key, byte @Nullable [] value) {}
 
   /**

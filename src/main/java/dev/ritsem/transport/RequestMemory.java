@@ -206,13 +206,13 @@ public final class RequestMemory {
    * @param all also those without room, because another of their connections may finish its frame
    */
   private void resumeWaiting(boolean all) {
-    if (!waiting.isEmpty()) {
-      for (Share share : waiting) {
-        if (all
-            || share.hasRoom()
-            || (share.incompleteBytes.get() > 0 && share.vacantFavour() != null)) {
-          share.resumeAll();
-        }
+    // No shortcut through isEmpty(): the set counts its elements after it changes them, so it can
+    // report none while another thread adds one, and a connection would miss its last wake-up.
+    for (Share share : waiting) {
+      if (all
+          || share.hasRoom()
+          || (share.incompleteBytes.get() > 0 && share.vacantFavour() != null)) {
+        share.resumeAll();
       }
     }
   }

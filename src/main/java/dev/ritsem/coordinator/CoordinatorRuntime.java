@@ -147,9 +147,24 @@ public final class CoordinatorRuntime<
     if (found == null || actor == null || !lease.held()) {
       request.refuse(unavailableError(partition), null);
     } else if (found.enter()) {
-      actor.tell(new PartitionCoordinator.Request(request, found));
+      send(found, actor, new PartitionCoordinator.Request(request, found));
     } else {
       request.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many waiting requests");
+    }
+  }
+
+  /**
+   * Sends a message, and fails it if the coordinator is stopping. Akka reports no dead letter for a
+   * message that is enqueued just after the mailbox was drained. A coordinator deactivates its
+   * handle before that, so the check after sending detects every such message.
+   *
+   * @param message must tolerate {@link Undeliverable#undelivered} even if it is delivered
+   */
+  private static <T extends PartitionCoordinator.Command & Undeliverable> void send(
+      CoordinatorHandle handle, ActorRef<PartitionCoordinator.Command> actor, T message) {
+    actor.tell(message);
+    if (handle.active() == null) {
+      message.undelivered();
     }
   }
 
@@ -220,8 +235,8 @@ public final class CoordinatorRuntime<
     CompletableFuture<ErrorCode> done = new CompletableFuture<>();
     CoordinatorHandle found = closing ? null : handles.get(partition);
     ActorRef<PartitionCoordinator.Command> actor = found == null ? null : found.active();
-    if (actor != null) {
-      actor.tell(new PartitionCoordinator.EndTransaction(end, done));
+    if (found != null && actor != null) {
+      send(found, actor, new PartitionCoordinator.EndTransaction(end, done));
     } else {
       done.complete(
           closing || unavailableError(partition) != ErrorCode.COORDINATOR_LOAD_IN_PROGRESS

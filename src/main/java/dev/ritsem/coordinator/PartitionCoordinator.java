@@ -24,6 +24,7 @@ import dev.ritsem.replication.role.AppendResult;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,12 +66,29 @@ final class PartitionCoordinator<
   sealed interface Command {}
 
   /** A request of a client, for one of the entities. */
-  record Request(CoordinatorRequest request, CoordinatorHandle handle)
+  record Request(CoordinatorRequest request, CoordinatorHandle handle, AtomicBoolean claimed)
       implements Command, Undeliverable {
+    Request(CoordinatorRequest request, CoordinatorHandle handle) {
+      this(request, handle, new AtomicBoolean());
+    }
+
+    /**
+     * Returns true to the first caller only, which must answer the request. While a coordinator
+     * stops, the actor, the dead letter listener and the sender may all try to answer.
+     */
+    boolean claim() {
+      boolean isFirst = claimed.compareAndSet(false, true);
+      if (isFirst) {
+        handle.leave();
+      }
+      return isFirst;
+    }
+
     @Override
     public void undelivered() {
-      handle.leave();
-      request.refuse(ErrorCode.NOT_COORDINATOR, null);
+      if (claim()) {
+        request.refuse(ErrorCode.NOT_COORDINATOR, null);
+      }
     }
   }
 
@@ -221,7 +239,9 @@ final class PartitionCoordinator<
   // Safe: the runtime only accepts requests of type Q.
   @SuppressWarnings("unchecked")
   private Behavior<Command> onRequest(Request message) {
-    message.handle().leave();
+    if (!message.claim()) {
+      return this;
+    }
     if (appends.waitingBytes() > WAITING_BYTES_MAX) {
       message
           .request()

@@ -185,9 +185,14 @@ class CoordinatorRuntimeTest {
   void aPartitionThatCannotBeReadIsLoadedAgain() {
     broker.createTopic();
     partition.store(batch("unreadable", 0));
+    broker.keepLoads();
     broker.lead(0, 1);
-    Patience.await("the partition is to be loaded", () -> loading());
+    // The first load has a snapshot of the log, so it still reads the removed record.
+    Patience.await("the first load is due", () -> broker.keptLoads() == 1);
+    assertThat(answer()).isEqualTo("COORDINATOR_LOAD_IN_PROGRESS");
     partition.removeLast();
+    broker.runLoads();
+    Patience.await("the second coordinator begins", () -> broker.leaderEpochs.size() == 2);
     assertThat(broker.askUntilServed(ENTITY, Action.ADD, 1)).isEqualTo("1");
   }
 

@@ -15,7 +15,10 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.ritsem.node.feature.FeatureRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +29,10 @@ import java.util.stream.Stream;
  * and where time, chance and the console may be touched. docs/architecture.md has the same table
  * with the reasons.
  */
-@AnalyzeClasses(packages = "dev.ritsem", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+    packages = "dev.ritsem",
+    importOptions = ImportOption.DoNotIncludeTests.class,
+    cacheMode = CacheMode.PER_CLASS)
 class ArchitectureTest {
   private static final String[] AKKA = {"akka.."};
 
@@ -189,6 +195,10 @@ class ArchitectureTest {
                   "connect")),
           Map.entry("plan", List.of("model", "config", "log", "metadata", "registry", "connect")),
           Map.entry("testkit", List.of("model", "config", "log", "transport", "client", "node")));
+
+  // Included here because reading all classes takes most of this test's time, and much of the heap.
+  @ArchTest static final ArchTests actor_protocols = ArchTests.in(ActorProtocolRules.class);
+  @ArchTest static final ArchTests features = ArchTests.in(FeatureRules.class);
 
   @ArchTest
   static void every_package_uses_only_those_below_it(JavaClasses all) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.ritsem.metadata.access.AclEvent.AclCreated;
 import dev.ritsem.metadata.access.AclEvent.AclDeleted;
 import dev.ritsem.metadata.access.AclRecord;
@@ -51,6 +50,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.voter.VotersChanged;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.testing.ProductClasses;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -384,10 +384,9 @@ class MetadataSerializerTest {
   void hasAStoredExampleOfEveryEvent() {
     Set<Class<?>> stored =
         stored().map(example -> example.get()[0].getClass()).collect(Collectors.toSet());
-    assertThat(new ClassFileImporter().importPackages("dev.ritsem.metadata"))
-        .filteredOn(type -> type.isAssignableTo(MetadataEvent.class) && type.isRecord())
+    assertThat(ProductClasses.recordsImplementing(MetadataEvent.class))
         .isNotEmpty()
-        .allSatisfy(type -> assertThat(stored).contains(type.reflect()));
+        .isSubsetOf(stored);
   }
 
   @Test

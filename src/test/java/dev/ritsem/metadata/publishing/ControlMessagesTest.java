@@ -9,9 +9,6 @@ import akka.serialization.SerializationExtension;
 import akka.serialization.Serializers;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokerRequest;
@@ -27,6 +24,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ControlMessage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.node.cluster.ClusterAkkaConfig;
+import dev.ritsem.testing.ProductClasses;
 import dev.ritsem.testing.TestActors;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Constructor;
@@ -34,7 +32,6 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -166,22 +163,14 @@ class ControlMessagesTest {
   }
 
   private static List<Class<?>> messages() {
-    List<Class<?>> messages = new ArrayList<>();
-    for (JavaClass type :
-        new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("dev.ritsem")) {
-      boolean local =
-          type.getName().startsWith(ControllerActor.class.getName())
-              && LOCAL.contains(type.getSimpleName());
-      if (type.isAssignableTo(ControlMessage.class)
-          && type.isRecord()
-          && !local
-          && !type.isEquivalentTo(ControllerReply.class)) {
-        messages.add(type.reflect());
-      }
-    }
-    return messages;
+    return ProductClasses.recordsImplementing(ControlMessage.class).stream()
+        .filter(type -> !isLocal(type) && type != ControllerReply.class)
+        .toList();
+  }
+
+  private static boolean isLocal(Class<?> message) {
+    return message.getName().startsWith(ControllerActor.class.getName())
+        && LOCAL.contains(message.getSimpleName());
   }
 
   private void arrives(Case test) throws Exception {

@@ -7,8 +7,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -25,12 +23,11 @@ import java.util.stream.Stream;
  * one of the actor's states (here), and a private method that is written but not registered is
  * unused, which the compiler reports.
  */
-@AnalyzeClasses(packages = "dev.ritsem", importOptions = ImportOption.DoNotIncludeTests.class)
-class ActorProtocolTest {
+class ActorProtocolRules {
   private static final String PROTOCOL = "Command";
 
   private static final DescribedPredicate<JavaClass> ARE_ACTORS =
-      DescribedPredicate.describe("are actors", ActorProtocolTest::isActor);
+      DescribedPredicate.describe("are actors", ActorProtocolRules::isActor);
 
   @ArchTest
   static final ArchRule every_message_of_a_protocol_is_a_record_and_has_a_handler =
@@ -42,7 +39,7 @@ class ActorProtocolTest {
   @ArchTest
   static void the_rule_sees_the_actors(JavaClasses all) {
     List<String> actors =
-        all.stream().filter(ActorProtocolTest::isActor).map(JavaClass::getSimpleName).toList();
+        all.stream().filter(ActorProtocolRules::isActor).map(JavaClass::getSimpleName).toList();
     assertThat(actors).contains("PartitionActor", "PartitionReplica", "ReplicaSupervisor");
   }
 
@@ -71,7 +68,7 @@ class ActorProtocolTest {
     return Stream.concat(
         Stream.of(actor),
         actor.getPackage().getClasses().stream()
-            .filter(ActorProtocolTest::behaves)
+            .filter(ActorProtocolRules::behaves)
             .filter(
                 other ->
                     other.getSuperclass().stream()

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import dev.ritsem.server.RequestHandler;
 import java.util.HashMap;
@@ -21,8 +19,7 @@ import java.util.stream.Stream;
  * the request handlers that it makes, and its packages below {@code coordinator}: each of them
  * belongs to the first feature of the list that uses it.
  */
-@AnalyzeClasses(packages = "dev.ritsem", importOptions = ImportOption.DoNotIncludeTests.class)
-class FeatureTest {
+public class FeatureRules {
   private static final String COORDINATORS = "dev.ritsem.coordinator.";
 
   @ArchTest
@@ -47,7 +44,7 @@ class FeatureTest {
 
   @ArchTest
   static void every_feature_is_in_the_list(JavaClasses all) {
-    assertThat(all.stream().filter(FeatureTest::isFeature).map(JavaClass::getFullName))
+    assertThat(all.stream().filter(FeatureRules::isFeature).map(JavaClass::getFullName))
         .containsExactlyInAnyOrderElementsOf(
             NodeFeatures.all().stream().map(feature -> feature.getClass().getName()).toList());
   }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -22,6 +23,7 @@ import dev.ritsem.node.feature.FeatureRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
@@ -388,6 +390,25 @@ class ArchitectureTest {
           .callMethod(java.util.concurrent.ThreadLocalRandom.class, "current")
           .orShould()
           .callConstructor(java.util.Random.class);
+
+  /**
+   * The default executor is the common pool, which the whole JVM shares and can have one thread.
+   */
+  @ArchTest
+  static void asynchronous_stages_name_their_executor(JavaClasses all) {
+    assertThat(
+            all.stream()
+                .flatMap(type -> type.getMethodCallsFromSelf().stream())
+                .filter(call -> call.getName().endsWith("Async"))
+                .filter(
+                    call -> call.getTargetOwner().getPackageName().equals("java.util.concurrent"))
+                .filter(
+                    call ->
+                        call.getTarget().getRawParameterTypes().stream()
+                            .noneMatch(parameter -> parameter.isEquivalentTo(Executor.class)))
+                .map(JavaMethodCall::getDescription))
+        .isEmpty();
+  }
 
   @ArchTest
   static final ArchRule nobody_sleeps =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.security.TestCertificate;
+import dev.ritsem.testing.Background;
 import dev.ritsem.testkit.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,7 +119,7 @@ class SecuringRunningClusterIT {
   private int writeDuring(Map<String, Object> client, Step step) throws Exception {
     AtomicBoolean done = new AtomicBoolean();
     CompletableFuture<Integer> writer =
-        CompletableFuture.supplyAsync(
+        Background.supply(
             () -> {
               try {
                 return write(client, done);

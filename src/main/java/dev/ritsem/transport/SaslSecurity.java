@@ -1,10 +1,12 @@
 package dev.ritsem.transport;
 
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.IdleThreads;
 import io.netty.channel.ChannelHandler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
@@ -22,6 +24,13 @@ record SaslSecurity(ConnectionSecurity before, String mechanism, Supplier<SaslLo
     implements ConnectionSecurity {
   private static final byte[] NOTHING = {};
 
+  /**
+   * Runs the steps of the mechanisms, one per connection at a time. Not the common pool: it can
+   * have a single thread, which the application may keep busy, and which a slow Kerberos server
+   * would block.
+   */
+  private static final Executor THREADS = IdleThreads.of("ritsem-sasl-client", 8);
+
   @Override
   public @Nullable ChannelHandler encryption(BrokerAddress broker) {
     return before.encryption(broker);
@@ -37,7 +46,7 @@ record SaslSecurity(ConnectionSecurity before, String mechanism, Supplier<SaslLo
                     ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism(mechanism)))
         // A mechanism may ask another server, or compute for some milliseconds.
         .thenComposeAsync(
-            answer -> begin(exchange, broker.host(), (SaslHandshakeResponseData) answer));
+            answer -> begin(exchange, broker.host(), (SaslHandshakeResponseData) answer), THREADS);
   }
 
   private CompletionStage<Void> begin(
@@ -82,7 +91,8 @@ record SaslSecurity(ConnectionSecurity before, String mechanism, Supplier<SaslLo
             challenge ->
                 client.isComplete()
                     ? CompletableFuture.completedFuture(null)
-                    : respond(exchange, login, client, challenge));
+                    : respond(exchange, login, client, challenge),
+            THREADS);
   }
 
   private static byte[] challenge(Exchange exchange, SaslAuthenticateResponseData answer) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.cli.tool.Console;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.StandardOutput;
+import dev.ritsem.testing.Background;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
 import java.io.ByteArrayInputStream;
@@ -209,7 +210,7 @@ class ConsoleClientsTest {
       "consume", "--bootstrap-server", servers, "--topic", "awaited", "--max-messages", "1"
     };
     CompletableFuture<Integer> reader =
-        CompletableFuture.supplyAsync(
+        Background.supply(
             () ->
                 Ritsem.run(
                     new Console(new ByteArrayInputStream(new byte[0]), out),

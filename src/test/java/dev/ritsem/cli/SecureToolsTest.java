@@ -7,6 +7,7 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.config.SettingsLoader;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.security.TlsKeys;
+import dev.ritsem.testing.Background;
 import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;
@@ -164,7 +165,7 @@ class SecureToolsTest {
     AtomicBoolean done = new AtomicBoolean();
     AtomicInteger rounds = new AtomicInteger();
     CompletableFuture<Void> clients =
-        CompletableFuture.runAsync(
+        Background.run(
             () -> {
               try (KafkaProducer<String, String> lasting = producer()) {
                 while (!done.get()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.protocol.ResponseEncoder;
+import dev.ritsem.testing.Background;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -60,7 +61,7 @@ class ShortLivedAdminTest {
   void anOldBrokerGetsRequestsInItsVersions() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Admin admin = admin("127.0.0.1:" + server.getLocalPort(), 60_000)) {
-      CompletableFuture<Void> served = CompletableFuture.runAsync(() -> serveAsOldBroker(server));
+      CompletableFuture<Void> served = Background.run(() -> serveAsOldBroker(server));
 
       assertThat(get(admin.listTopics())).extracting(TopicListing::name).containsExactly("old");
       assertThat(served).succeedsWithin(WAIT_SECONDS, TimeUnit.SECONDS);

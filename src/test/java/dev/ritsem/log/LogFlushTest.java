@@ -6,6 +6,7 @@ import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.testing.Background;
 import dev.ritsem.testing.ManualClock;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,7 @@ class LogFlushTest {
             awaitQuietly(mayGoOn);
           }
         });
-    CompletableFuture<Void> flush = CompletableFuture.runAsync(log::flush);
+    CompletableFuture<Void> flush = Background.run(log::flush);
     forcing.await();
     return flush;
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsLoader;
+import dev.ritsem.testing.Background;
 import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.FreePorts;
@@ -101,7 +102,7 @@ class ClusteredNodesTest {
       List<Future<RecordMetadata>> sent = new ArrayList<>(send(producer, 0, 300));
       sent.get(sent.size() - 1).get(LIMIT_S, TimeUnit.SECONDS);
 
-      CompletableFuture<?> stopping = CompletableFuture.runAsync(() -> stop(2));
+      CompletableFuture<?> stopping = Background.run(() -> stop(2));
       sent.addAll(send(producer, 300, 600));
       stopping.get(LIMIT_S, TimeUnit.SECONDS);
       sent.addAll(send(producer, 600, 900));

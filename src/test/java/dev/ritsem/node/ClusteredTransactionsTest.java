@@ -2,6 +2,7 @@ package dev.ritsem.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.testing.Background;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
@@ -73,8 +74,7 @@ class ClusteredTransactionsTest {
                       .get("payer"))
               .coordinatorId();
 
-      CompletableFuture<?> stopping =
-          CompletableFuture.runAsync(() -> cluster.stopNode(coordinator));
+      CompletableFuture<?> stopping = Background.run(() -> cluster.stopNode(coordinator));
       committed.addAll(transactions("payer", 20, 40));
       stopping.get(LIMIT_S, TimeUnit.SECONDS);
       committed.addAll(transactions("payer", 40, 60));

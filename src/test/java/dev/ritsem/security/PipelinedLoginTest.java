@@ -11,6 +11,7 @@ import dev.ritsem.server.RawClient;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
+import dev.ritsem.testing.Background;
 import dev.ritsem.transport.BrokerAddress;
 import dev.ritsem.transport.ConnectionSecurity;
 import dev.ritsem.transport.SaslLogin;
@@ -115,7 +116,7 @@ class PipelinedLoginTest {
   @ParameterizedTest
   @EnumSource
   void areKnownWhenAnotherThreadChecksTheirCredentials(Login login) throws Exception {
-    assertRequestsAreOfAlice(login, task -> CompletableFuture.runAsync(task).join());
+    assertRequestsAreOfAlice(login, task -> Background.run(task).join());
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.testing.Background;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ class RestFailoverTest {
         CompletableFuture<Integer> killed = new CompletableFuture<>();
         for (int request = 0; request < REQUESTS; request++) {
           if (request == REQUESTS / 3) {
-            killed = CompletableFuture.supplyAsync(() -> rest.cluster().killLeader("money", 0));
+            killed = Background.supply(() -> rest.cluster().killLeader("money", 0));
           }
           write(rest, node, request);
         }

@@ -23,6 +23,7 @@ import dev.ritsem.server.RequestDispatcher;
 import dev.ritsem.server.RequestServices;
 import dev.ritsem.server.SocketServer;
 import dev.ritsem.server.SocketServerSettings;
+import dev.ritsem.testing.Background;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.transport.ConnectionSecurity;
 import dev.ritsem.transport.Dialler;
@@ -138,7 +139,7 @@ class HeartbeatClientsTest {
       images.publish(images.current().apply(registration(VOTER, 4, voter.getLocalPort())));
       beat();
       try (Socket silent = welcomed(voter)) {
-        CompletableFuture<Socket> next = CompletableFuture.supplyAsync(() -> welcomed(voter));
+        CompletableFuture<Socket> next = Background.supply(() -> welcomed(voter));
         await(
             "a second connection",
             () -> {

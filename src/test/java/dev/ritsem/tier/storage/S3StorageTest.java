@@ -8,6 +8,7 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.routing.Backoff;
+import dev.ritsem.testing.Background;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -216,7 +217,7 @@ class S3StorageTest extends StorageContract {
         });
     CopiedSegment segment = segment(100);
     CompletableFuture<Void> copy =
-        CompletableFuture.runAsync(
+        Background.run(
             () ->
                 assertThatThrownBy(() -> segment.copyTo(storage))
                     .isInstanceOf(RetriableRemoteStorageException.class)

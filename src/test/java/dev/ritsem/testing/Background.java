@@ -1,0 +1,26 @@
+package dev.ritsem.testing;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Runs blocking work of a test on a thread of its own. {@link CompletableFuture}'s default executor
+ * is no place for it: on two cores and JDK 25 it has a single thread, which all tests share.
+ */
+public final class Background {
+  private Background() {}
+
+  public static CompletableFuture<Void> run(Runnable work) {
+    return CompletableFuture.runAsync(work, Background::startThread);
+  }
+
+  public static <T> CompletableFuture<T> supply(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, Background::startThread);
+  }
+
+  private static void startThread(Runnable work) {
+    Thread thread = new Thread(work, "test-background");
+    thread.setDaemon(true);
+    thread.start();
+  }
+}

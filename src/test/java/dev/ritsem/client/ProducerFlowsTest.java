@@ -11,11 +11,13 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.ritsem.client.ConsumerMessage.CommittableOffset;
 import dev.ritsem.client.transport.Connector;
+import dev.ritsem.testing.Patience;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import dev.ritsem.testkit.TestTopic;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -268,6 +270,8 @@ class ProducerFlowsTest {
         producing(way)
             .withBatchSize(100 + random.nextInt(400))
             .withLingerMs(random.nextInt(3))
+            // The batches behind a rejected one are sent again after this pause.
+            .with(ConnectionKeys.RETRY_BACKOFF_MS, 5L)
             .withRejectionPolicy(RejectionPolicy.skip());
     try {
       List<ProducerResult<String, String, Integer>> results =
@@ -338,6 +342,8 @@ class ProducerFlowsTest {
             .withConnector(connector(way))
             .withAutoOffsetReset("earliest")
             .withGroupId("careful-" + way);
+    CommitterSettings committing =
+        CommitterSettings.create().withMaxInterval(Duration.ofMillis(20));
 
     Pair<DrainingControl<Done>, CompletionStage<List<Integer>>> running =
         Consumer.committableSource(careful, Subscriptions.topics(topic))
@@ -351,7 +357,7 @@ class ProducerFlowsTest {
                             ProducerEnvelope.<byte[], byte[], CommittableOffset>single(
                                 DeadLetters.of(letters, message.record()),
                                 message.committableOffset()))
-                    .to(Producer.committableSink(raw(way), CommitterSettings.create())),
+                    .to(Producer.committableSink(raw(way), committing)),
                 message -> !message.record().value().isReadable())
             .alsoToMat(
                 akka.stream.javadsl.Flow
@@ -359,7 +365,7 @@ class ProducerFlowsTest {
                             Deserialized<byte[]>, Deserialized<Integer>>>
                         create()
                     .map(ConsumerMessage.CommittableMessage::committableOffset)
-                    .toMat(Committer.sink(CommitterSettings.create()), Keep.right()),
+                    .toMat(Committer.sink(committing), Keep.right()),
                 DrainingControl::create)
             .map(message -> Objects.requireNonNull(message.record().value().get()))
             .toMat(Sink.seq(), Keep.both())
@@ -442,25 +448,21 @@ class ProducerFlowsTest {
             .runWith(Sink.seq(), system));
   }
 
-  private void awaitEnd(String topic, long offset) throws Exception {
+  private void awaitEnd(String topic, long offset) {
     TopicPartition partition = new TopicPartition(topic, 0);
-    long end = 0;
-    while (end < offset) {
-      end =
-          Objects.requireNonNull(
-                  get(cluster.admin().listOffsets(Map.of(partition, OffsetQuery.latest())))
-                      .get(partition))
-              .offset();
-    }
+    Map<TopicPartition, OffsetQuery> latest = Map.of(partition, OffsetQuery.latest());
+    Patience.await(
+        () ->
+            Objects.requireNonNull(get(cluster.admin().listOffsets(latest)).get(partition)).offset()
+                >= offset);
   }
 
-  private void awaitCommitted(String group, TopicPartition partition, long offset)
-      throws Exception {
-    long committed = 0;
-    while (committed < offset) {
-      var offsets = get(cluster.admin().listConsumerGroupOffsets(group)).get(partition);
-      committed = offsets == null ? 0 : offsets.offset();
-    }
+  private void awaitCommitted(String group, TopicPartition partition, long offset) {
+    Patience.await(
+        () -> {
+          var committed = get(cluster.admin().listConsumerGroupOffsets(group)).get(partition);
+          return committed != null && committed.offset() >= offset;
+        });
   }
 
   private static String header(ConsumerRecord<?, ?> record, String name) {

@@ -330,10 +330,12 @@ class TransactionalStreamsTest {
     produce(way, from, 0, 500);
     Random random = Seeds.random(5);
     int failures = 0;
-    while (committed(way, to).size() < 500) {
+    for (int copied = 0; copied < 500; copied = committed(way, to).size()) {
       AtomicInteger left = new AtomicInteger(20 + random.nextInt(150));
       CompletionStage<Done> running =
           Transactional.source(cluster.member(way, id), Subscriptions.topics(from))
+              .take(500 - copied)
+              // Fewer remain if the last transaction was not visible yet.
               .takeWithin(Duration.ofSeconds(5))
               .map(
                   message -> {

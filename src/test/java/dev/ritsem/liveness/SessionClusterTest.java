@@ -42,6 +42,7 @@ class SessionClusterTest {
 
   @AfterEach
   void stop() {
+    nodes.forEach(node -> node.system.terminate());
     nodes.forEach(node -> ActorTestKit.shutdown(node.system, WAIT, true));
     SharedJournal.forget(store);
   }

@@ -135,10 +135,13 @@ final class SessionNode {
               remote.artery {
                 canonical { hostname = "127.0.0.1", port = 0 }
                 advanced { test-mode = on, inbound-lanes = 1, outbound-lanes = 1 }
+                # As on real nodes: each stop waits this long for nodes that have stopped before.
+                advanced.shutdown-flush-timeout = 200 ms
               }
               cluster {
                 roles = ["voter", "broker-%d"]
                 jmx.enabled = off
+                periodic-tasks-initial-delay = 200 ms
                 gossip-interval = 200 ms
                 leader-actions-interval = 200 ms
                 unreachable-nodes-reaper-interval = 200 ms

@@ -268,9 +268,15 @@ public final class ClusterContents implements AutoCloseable {
   private void records(TopicPartition partition, String isolation) {
     Map<String, Object> settings =
         Map.of(
-            "bootstrap.servers", servers,
-            "isolation.level", isolation,
-            "allow.auto.create.topics", false);
+            "bootstrap.servers",
+            servers,
+            "isolation.level",
+            isolation,
+            "allow.auto.create.topics",
+            false,
+            // Closing waits for the last fetch, which finds no records.
+            "fetch.max.wait.ms",
+            10);
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       List<TopicPartition> only = List.of(partition);

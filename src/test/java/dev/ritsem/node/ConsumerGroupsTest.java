@@ -456,7 +456,10 @@ class ConsumerGroupsTest {
             "auto.offset.reset",
             "earliest",
             "enable.auto.commit",
-            "false"),
+            "false",
+            // Closing waits for the last fetch, which finds no records.
+            "fetch.max.wait.ms",
+            "50"),
         new StringDeserializer(),
         new StringDeserializer());
   }

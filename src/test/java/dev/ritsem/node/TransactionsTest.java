@@ -347,6 +347,8 @@ class TransactionsTest {
     settings.put("isolation.level", isolation);
     settings.put("enable.auto.commit", "false");
     settings.put("auto.offset.reset", "earliest");
+    // Requests for offsets and closing wait for the last fetch, which finds no records.
+    settings.put("fetch.max.wait.ms", "20");
     if (group != null) {
       settings.put("group.id", group);
     }

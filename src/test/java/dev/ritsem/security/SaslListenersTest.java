@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -150,6 +151,8 @@ class SaslListenersTest {
         }
         assertThat(throttleMs(consumer.metrics(), "fetch-throttle-time-max"))
             .isBetween(5_000.0, 5_100.0);
+        // Otherwise it waits for the end of the throttling to close its fetch session.
+        consumer.close(CloseOptions.timeout(Duration.ZERO));
       }
     } finally {
       try (Admin admin = Admin.create(broker.client("OPEN"))) {

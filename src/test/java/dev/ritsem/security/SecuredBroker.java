@@ -147,6 +147,8 @@ public final class SecuredBroker {
   List<String> read(Map<String, Object> settings, String topic, int count) {
     Map<String, Object> grouped = new HashMap<>(settings);
     grouped.put("group.id", "readers-of-" + topic);
+    // Closing the consumer waits for its last fetch.
+    grouped.put("fetch.max.wait.ms", 50);
     List<String> values = new ArrayList<>();
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_S);
     try (KafkaConsumer<String, String> consumer =

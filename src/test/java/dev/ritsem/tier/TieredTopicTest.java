@@ -39,6 +39,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,9 @@ class TieredTopicTest {
         StartedNode.with(
             "log.dirs=" + directory.resolve("data"),
             "ritsem.tier=" + storage,
+            "rlmm.config.remote.log.metadata.topic.num.partitions=4",
+            "share.coordinator.state.topic.num.partitions=4",
+            "transaction.state.log.num.partitions=4",
             "remote.log.manager.task.interval.ms=100",
             "log.retention.check.interval.ms=100");
     admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()));
@@ -100,9 +104,13 @@ class TieredTopicTest {
         .offset();
   }
 
+  /** Unlike {@link Patience}, this fails at the first exception. */
+  private static ConditionFactory waiting() {
+    return await().atMost(LIMIT).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20));
+  }
+
   private void awaitLocalStart(long offset) {
-    await()
-        .atMost(LIMIT)
+    waiting()
         .untilAsserted(
             () -> assertThat(offset(OffsetSpec.earliestLocal())).isGreaterThanOrEqualTo(offset));
   }
@@ -133,13 +141,14 @@ class TieredTopicTest {
     settings.put("bootstrap.servers", node.bootstrapServers());
     settings.put("isolation.level", isolation);
     settings.put("auto.offset.reset", "none");
+    // Closing the consumer waits for its last fetch.
+    settings.put("fetch.max.wait.ms", "50");
     List<String> keys = new ArrayList<>();
     try (KafkaConsumer<String, String> consumer =
         new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       consumer.assign(List.of(ORDERS));
       consumer.seek(ORDERS, offset);
-      await()
-          .atMost(LIMIT)
+      waiting()
           .until(
               () -> {
                 for (ConsumerRecord<String, String> record :
@@ -224,12 +233,12 @@ class TieredTopicTest {
         .all()
         .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     assertThat(offset(OffsetSpec.earliest())).isEqualTo(RECORDS / 2);
-    await().atMost(LIMIT).until(() -> files() <= before * 2 / 3);
+    waiting().until(() -> files() <= before * 2 / 3);
     assertThat(keysFrom(RECORDS / 2, RECORDS / 2, "read_uncommitted"))
         .isEqualTo(keys(RECORDS / 2, RECORDS));
 
     admin.deleteTopics(List.of("orders")).all().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-    await().atMost(LIMIT).until(() -> files() == 0);
+    waiting().until(() -> files() == 0);
   }
 
   private static double metric(String bean, String attribute) throws Exception {
@@ -245,8 +254,7 @@ class TieredTopicTest {
     assertThat(keysFrom(0, 10, "read_uncommitted")).startsWith("k0");
 
     String topic = "kafka.server:type=BrokerTopicMetrics,topic=orders,name=";
-    await()
-        .atMost(LIMIT)
+    waiting()
         .ignoreException(InstanceNotFoundException.class)
         .untilAsserted(
             () -> {
@@ -285,8 +293,7 @@ class TieredTopicTest {
             new StringDeserializer(),
             new StringDeserializer())) {
       consumer.subscribe(List.of("orders"));
-      await()
-          .atMost(LIMIT)
+      waiting()
           .until(
               () -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(record.key()));
@@ -296,8 +303,7 @@ class TieredTopicTest {
           .deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(RECORDS / 2)))
           .all()
           .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-      await()
-          .atMost(LIMIT)
+      waiting()
           .until(
               () -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(record.key()));
@@ -331,7 +337,7 @@ class TieredTopicTest {
       written += 60;
       tier(false);
       if (round % 3 == 0) {
-        await().atMost(LIMIT).until(() -> files() == 0);
+        waiting().until(() -> files() == 0);
       }
       tier(true);
     }
@@ -357,7 +363,7 @@ class TieredTopicTest {
     assertThat(files()).isPositive();
 
     startNode();
-    await().atMost(LIMIT).until(() -> files() == 0);
+    waiting().until(() -> files() == 0);
   }
 
   @Test

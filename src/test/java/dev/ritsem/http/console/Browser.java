@@ -36,6 +36,14 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
   private static final long POLL_MS = 20;
   private static final String LISTENING = "DevTools listening on ";
 
+  /**
+   * These only cost processor time here: keeping pages that were left, preparing for the next page,
+   * and the toolbar of a window that nobody sees. Chromium ignores names that it does not know.
+   */
+  private static final String UNUSED_FEATURES =
+      "BackForwardCache,RenderDocument,SpareRendererForSitePerProcess,PreloadTopChromeWebUI,"
+          + "InitialWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIReloadButton";
+
   private final Process process;
   private final WebSocket socket;
   private final Map<Integer, CompletableFuture<JsonNode>> calls = new ConcurrentHashMap<>();
@@ -76,6 +84,9 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
+                "--disable-extensions",
+                "--disable-component-extensions-with-background-pages",
+                "--disable-features=" + UNUSED_FEATURES,
                 "--remote-debugging-port=0",
                 "--user-data-dir=" + directory));
     command.addAll(List.of(options));

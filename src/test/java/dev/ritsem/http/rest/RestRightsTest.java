@@ -159,10 +159,11 @@ class RestRightsTest {
             List.of(
                 new ClientQuotaAlteration(
                     new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "ada")),
-                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 10_000.0)))))
+                    List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1_000.0)))))
         .all()
         .get(LIMIT_S, TimeUnit.SECONDS);
 
+    // One request is so far above the quota that the next one is refused instead of delayed.
     awaitAsserted(
         () -> {
           HttpResponse<String> response =

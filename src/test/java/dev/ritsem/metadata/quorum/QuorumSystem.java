@@ -50,6 +50,8 @@ final class QuorumSystem implements PersistentSystem {
                     akka.remote.artery.canonical { hostname = "%s", port = %d }
                     akka.remote.artery.advanced { inbound-lanes = 1, outbound-lanes = 1 }
                     akka.remote.artery.advanced.maximum-frame-size = 2 MiB
+                    # As on real nodes: each stop waits this long for nodes that have stopped before.
+                    akka.remote.artery.advanced.shutdown-flush-timeout = 200 ms
                     """
                         .formatted(self.host(), self.port()))
                 .withFallback(ControlMessageSerializer.config());

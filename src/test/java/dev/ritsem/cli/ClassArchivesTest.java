@@ -111,11 +111,16 @@ class ClassArchivesTest {
   private void run(String... arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("bash", installed + "/bin/ritsem"));
     command.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(command).directory(test.toFile()).inheritIO();
+    Path output = Files.createTempFile(test, "launcher", ".out");
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(test.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
     builder.environment().put("JAVA_HOME", test.resolve("java").toString());
     builder.environment().put("TMPDIR", test.resolve("tmp").toString());
     builder.environment().remove("RITSEM_CDS");
-    assertThat(builder.start().waitFor()).isZero();
+    assertThat(builder.start().waitFor()).as(Files.readString(output)).isZero();
   }
 
   private List<String> lines(String file) throws IOException {

@@ -1,5 +1,5 @@
 # An image with the conventions of Apache Kafka's official one: variables, port, volumes, user, start script.
-#   mvn package && docker build -f conf/docker/Dockerfile -t ritsem target
+#   mvn package -Pquick && docker build -f conf/docker/Dockerfile -t ritsem target
 #   docker run -p 9092:9092 ritsem
 FROM debian:12-slim
 

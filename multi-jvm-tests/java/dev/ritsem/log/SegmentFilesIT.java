@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs Apache Kafka's segment dump tool on the files of a {@link Log}: open, closed, incomplete and
  * recovered ones.
  */
+@Tag("pre-merge")
 class SegmentFilesIT {
   private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(1, 2), "orders", 0);
   private static final long NOW_MS = 1_700_000_000_000L;

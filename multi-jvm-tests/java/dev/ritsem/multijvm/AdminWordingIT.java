@@ -21,6 +21,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * people search for them, so they are Kafka's to the letter; run it with Apache Kafka as the
  * subject to see that they are.
  */
+@Tag("pre-merge")
 class AdminWordingIT {
   @RegisterExtension static final RealNodes NODES = new RealNodes();
   @TempDir static Path directory;

@@ -3,6 +3,7 @@ package dev.ritsem.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs Alpakka Kafka, another streams API for Kafka, against a node. The program is {@code
  * multi-jvm-tests/judges/AlpakkaKafka.java}; it prints a line for each passed check.
  */
+@Tag("pre-merge")
 class AlpakkaKafkaIT {
   @RegisterExtension final RealNodes nodes = new RealNodes();
 

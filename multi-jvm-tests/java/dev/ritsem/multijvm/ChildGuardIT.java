@@ -6,8 +6,10 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("pre-merge")
 class ChildGuardIT {
   @Test
   void aChildEndsWhenTheJvmThatStartedItIsKilled() throws IOException {

@@ -23,12 +23,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs Confluent's client of the schema registry against the one in the nodes. The program is
  * {@code multi-jvm-tests/judges/ConfluentRegistryClient.java}.
  */
+@Tag("pre-merge")
 class ConfluentRegistryClientIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Path PROGRAM =

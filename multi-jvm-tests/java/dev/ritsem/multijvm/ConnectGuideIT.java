@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The commands of docs/connect.md copy a table of PostgreSQL into a topic and that into another
  * table. Both are equal in the end although the worker and a node are killed meanwhile.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class ConnectGuideIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);

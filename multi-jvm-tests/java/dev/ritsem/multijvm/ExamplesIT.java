@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * The project in {@code examples/}, built and tested as its user would: with the jar and the pom of
  * this build in the local repository, where "mvn install" puts them, and nothing else of it.
  */
+@Tag("pre-merge")
 class ExamplesIT {
   private static final Pattern VERSION =
       Pattern.compile("<artifactId>ritsem</artifactId>\\s*<version>([^<]+)</version>");
@@ -53,7 +54,7 @@ class ExamplesIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void eachCommandOfTheExamplesReadmeShowsItsExample() throws IOException {
     List<String> names =
         Pattern.compile("`examples/run ([a-z-]+)`")

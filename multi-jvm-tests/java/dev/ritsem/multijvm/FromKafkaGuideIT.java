@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every command of docs/from-kafka.md does its work, in the order of the document, beside an Apache
  * Kafka node with its scripts.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class FromKafkaGuideIT {
   private static final Duration LIMIT = Duration.ofMinutes(4);

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares the file of expected records in the unit tests with the output of the record classes of
  * Apache Kafka's group coordinator.
  */
+@Tag("pre-merge")
 class GroupRecordsIT {
   private static final Path FILE =
       Path.of(

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dritsem.hostile.inputs=N} sends N inputs; {@code -Dritsem.hostile.only=N} sends input
  * N alone.
  */
+@Tag("pre-merge")
 class HostileBytesIT {
   private static final long INPUTS = Long.getLong("ritsem.hostile.inputs", 10_000);
   private static final long ONLY = Long.getLong("ritsem.hostile.only", -1);

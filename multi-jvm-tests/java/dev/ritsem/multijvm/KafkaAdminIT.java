@@ -33,11 +33,13 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Judge: the admin client of the kafka-clients that this project builds with. */
+@Tag("pre-merge")
 class KafkaAdminIT {
   /** Young enough for retention to leave it alone. */
   private static final long FIRST_TIME = System.currentTimeMillis() - 3_600_000;

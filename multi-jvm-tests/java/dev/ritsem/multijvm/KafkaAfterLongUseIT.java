@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node of Apache Kafka is killed while it is used, and taken over. The same clients use it for a
  * while, {@code -Dritsem.use.seconds=N}. Then Apache Kafka continues, and has the same.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(value = 3, unit = TimeUnit.HOURS)
 class KafkaAfterLongUseIT {
   private static final Duration USE =

@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Directories go from Apache Kafka to Ritsem, back to Apache Kafka, and to Ritsem again. Each finds
  * what the one before has left.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class KafkaRoundTripIT {
   private static final Duration START_LIMIT = Duration.ofMinutes(3);

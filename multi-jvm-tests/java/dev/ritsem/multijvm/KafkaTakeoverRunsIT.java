@@ -40,6 +40,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Takeovers whose first start is killed at any change of the disk. The next start has everything
  * that Kafka had acknowledged, and nothing else.
  */
+@Tag("pre-merge")
 @Timeout(value = 3, unit = TimeUnit.HOURS)
 class KafkaTakeoverRunsIT {
   private static final int RUNS = Integer.getInteger("ritsem.takeover.runs", 1);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Judge: every command-line tool of Apache Kafka with its usual options, and its output. {@code
  * judges/kafka-tools.txt} is the script.
  */
+@Tag("pre-merge")
 class KafkaToolsIT {
   private static final Map<String, String> MAIN_CLASSES =
       Map.ofEntries(

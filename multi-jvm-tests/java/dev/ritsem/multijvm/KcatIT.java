@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * where {@code kcat} is installed and is skipped elsewhere, so that the build needs nothing but a
  * JDK and Maven.
  */
+@Tag("pre-merge")
 class KcatIT {
   @RegisterExtension static final RealNodes NODES = new RealNodes();
   @TempDir static Path directory;

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dritsem.kill.rounds=N} kills N times; {@code -Dritsem.test.seed=N} repeats the times
  * of the kills in a failed run, as far as the machine allows.
  */
+@Tag("pre-merge")
 class KillUnderLoadIT {
   private static final int ROUNDS = Integer.getInteger("ritsem.kill.rounds", 5);
   private static final long SEED = Seed.chosen();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The pause of clients while an Apache Kafka node with 10,000 partitions is taken over, beside that
  * of a restart of Kafka.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Tag("alone")
 @Timeout(1200)
 class LargeKafkaTakeoverIT {

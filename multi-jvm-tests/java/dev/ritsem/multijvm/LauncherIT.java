@@ -23,6 +23,7 @@ import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,6 +130,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("pre-merge")
   void theFirstOfThreeNodesNamesTheMissingOnesAndCanBeStopped() throws Exception {
     Run started =
         ritsem(
@@ -152,6 +154,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("pre-merge")
   void aClusterRestartsAlsoWithSpacesInItsPaths() throws Exception {
     Path tools = Files.createDirectories(directory.resolve("my tools"));
     launcher = Files.createSymbolicLink(tools.resolve("ritsem"), launcher);

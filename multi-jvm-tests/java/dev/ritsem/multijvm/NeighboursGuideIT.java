@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The code of docs/neighbours.md runs with a node, and does what the page says. */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(900)
 class NeighboursGuideIT {
   private static final Duration LIMIT = Duration.ofMinutes(5);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The disks of the oldest Apache Kafka that can be taken over. Producers stay open meanwhile, and
  * continue.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class OldestKafkaTakeoverIT {
   private static final String TOPIC = "orders";

@@ -12,11 +12,13 @@ import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A private disk can be filled, and ends with its process. */
+@Tag("pre-merge")
 class OwnDiskIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 

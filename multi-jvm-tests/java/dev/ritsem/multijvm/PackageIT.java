@@ -20,9 +20,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The packages that {@code mvn package} makes, unpacked into a plain directory. No container engine
- * is needed: the start script of the image runs here as it does there.
+ * The packages that {@code mvn package -Pquick} makes, unpacked into a plain directory. No
+ * container engine is needed: the start script of the image runs here as it does there.
  */
+@Tag("pre-merge")
 @Timeout(600)
 class PackageIT {
   private static final Duration START_LIMIT = Duration.ofMinutes(3);
@@ -104,7 +105,7 @@ class PackageIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void aWorkerStartsFromTheArchiveOfConnectWithoutARepository() throws Exception {
     extract(".*-connect", "run mvn package -Pconnect");
     Path home = unpack(true);
@@ -154,7 +155,7 @@ class PackageIT {
   private Path unpack(boolean withJava) throws IOException {
     extract(
         withJava ? ".*-with-java" : ".*(?<!-with-java|-connect)",
-        "run mvn package, with a JDK that has jmods");
+        "run mvn package -Pquick, with a JDK that has jmods");
     try (Stream<Path> unpacked = Files.list(directory.toRealPath())) {
       return unpacked
           .filter(path -> path.getFileName().toString().startsWith("ritsem-"))

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every command of docs/plan-and-apply.md does its work, in the order of the document, with a node
  * and with one of Apache Kafka. Kafka's tools judge the result.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class PlanGuideIT {
   /** A file of the page, or a block of commands. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Judges: the clients of the schema registry for Python and Node.js. Each reads what the others
  * have written, in all formats, while the node reads the records, too, to validate them.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(900)
 class SchemaClientsIT {
   /** Records of Confluent's Python client with the GUID of their schema in a header. */

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Judges: librdkafka over SASL_SSL, through kcat and through confluent's Python client;
  * kafka-clients 2.8; and Kafka's tool for delegation tokens.
  */
+@Tag("pre-merge")
 class SecuredClientsIT {
   private static final String MODULES = "org.apache.kafka.common.security.";
 
@@ -68,7 +69,7 @@ class SecuredClientsIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void aClientOf2021UsesEachMechanism() throws Exception {
     String password = " required username=\"alice\" password=\"" + SecuredBroker.PASSWORD + "\";";
     DelegationToken delegation;

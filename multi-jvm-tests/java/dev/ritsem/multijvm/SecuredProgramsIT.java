@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * access control, as {@code ritsem secure init} makes them. Streams and Connect log in as a user
  * with the rights that Kafka's documentation asks for, and no more.
  */
-@Tag("heavy")
+@Tag("nightly")
 class SecuredProgramsIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final Duration POLL = Duration.ofMillis(200);

@@ -3,7 +3,7 @@ package dev.ritsem.multijvm;
 /** The seed of a random test with real processes, and the command that uses it again. */
 public final class Seed {
   private static final String PROPERTY = "ritsem.test.seed";
-  private static final long DEFAULT = 20_261_120L;
+  private static final long DEFAULT = Long.getLong("ritsem.test.first.seed", 20_261_120L);
 
   private Seed() {}
 
@@ -15,7 +15,7 @@ public final class Seed {
   public static String replay(Class<?> test, long seed) {
     return "seed "
         + seed
-        + ", again: mvn -B verify -Pheavy -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dit.test="
+        + ", again: mvn -B verify -Pnightly -Dit.test="
         + test.getSimpleName()
         + " -D"
         + PROPERTY

@@ -12,11 +12,13 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node leaves on disk is read by Apache Kafka's segment dump tool without a complaint. */
+@Tag("pre-merge")
 class SegmentDumpIT {
   private static final int RECORDS_PER_CODEC = 1_500;
 

@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Judge: Apache Kafka's command-line tools for share groups. */
+@Tag("pre-merge")
 class ShareToolsIT {
   private static final String TOPIC = "jobs";
   private static final int RECORDS = 200;

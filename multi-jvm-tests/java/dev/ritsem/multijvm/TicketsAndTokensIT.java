@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code kinit} and the GSSAPI module of libsasl2 (Debian's packages krb5-user and
  * libsasl2-modules-gssapi-mit).
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(300)
 class TicketsAndTokensIT {
   private static final String LISTENER = "SINGLE";

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** Storages of other projects do for segments what the node's own storages do. */
-@Tag("heavy")
+@Tag("nightly")
 class TierStoragesIT {
   private static final Duration START_LIMIT = Duration.ofMinutes(2);
 

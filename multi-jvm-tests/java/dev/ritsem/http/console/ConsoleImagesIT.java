@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes the images of docs/images anew, in target/screenshots/docs: a shop with three nodes. */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class ConsoleImagesIT {
   private static final Path IMAGES = Path.of("target", "screenshots", "docs");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A page of a cluster with TLS and a login continues with another node when its own one dies. The
  * files with keys are those that {@code ritsem secure init} makes.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class ConsoleMoveIT {
   private static final Path SCREENSHOTS = Path.of("target", "screenshots");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What an operator sees of a cluster with TLS and a login when a node stands still: in Chromium and
  * at the command line. The nodes are processes of their own; the other one keeps the metadata.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class SecuredConsoleIT {
   private static final Path SCREENSHOTS = Path.of("target", "screenshots");

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dritsem.attack.seconds=N} makes it shorter than an hour.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(7_200)
 class AttackedClusterIT {
   private static final Duration LENGTH =

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>{@code -Dritsem.busy.programs=N} sets how many programs compete for each processor, {@code
  * -Dritsem.busy.seconds=N} for how long.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Tag("alone")
 @Timeout(600)
 class BusyMachineIT {

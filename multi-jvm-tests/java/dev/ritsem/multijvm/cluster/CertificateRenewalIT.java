@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The nodes of a cluster get new certificates one after the other while clients write. Each node
  * starts again in between, so it meets nodes that still have the earlier ones.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class CertificateRenewalIT {
   private static final int NODES = 3;

@@ -36,7 +36,7 @@ class ClusterFailoverIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void aKilledLeaderLosesNoRecords() {
     try (AuditedTopic topic = AuditedTopic.start(CLUSTER, "leader-killed")) {
       killUnderLoad(topic, topic.leader(false), "kill -9 of a leader");
@@ -69,6 +69,7 @@ class ClusterFailoverIT {
   }
 
   @Test
+  @Tag("pre-merge")
   void noRequestFailsWhenNodeAfterNodeIsRestarted() {
     try (AuditedTopic topic = AuditedTopic.start(CLUSTER, "rolling")) {
       topic.watchGaps();
@@ -84,6 +85,7 @@ class ClusterFailoverIT {
   }
 
   @Test
+  @Tag("pre-merge")
   void killingAllNodesLosesNoRecords() {
     try (AuditedTopic topic = AuditedTopic.start(CLUSTER, "all-killed")) {
       CLUSTER.nodes().forEach(RealNode::kill);
@@ -97,6 +99,7 @@ class ClusterFailoverIT {
   }
 
   @Test
+  @Tag("pre-merge")
   void withoutAMajorityNothingIsAcknowledgedAndAllPartitionsReturnWithIt() {
     try (AuditedTopic topic = AuditedTopic.start(CLUSTER, "majority-killed")) {
       RealNode survivor = CLUSTER.node(1);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Links between nodes that lose everything, in both directions or in one. */
+@Tag("pre-merge")
 @Timeout(600)
 class ClusterLinksIT {
   private static final Duration WITHOUT_MAJORITY = Duration.ofSeconds(8);
@@ -46,7 +47,7 @@ class ClusterLinksIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void anIsolatedControllerLosesNoRecords() {
     try (AuditedTopic topic = AuditedTopic.start(CLUSTER, "controller-isolated")) {
       breakUnderLoad(topic, topic.leader(true), "isolated controller", Network::isolate);
@@ -54,7 +55,7 @@ class ClusterLinksIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void aLeaderReachableOnlyByClientsLosesNoRecords() {
     try (AuditedTopic topic = AuditedTopic.start(CLUSTER, "cut-from-peers")) {
       breakUnderLoad(
@@ -63,7 +64,7 @@ class ClusterLinksIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void aLeaderThatCannotSendToOtherNodesLosesNoRecords() {
     try (AuditedTopic topic = AuditedTopic.start(CLUSTER, "unheard")) {
       breakUnderLoad(
@@ -75,7 +76,7 @@ class ClusterLinksIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void aLeaderThatCannotReceiveFromOtherNodesLosesNoRecords() {
     try (AuditedTopic topic = AuditedTopic.start(CLUSTER, "deaf")) {
       breakUnderLoad(
@@ -87,7 +88,7 @@ class ClusterLinksIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void aBrokenLinkBetweenTwoNodesLosesNoRecordsAndRemovesNoNode() {
     long before = newBeginnings();
     try (AuditedTopic topic = AuditedTopic.start(CLUSTER, "two-apart")) {
@@ -101,7 +102,7 @@ class ClusterLinksIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void withoutAMajorityNothingIsAcknowledgedAndAllPartitionsReturnWithIt() {
     try (AuditedTopic topic = AuditedTopic.start(CLUSTER, "no-majority")) {
       for (RealNode node : CLUSTER.nodes()) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that were absent, lost their disk, or have the id of another node. */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(300)
 class ClusterRepairIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);

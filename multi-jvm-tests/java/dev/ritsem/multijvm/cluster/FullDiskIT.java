@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with a full disk: the others continue, and the node reports the cause. */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(300)
 class FullDiskIT {
   private static final int SMALL = 2;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Nothing is produced when Apache Kafka takes over. After a restart of all its nodes it knows
  * only the last batch of each producer, and stores earlier ones again if they are repeated.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(900)
 class KafkaClusterTakeoverIT {
   @RegisterExtension final RealCluster cluster = RealCluster.of(3);

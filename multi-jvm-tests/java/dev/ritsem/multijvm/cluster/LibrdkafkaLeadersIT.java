@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * may be stored twice or out of order, and the producer must not fail. Skipped where confluent's
  * Python client is not installed.
  */
+@Tag("pre-merge")
 @Timeout(600)
 class LibrdkafkaLeadersIT {
   private static final String[] TOPICS = {"pipelined-a", "pipelined-b"};
@@ -53,7 +54,7 @@ class LibrdkafkaLeadersIT {
     changeLeaders("moved", CHANGES);
   }
 
-  @Tag("heavy")
+  @Tag("nightly")
   @Test
   void everyPartitionChangesItsLeaderHundredsOfTimes() {
     changeLeaders("often-moved", MANY_CHANGES);
@@ -88,7 +89,7 @@ class LibrdkafkaLeadersIT {
     Clients.answer(admin.electLeaders(ElectionType.PREFERRED, order.keySet()).partitions());
   }
 
-  @Tag("heavy")
+  @Tag("nightly")
   @Test
   void leadersAreKilledWithinSeconds() {
     try (LibrdkafkaLoad load = LibrdkafkaLoad.start(CLUSTER, "killed-a", "killed-b")) {
@@ -104,7 +105,7 @@ class LibrdkafkaLeadersIT {
     }
   }
 
-  @Tag("heavy")
+  @Tag("nightly")
   @Test
   void allNodesAreKilledAndRestarted() {
     try (LibrdkafkaLoad load = LibrdkafkaLoad.start(CLUSTER, "all-a", "all-b")) {
@@ -116,7 +117,7 @@ class LibrdkafkaLeadersIT {
     }
   }
 
-  @Tag("heavy")
+  @Tag("nightly")
   @Test
   void nodeAfterNodeIsRestarted() {
     try (LibrdkafkaLoad load = LibrdkafkaLoad.start(CLUSTER, "rolling-a", "rolling-b");

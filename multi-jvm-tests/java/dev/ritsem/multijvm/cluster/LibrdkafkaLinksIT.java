@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * stores every record once and in order, and the longest time without an acknowledgement is
  * printed. Skipped where confluent's Python client is not installed.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class LibrdkafkaLinksIT {
   private static final Duration BROKEN = Duration.ofSeconds(8);

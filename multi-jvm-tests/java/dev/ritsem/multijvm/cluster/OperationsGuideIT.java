@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every command of docs/operations.md does its work, in the order of the document, and leaves no
  * partition that the next restart stops.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class OperationsGuideIT {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");

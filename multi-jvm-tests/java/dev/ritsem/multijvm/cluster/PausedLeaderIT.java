@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A leader is paused for 15 seconds, and continues with its old state. Requests wait in its sockets
  * and are processed first: it must neither acknowledge records nor respond with old data.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(300)
 class PausedLeaderIT {
   private static final Duration PAUSE = Duration.ofSeconds(15);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dritsem.cluster.faults=N} makes it longer; {@code -Dritsem.test.seed=N} repeats the
  * choices of a failure, as far as the machine lets it.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(3_600)
 class RandomFaultsIT {
   private static final int FAULTS = Integer.getInteger("ritsem.cluster.faults", 12);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A cluster of three nodes grows to five, and shrinks to three while a producer writes at a steady
  * rate, until none of the first nodes is left. They were the voters, too.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class ReplacedNodesIT {
   private static final String TOPIC = "rides";

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A running cluster changes from an earlier version to this one, node by node, and keeps all
  * acknowledged records and commits. The earlier version is built from this repository's history.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(900)
 class RollingUpgradeIT {
   /** The commit of the earlier version: the oldest that docs/operations.md allows. */

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A running cluster changes from PLAINTEXT to TLS, for clients and between nodes, by the steps of
  * docs/security.md, while clients write.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class SecuringRunningClusterIT {
   private static final int NODES = 3;

@@ -4,9 +4,9 @@
  *
  * <p>The scenarios run against Ritsem, and with {@code -Dritsem.multijvm.subject=kafka} against
  * three combined nodes of Apache Kafka, which shows that they ask for nothing a Kafka cluster does
- * not do. Those tagged {@code heavy} run with the Maven profile of that name only. May use: the
- * harness in {@link dev.ritsem.multijvm}, kafka-clients, JUnit, AssertJ, nothing of Ritsem. Start
- * reading at {@link dev.ritsem.multijvm.cluster.AuditedTopic}.
+ * not do. Most of them belong to the nightly tier. May use: the harness in {@link
+ * dev.ritsem.multijvm}, kafka-clients, JUnit, AssertJ, nothing of Ritsem. Start reading at {@link
+ * dev.ritsem.multijvm.cluster.AuditedTopic}.
  */
 @NullMarked
 package dev.ritsem.multijvm.cluster;

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Judge: Apache Kafka 4.4.0, which gets every request that Ritsem gets. What the two answer is the
  * same, field by field, but for what docs/compatibility.md lists.
  */
+@Tag("pre-merge")
 class ApacheKafkaDifferenceIT {
   /** Settings that both systems know: small limits, short times, and no periodic work. */
   private static final NodeOptions OPTIONS =
@@ -120,7 +121,7 @@ class ApacheKafkaDifferenceIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void answersAsApacheKafkaDoesInManyStories() throws IOException {
     play(
         new Random(Seed.chosen())
@@ -142,7 +143,7 @@ class ApacheKafkaDifferenceIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void answersUsersWithoutEachOtherRightAsApacheKafkaDoes() throws IOException {
     List<Users.Limited> users = shuffledUsers();
     playAs(users.subList(USERS_OF_SHORT_RUN, users.size()));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Judge: Apache Kafka 4.4.0 with tiered storage. Clients see the same offsets, records and errors
  * of a topic in the remote storage. Both store segments with Ritsem's storage, as a plug-in.
  */
-@Tag("heavy")
+@Tag("nightly")
 class TieredTopicDifferenceIT {
   private static final String PLUGIN = "remote.log.storage.manager.class.";
   private static final String METADATA = "rlmm.config.remote.log.metadata.topic.";

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** The node that coordinates a group is killed or stopped while its members work. */
+@Tag("pre-merge")
 @Timeout(600)
 class GroupFailoverIT {
   private static final int PARTITIONS = 12;
@@ -59,12 +60,12 @@ class GroupFailoverIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void membersGoOnWhenNodeAfterNodeIsRestarted() {
     restartNodeAfterNode(MemberKind.CONSUMER);
   }
 
-  @Tag("heavy")
+  @Tag("nightly")
   @Test
   void membersOfTheClassicProtocolGoOnWhenNodeAfterNodeIsRestarted() {
     restartNodeAfterNode(MemberKind.COOPERATIVE);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>{@code -Dritsem.group.faults=N} makes it longer; {@code -Dritsem.test.seed=N} repeats the
  * choices of a failure, as far as the machine lets it.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(3_600)
 class GroupRandomFaultsIT {
   private static final int FAULTS = Integer.getInteger("ritsem.group.faults", 12);

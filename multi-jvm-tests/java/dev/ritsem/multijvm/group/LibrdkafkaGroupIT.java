@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Judges: librdkafka, through kcat and through confluent's Python client, each where it is
  * installed (Debian: {@code kcat}, {@code python3-confluent-kafka}) and skipped elsewhere.
  */
+@Tag("pre-merge")
 class LibrdkafkaGroupIT {
   /** The interpreter of Debian's packages, even if another one is first on the path. */
   private static final String PYTHON = "/usr/bin/python3";

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Judge: Kafka Streams 4.3.1 and 4.4.0 in streams groups, while instances, topics, topologies and
  * protocols change. The program is {@code multi-jvm-tests/judges/StreamsApplication.java}.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class StreamsApplicationsIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * The proxy itself: a cut link must carry nothing, otherwise all fault scenarios would be
  * meaningless.
  */
+@Tag("pre-merge")
 @Timeout(120)
 class NetworkIT {
   private static final Party HERE = Party.node(1);

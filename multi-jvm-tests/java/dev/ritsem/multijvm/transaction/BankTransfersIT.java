@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dritsem.bank.transfers=N} makes the long one longer or shorter; {@code
  * -Dritsem.test.seed=N} repeats the choices of a failure, as far as the machine lets it.
  */
+@Tag("pre-merge")
 class BankTransfersIT {
   private static final int TRANSFERS = Integer.getInteger("ritsem.bank.transfers", 20_000);
   private static final int TRANSFERS_PER_FAULT = 1_000;
@@ -113,7 +114,7 @@ class BankTransfersIT {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   @Timeout(3_600)
   void allFaultsOfClerksAndNodesKeepTheSum() {
     long seed = Seed.chosen();

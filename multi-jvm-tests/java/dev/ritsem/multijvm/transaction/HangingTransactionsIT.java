@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * in a partition that its producer never added to the transaction. An operator finds and aborts
  * them, with our tool and with Apache Kafka's {@code kafka-transactions}.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(600)
 class HangingTransactionsIT {
   private static final String KAFKA_TRANSACTIONS = "org.apache.kafka.tools.TransactionsCommand";

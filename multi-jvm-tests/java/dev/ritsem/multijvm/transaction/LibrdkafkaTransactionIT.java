@@ -9,6 +9,7 @@ import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Judge: librdkafka through confluent's Python client, where it is installed (Debian: {@code
  * python3-confluent-kafka}); skipped elsewhere.
  */
+@Tag("pre-merge")
 class LibrdkafkaTransactionIT {
   /** The interpreter of Debian's packages, even if another one is first on the path. */
   private static final String PYTHON = "/usr/bin/python3";

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dritsem.copier.messages=N} sets the number of messages.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(3_600)
 class MessageCopierIT {
   private static final int MESSAGES = Integer.getInteger("ritsem.copier.messages", 18_000);

@@ -8,6 +8,7 @@ import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
 import dev.ritsem.multijvm.Verdict;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * node. The program is {@code multi-jvm-tests/judges/OldKafkaTransactions.java}; it prints a line
  * for each passed check.
  */
+@Tag("pre-merge")
 class OldKafkaTransactionIT {
   @RegisterExtension final RealNodes nodes = new RealNodes();
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The program is {@code multi-jvm-tests/judges/StreamsExactlyOnce.java}.
  */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(900)
 class StreamsExactlyOnceIT {
   private static final int PARTITIONS = 3;

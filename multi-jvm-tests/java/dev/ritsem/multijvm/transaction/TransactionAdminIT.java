@@ -27,12 +27,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operations of Kafka's admin client on transactions. */
+@Tag("pre-merge")
 @Timeout(600)
 class TransactionAdminIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Judges: Apache Kafka's {@code kafka-transactions}, and its dump tool with the transaction
  * decoder.
  */
+@Tag("pre-merge")
 @Timeout(600)
 class TransactionToolsIT {
   private static final String TRANSACTIONS = "org.apache.kafka.tools.TransactionsCommand";

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * serves nobody, {@link SilentNodeTest} lists, {@link ExpiredCertificateTest} and {@link
  * WrongClockTest} what their names say, and {@link SecureToolsTest} a user without rights.
  */
+@Tag("pre-merge")
 @RitsemTest(
     nodes = 3,
     settings = {"log.dirs=a,b", "offsets.topic.num.partitions=1", "min.insync.replicas=2"})

@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ class CommandLineTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void theWarmUpOfToolsIncludesALoginOverTls() {
     assertThat(ToolRun.of("warm-up", "--tools").exitCode()).isEqualTo(ExitCode.OK);
   }

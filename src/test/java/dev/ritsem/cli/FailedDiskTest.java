@@ -10,10 +10,12 @@ import dev.ritsem.testkit.RitsemTest;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The errors of the tools that use a partition whose only disk has failed. */
+@Tag("pre-merge")
 @Timeout(120)
 class FailedDiskTest {
   private static final String TOPIC = "rides";

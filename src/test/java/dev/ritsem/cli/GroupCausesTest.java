@@ -25,10 +25,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What operators are told about groups: what they wait for, and what is no lag. */
+@Tag("pre-merge")
 @RitsemTest(
     settings = {
       "offsets.topic.num.partitions=1",

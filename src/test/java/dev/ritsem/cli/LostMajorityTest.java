@@ -9,11 +9,13 @@ import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators are told by a node that does not reach a majority of the voters. */
+@Tag("pre-merge")
 @Timeout(240)
 class LostMajorityTest {
   @TempDir private Path data = Path.of("");

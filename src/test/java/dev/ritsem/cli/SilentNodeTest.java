@@ -22,6 +22,7 @@ import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
  * What commands show of a cluster with a node that accepts connections and does not respond: all
  * that the others know, and what is missing.
  */
+@Tag("pre-merge")
 @RitsemTest(
     nodes = 3,
     settings = {"offsets.topic.num.partitions=6", "transaction.state.log.num.partitions=6"})

@@ -14,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The errors of the tools when no broker responds, and their timing. */
+@Tag("pre-merge")
 class UnreachableBrokerTest {
   /** Less than the time for which a tool waits for a response. */
   private static final long AT_ONCE_SECONDS = 25;

@@ -30,9 +30,11 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What streams do when connections break, hang or cannot be made. */
+@Tag("pre-merge")
 class ConnectionTroubleTest {
   private static final long WAIT_SECONDS = 60;
 

@@ -40,6 +40,7 @@ import org.apache.kafka.common.errors.GroupSubscribedToTopicException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -165,6 +166,7 @@ class GroupStreamsTest {
 
   @ParameterizedTest
   @EnumSource(value = Way.class, names = "NODE_.*", mode = EnumSource.Mode.MATCH_ALL)
+  @Tag("pre-merge")
   void joiningAndLeavingMembersUnderLoadProcessNoRecordTwice(Way way) throws Exception {
     String topic = cluster.createTopic(way, 6);
     String group = "shared-" + way;

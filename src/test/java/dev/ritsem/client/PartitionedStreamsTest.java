@@ -36,12 +36,14 @@ import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sources of sources, on a real node, over each transport. */
+@Tag("pre-merge")
 @Timeout(120)
 class PartitionedStreamsTest {
   /** What waits for a stream that takes nothing: many times what may be held for it. */

@@ -41,11 +41,13 @@ import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Envelopes, contexts, rejections and dead letters, against a node and over both transports. */
+@Tag("pre-merge")
 @RitsemTest(settings = "auto.create.topics.enable=false")
 @Timeout(120)
 class ProducerFlowsTest {

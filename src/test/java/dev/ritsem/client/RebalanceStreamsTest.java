@@ -27,6 +27,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Members join and leave under load while stages are slow or fail. Without failures no record is
  * processed twice. No record is ever skipped, and the group always makes progress.
  */
+@Tag("pre-merge")
 @Timeout(300)
 class RebalanceStreamsTest {
   private static final int PARTITIONS = 8;

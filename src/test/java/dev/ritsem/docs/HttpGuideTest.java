@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The commands of docs/http.md, run one after the other, print what stands below them. */
+@Tag("pre-merge")
 @Timeout(180)
 class HttpGuideTest {
   private static final Path GUIDE = Path.of(System.getProperty("ritsem.home", "."), "docs/http.md");

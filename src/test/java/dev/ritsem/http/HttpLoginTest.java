@@ -34,10 +34,12 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The server of a node whose listener demands TLS and passwords. */
+@Tag("pre-merge")
 class HttpLoginTest {
   private static final long LIMIT_S = 60;
 

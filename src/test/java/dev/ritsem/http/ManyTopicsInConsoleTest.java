@@ -29,9 +29,11 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The console's list of 10,000 topics, of which every hundredth has two partitions. */
+@Tag("pre-merge")
 class ManyTopicsInConsoleTest {
   private static final int TOPICS = 10_000;
 

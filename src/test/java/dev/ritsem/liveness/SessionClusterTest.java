@@ -29,9 +29,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes of a cluster in this process, with real connections between them. */
+@Tag("pre-merge")
 class SessionClusterTest {
   private static final Duration WAIT = Duration.ofSeconds(60);
 

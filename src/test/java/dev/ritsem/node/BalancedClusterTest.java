@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The balancer in a cluster with clients. Node 4 is new: it has no replica. */
+@Tag("pre-merge")
 class BalancedClusterTest {
   private static final String TOPIC = "rides";
   private static final int PARTITIONS = 200;
@@ -90,7 +91,7 @@ class BalancedClusterTest {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void aMoveEndsWhenItsTargetIsKilled() throws Exception {
     limit("1");
     await(this::isMoving);

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes in this JVM with settings files of Kafka, used by Kafka's own clients. */
+@Tag("pre-merge")
 @Timeout(600)
 class ClusteredNodesTest {
   private static final String TOPIC = "rides";
@@ -151,7 +152,7 @@ class ClusteredNodesTest {
 
   /** The settings of all nodes stay as they are. */
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void anotherNodeTakesThePlaceOfAVoter() throws Exception {
     start(4);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers()))) {
@@ -181,7 +182,7 @@ class ClusteredNodesTest {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void lostVotersAreReplacedAndReturnAsOrdinaryNodes() throws Exception {
     start(4);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers()))) {

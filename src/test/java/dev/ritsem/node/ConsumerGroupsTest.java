@@ -54,12 +54,14 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's Java client in consumer groups of a node in this JVM, in both protocols. */
+@Tag("pre-merge")
 @RitsemTest(settings = {"group.initial.rebalance.delay.ms=300", "offsets.topic.num.partitions=5"})
 @Timeout(300)
 class ConsumerGroupsTest {

@@ -27,10 +27,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Delayed delivery with Kafka's own clients, which know only topics and headers. */
+@Tag("pre-merge")
 @RitsemTest(nodes = 3)
 @Timeout(300)
 class DelayedDeliveryTest {

@@ -20,11 +20,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Directories that were given to Apache Kafka keep what Kafka needs, whatever is called then. */
+@Tag("pre-merge")
 @Timeout(120)
 class KafkaReleaseTest {
   private static final String KAFKA_METADATA = "__cluster_metadata-0";

@@ -24,6 +24,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Nodes in this JVM with the settings of the files that Apache Kafka 4 is installed with. They have
  * addresses of controllers, and no ids.
  */
+@Tag("pre-merge")
 @Timeout(600)
 class KafkaSettingsFilesTest {
   private static final long LIMIT_S = 180;

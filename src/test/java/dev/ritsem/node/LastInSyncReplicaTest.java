@@ -18,10 +18,12 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The last in-sync replica of a partition returns, with its records and without. */
+@Tag("pre-merge")
 @Timeout(300)
 class LastInSyncReplicaTest {
   private static final TopicPartition PARTITION = new TopicPartition("orders", 0);

@@ -34,10 +34,12 @@ import org.apache.kafka.common.errors.LogDirNotFoundException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Replicas move between the log directories of a running node (KIP-113). */
+@Tag("pre-merge")
 @RitsemTest(settings = {"log.dirs=first,second", "log.segment.bytes=1048576"})
 @Timeout(120)
 class MovedReplicasTest {

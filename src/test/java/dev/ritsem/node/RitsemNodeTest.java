@@ -45,11 +45,13 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node as a program embeds it, used by Kafka's own clients. */
+@Tag("pre-merge")
 @Timeout(120)
 class RitsemNodeTest {
   private static final String TOPIC = "rides";

@@ -28,10 +28,12 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A share group of Kafka's own clients on three nodes whose leaders are killed. */
+@Tag("pre-merge")
 @Timeout(300)
 class ShareGroupFailoverTest {
   private static final int RECORDS = 600;

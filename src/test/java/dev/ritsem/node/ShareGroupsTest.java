@@ -45,10 +45,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Kafka's Java client in share groups of a node in this JVM (KIP-932). */
+@Tag("pre-merge")
 @RitsemTest(
     settings = {
       "offsets.topic.num.partitions=5",

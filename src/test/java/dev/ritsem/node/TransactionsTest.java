@@ -38,10 +38,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Kafka's Java client with transactions, on a node in this JVM. */
+@Tag("pre-merge")
 @RitsemTest(settings = {"offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3"})
 @Timeout(180)
 class TransactionsTest {

@@ -18,11 +18,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.KafkaException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Hostile bytes always get an answer, and cost little memory and time. */
+@Tag("pre-merge")
 class HostileBatchTest {
   private static final int SEEDS = 4000;
   private static final long ALLOCATED_BYTES_MAX = 8L << 20;

@@ -12,6 +12,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Texts that would take minutes, gigabytes or the whole stack without limits. Everybody who may
  * register a schema can send them.
  */
+@Tag("pre-merge")
 class SchemaLimitsTest {
   /** Half of what threads have by default. */
   private static final int STACK_BYTES = 512 * 1024;

@@ -40,12 +40,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose nodes know each other by certificates, and log in by SASL as well. */
+@Tag("pre-merge")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InterBrokerTlsTest {

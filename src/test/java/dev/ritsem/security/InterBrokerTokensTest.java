@@ -17,6 +17,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Brokers that authenticate at each other by the tokens of an identity provider, without encryption
  * of their records. Control messages have certificates.
  */
+@Tag("pre-merge")
 @Timeout(180)
 class InterBrokerTokensTest {
   private static final long LIMIT_S = 120;

@@ -18,11 +18,13 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients with Kerberos tickets, from a key distribution center inside this test. */
+@Tag("pre-merge")
 @Timeout(180)
 class KerberosTest {
   private static final long LIMIT_S = 60;

@@ -23,10 +23,12 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The errors for keys that cannot be used. */
+@Tag("pre-merge")
 class ListenerSecurityTest {
   private static final String CERTIFICATE = "-----BEGIN CERTIFICATE";
 

@@ -34,12 +34,14 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.lang.JoseException;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which tokens open a session, and for how long. */
+@Tag("pre-merge")
 class OAuthBearerTest {
   private static final String HANDLER =
       "listener.name.inside.oauthbearer.sasl.server.callback.handler.class";

@@ -91,7 +91,7 @@ class PipelinedRequestsFuzzTest {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   @Timeout(1_800)
   void requestsHaveTheRightsOfTheirUserInManyMoreStories() {
     Seeds.forEach(PipelinedRequestsFuzzTest.class, LONG_STORIES, PipelinedRequestsFuzzTest::tell);

@@ -55,6 +55,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's clients, and strangers, at listeners that want to know who comes. */
+@Tag("pre-merge")
 @Timeout(180)
 class SaslListenersTest {
   private static final String CHALLENGE = ",s=[A-Za-z0-9+/=]{32,36},i=4096";

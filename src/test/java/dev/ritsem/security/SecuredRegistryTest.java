@@ -38,6 +38,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The schema registry of three nodes with TLS, logins and ACLs. Alice may write to the topic {@code
  * rides}; the operator uses a listener without a login.
  */
+@Tag("pre-merge")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SecuredRegistryTest {

@@ -33,6 +33,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's clients at one node that has a TLS listener for each form of keys. */
+@Tag("pre-merge")
 @Timeout(180)
 class TlsListenersTest {
   private static final String SERVER_LOG = "dev.ritsem.server.SocketServer";

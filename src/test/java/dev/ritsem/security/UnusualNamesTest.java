@@ -27,11 +27,13 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users whose names mean something elsewhere: each has its own rights and quota, no others. */
+@Tag("pre-merge")
 @Timeout(180)
 class UnusualNamesTest {
   private static final String EVERYBODY = "*";

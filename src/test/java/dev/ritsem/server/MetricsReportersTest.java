@@ -13,8 +13,10 @@ import dev.ritsem.testing.Patience;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("pre-merge")
 class MetricsReportersTest {
   private static final MetricName SIZE = MetricName.of("kafka.server", "Example", "Size");
 

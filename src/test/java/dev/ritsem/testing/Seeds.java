@@ -8,13 +8,13 @@ import java.util.function.Predicate;
 /**
  * Seeds for random tests. A run uses a fixed first seed and a number of seeds after it, so that
  * every build tries the same cases; a failure names its seed and the command that tries that one
- * case again. {@code -Dritsem.test.rounds=4}, as the heavy profile sets it, tries four times as
- * many.
+ * case again. The nightly tier sets {@code -Dritsem.test.first.seed} from the time of the build,
+ * and tries four times as many seeds with {@code -Dritsem.test.rounds=4}.
  */
 public final class Seeds {
   private static final String PROPERTY = "ritsem.test.seed";
   private static final int ROUNDS = Integer.getInteger("ritsem.test.rounds", 1);
-  private static final long FIRST = 20_261_120L;
+  private static final long FIRST = Long.getLong("ritsem.test.first.seed", 20_261_120L);
 
   private Seeds() {}
 

@@ -32,10 +32,12 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The faults and the clock of the test kit, each observed by its effect on a client. */
+@Tag("pre-merge")
 @Timeout(300)
 class FaultsTest {
 

@@ -12,10 +12,12 @@ import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Kafka's own consumer reads from the replica in its rack (KIP-392). */
+@Tag("pre-merge")
 @Timeout(180)
 class FollowerReadsTest {
   private static final int RECORDS = 2_000;

@@ -17,10 +17,12 @@ import java.util.Arrays;
 import java.util.Random;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A storage that gives damaged, exchanged, endless or no objects. */
+@Tag("pre-merge")
 class DamagedRemoteLogTest extends TieredPartitionInMemory {
   @Test
   void consumersGetTheRightRecordsOrAnError(@TempDir Path directory) throws Exception {

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The leader of a tiered partition is killed between each two steps of copying, expiring and
  * deleting, and the next one goes on.
  */
+@Tag("pre-merge")
 class InterruptedTieringTest extends TieredPartitionInMemory {
   @Test
   void nothingIsLostOrLeftBehind(@TempDir Path directory) throws Exception {

@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How much is downloaded ahead of a consumer. */
+@Tag("pre-merge")
 class ReadAheadTest extends TieredPartitionInMemory {
   private static final int BATCHES = 300;
   private static final int BATCH_BYTES = 100_000;

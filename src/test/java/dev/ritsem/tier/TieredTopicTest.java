@@ -42,10 +42,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A tiered topic of one node, as Kafka's clients see it. */
+@Tag("pre-merge")
 class TieredTopicTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -14,6 +14,7 @@ import javax.net.ssl.SSLException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which settings and keys have BoringSSL's engines, and which the JVM's. */
+@Tag("pre-merge")
 class OpenSslEngineFactoryTest {
   @TempDir private static Path directory;
 

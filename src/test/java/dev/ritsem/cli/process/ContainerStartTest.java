@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /** What the start script of the image makes of a container's variables: see conf/docker/run. */
+@Tag("pre-merge")
 class ContainerStartTest {
   private static final Path CONF = Path.of(System.getProperty("ritsem.home", "."), "conf");
   private static final long LIMIT_S = 60;

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What each page of the console says when something is wrong. The pages are real, and shown by
  * Chromium; the responses of the cluster are made up. Screenshots are in target/screenshots.
  */
+@Tag("pre-merge")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsoleInTroubleTest {
   private static final Path SCREENSHOTS = Path.of("target", "screenshots", "trouble");

@@ -21,10 +21,12 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a node with users, in Chromium; the user may see one topic only. */
+@Tag("pre-merge")
 class ConsoleLoginTest {
   private static final long LIMIT_S = 180;
   private static final Path SCREENSHOTS = Path.of("target", "screenshots");

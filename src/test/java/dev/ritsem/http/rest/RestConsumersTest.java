@@ -16,10 +16,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Consumers over HTTP, whose requests come to all nodes in turn, as from a load balancer. */
+@Tag("pre-merge")
 @Timeout(180)
 class RestConsumersTest {
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Leaders die while records are written and followed over HTTP. */
-@Tag("heavy")
+@Tag("nightly")
 @Timeout(300)
 class RestFailoverTest {
   private static final int REQUESTS = 300;

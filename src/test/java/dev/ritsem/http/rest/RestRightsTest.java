@@ -31,11 +31,13 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP users have the rights and quotas that they have with Kafka's protocol. */
+@Tag("pre-merge")
 @Timeout(120)
 class RestRightsTest {
   private static final long LIMIT_S = 60;

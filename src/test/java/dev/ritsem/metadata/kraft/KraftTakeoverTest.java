@@ -35,6 +35,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,7 @@ class KraftTakeoverTest {
 
   /** The log behind the snapshot: to read the whole log as often takes half a minute. */
   @Test
+  @Tag("pre-merge")
   void aLogThatIsCutAtAnyByteGivesItsWholeBatches() throws IOException {
     KafkaData.STOPPED.unpackTo(data);
     byte[] whole = Files.readAllBytes(data.resolve(LOG));

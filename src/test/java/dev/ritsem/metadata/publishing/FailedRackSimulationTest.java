@@ -101,7 +101,7 @@ class FailedRackSimulationTest {
   }
 
   @Test
-  @Tag("heavy")
+  @Tag("nightly")
   void threeHundredThousandPartitionsHaveLeadersAgainInFiveSeconds(TestReporter reporter) {
     failRack(300_000, reporter);
   }

@@ -29,9 +29,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes with real connections, one of which at a time stops, restarts, or loses its disk. */
+@Tag("pre-merge")
 class QuorumNodesTest {
   private static final String ID = "cluster-metadata";
   private static final Path DIRECTORY = Path.of("/node/quorum");

@@ -28,9 +28,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real actor systems on loopback ports. */
+@Tag("pre-merge")
 class ClusterFormationTest {
   private static final long LIMIT_S = 120;
 

@@ -35,11 +35,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Actor systems that are connected by TLS. */
+@Tag("pre-merge")
 @Timeout(180)
 class RemotingTlsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -29,11 +29,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A partition with three replicas that is seldom used: each of them is idle by itself. */
+@Tag("pre-merge")
 @Timeout(300)
 class IdleFollowersTest {
   private static final BrokerId FIRST = broker(1);

@@ -35,10 +35,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that need no actor and no open log after a clean restart, until they are used. */
+@Tag("pre-merge")
 class IdleReplicasTest {
   private static final TopicId TOPIC = new TopicId(1, 1);
   private static final int PARTITIONS = 3;

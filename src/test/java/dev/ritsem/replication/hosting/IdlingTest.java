@@ -45,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.Test;
  * <p>One idempotent producer writes to each partition, one record in a batch. So each record has
  * its offset as sequence and as value, or something was lost, doubled or reordered.
  */
+@Tag("pre-merge")
 class IdlingTest {
   private static final int SEEDS = 8;
   private static final int LIVES = 5;

@@ -46,12 +46,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compaction in a running node. */
+@Tag("pre-merge")
 class LogCleanerTest {
   private static final TopicId TOPIC = new TopicId(1, 1);
   private static final long NOW_MS = 1_700_000_000_000L;

@@ -33,11 +33,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas as entities of Cluster Sharding, in actor systems that form a cluster. */
+@Tag("pre-merge")
 @Timeout(120)
 class ShardedReplicasTest {
   private static final BrokerId FIRST = new BrokerId(1);

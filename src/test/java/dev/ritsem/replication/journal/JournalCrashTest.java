@@ -18,12 +18,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random writes, deletions, flushes and compactions on a disk that loses power. All flushed entries
  * are there. Of the others a prefix of complete writes is there, and nothing else.
  */
+@Tag("pre-merge")
 class JournalCrashTest {
   private static final int SEEDS = 300;
   private static final int STEPS = 400;

@@ -27,12 +27,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every served API, at every version, from clients that are not logged in, or not any more. */
+@Tag("pre-merge")
 @Timeout(120)
 class LoginStatesTest {
   private static final Duration SESSION = Duration.ofHours(1);

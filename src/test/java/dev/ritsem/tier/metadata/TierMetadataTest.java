@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What knows the remote segments is a matter of settings. */
+@Tag("pre-merge")
 class TierMetadataTest {
   private static final String CLASS_NAME = "remote.log.metadata.manager.class.name";
 

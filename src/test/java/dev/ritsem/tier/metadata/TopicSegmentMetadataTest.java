@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Nodes share the metadata of remote segments through the topic of a real cluster. */
+@Tag("pre-merge")
 @Timeout(300)
 class TopicSegmentMetadataTest {
   private static final int PARTITIONS = 2;
@@ -83,7 +84,7 @@ class TopicSegmentMetadataTest {
     }
   }
 
-  @Tag("heavy")
+  @Tag("nightly")
   @Test
   void writesGoOnWhenTheLeaderOfThePartitionIsKilled() throws Exception {
     try (RitsemCluster cluster = RitsemCluster.start(ClusterPlan.of(3));

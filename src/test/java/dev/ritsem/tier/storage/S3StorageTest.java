@@ -25,11 +25,13 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Segments in S3: all that a storage does, and what it makes of a server that fails. */
+@Tag("pre-merge")
 class S3StorageTest extends StorageContract {
   /** Larger segments are uploaded in parts. */
   private static final int PART_BYTES = 1_000_000;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The actions of the console at any node, while others lead or fail. */
-@Tag("heavy")
+@Tag("nightly")
 class ConsoleActionsOnClusterTest {
   private static final int NODES = 3;
   private static final int PORTS_TRIED = 20;

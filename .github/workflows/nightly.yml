@@ -1,0 +1,40 @@
+name: Nightly tier
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  nightly:
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [analysis, unit, cluster, groups, transactions, takeover, differential, attack, other]
+    # --init reaps the nodes that tests kill. The full-disk tests mount a tmpfs, which needs --privileged.
+    container:
+      image: debian:12
+      options: --init --privileged
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless procps curl postgresql prometheus npm
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The upgrade test builds an earlier commit.
+      - uses: actions/cache@v5
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('**/pom.xml', 'multi-jvm-tests/judges/*.xml') }}
+          restore-keys: maven-
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/nightly ${{ matrix.part }}
+      - if: failure()
+        uses: actions/upload-artifact@v5
+        with:
+          name: test-logs-${{ matrix.part }}
+          path: target/test-logs

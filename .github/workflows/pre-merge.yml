@@ -1,0 +1,32 @@
+name: Pre-merge tier
+
+on:
+  pull_request:
+  merge_group:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  pre-merge:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    # Debian has Chromium as an ordinary package. --init reaps the nodes that tests kill.
+    container:
+      image: debian:12
+      options: --init
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless procps curl
+      - uses: actions/checkout@v5
+      - uses: actions/cache@v5
+        with:
+          path: /root/.m2/repository
+          key: maven-${{ hashFiles('**/pom.xml', 'multi-jvm-tests/judges/*.xml') }}
+          restore-keys: maven-
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v5
+        with:
+          name: test-logs
+          path: target/test-logs

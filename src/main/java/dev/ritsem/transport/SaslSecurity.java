@@ -19,17 +19,22 @@ import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** Authenticates by SASL, after what {@code before} does. */
-record SaslSecurity(ConnectionSecurity before, String mechanism, Supplier<SaslLogin> logins)
+/**
+ * Authenticates by SASL, after what {@code before} does.
+ *
+ * @param threads run the mechanism's steps, one per connection at a time. A step can block on a
+ *     Kerberos or token server, so they are shared neither with the application nor with other
+ *     clients.
+ */
+record SaslSecurity(
+    ConnectionSecurity before, String mechanism, Supplier<SaslLogin> logins, Executor threads)
     implements ConnectionSecurity {
   private static final byte[] NOTHING = {};
+  private static final int THREADS = 4;
 
-  /**
-   * Runs the steps of the mechanisms, one per connection at a time. Not the common pool: it can
-   * have a single thread, which the application may keep busy, and which a slow Kerberos server
-   * would block.
-   */
-  private static final Executor THREADS = IdleThreads.of("ritsem-sasl-client", 8);
+  SaslSecurity(ConnectionSecurity before, String mechanism, Supplier<SaslLogin> logins) {
+    this(before, mechanism, logins, IdleThreads.of("ritsem-sasl-client", THREADS));
+  }
 
   @Override
   public @Nullable ChannelHandler encryption(BrokerAddress broker) {
@@ -46,7 +51,7 @@ record SaslSecurity(ConnectionSecurity before, String mechanism, Supplier<SaslLo
                     ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism(mechanism)))
         // A mechanism may ask another server, or compute for some milliseconds.
         .thenComposeAsync(
-            answer -> begin(exchange, broker.host(), (SaslHandshakeResponseData) answer), THREADS);
+            answer -> begin(exchange, broker.host(), (SaslHandshakeResponseData) answer), threads);
   }
 
   private CompletionStage<Void> begin(
@@ -70,7 +75,7 @@ record SaslSecurity(ConnectionSecurity before, String mechanism, Supplier<SaslLo
     }
   }
 
-  private static CompletionStage<Void> respond(
+  private CompletionStage<Void> respond(
       Exchange exchange, SaslLogin login, SaslClient client, byte[] challenge) {
     try {
       byte[] message = login.respond(client, challenge);
@@ -82,7 +87,7 @@ record SaslSecurity(ConnectionSecurity before, String mechanism, Supplier<SaslLo
     }
   }
 
-  private static CompletionStage<Void> send(
+  private CompletionStage<Void> send(
       Exchange exchange, SaslLogin login, SaslClient client, byte[] message) {
     return exchange
         .send(ApiKeys.SASL_AUTHENTICATE, new SaslAuthenticateRequestData().setAuthBytes(message))
@@ -92,7 +97,7 @@ record SaslSecurity(ConnectionSecurity before, String mechanism, Supplier<SaslLo
                 client.isComplete()
                     ? CompletableFuture.completedFuture(null)
                     : respond(exchange, login, client, challenge),
-            THREADS);
+            threads);
   }
 
   private static byte[] challenge(Exchange exchange, SaslAuthenticateResponseData answer) {

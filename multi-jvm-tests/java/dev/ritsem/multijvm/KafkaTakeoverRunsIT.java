@@ -19,6 +19,7 @@ import dev.ritsem.testing.KafkaData;
 import dev.ritsem.testing.MadeKafkaNode;
 import dev.ritsem.testing.MadeKafkaNode.Epoch;
 import dev.ritsem.testing.Patience;
+import dev.ritsem.testing.Seeds;
 import dev.ritsem.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,7 +73,8 @@ class KafkaTakeoverRunsIT {
   }
 
   private void run(Run one) {
-    for (long seed = Seed.chosen(); seed < Seed.chosen() + RUNS; seed++) {
+    for (int i = 0; i < RUNS; i++) {
+      long seed = i == 0 ? Seed.chosen() : Seeds.scramble(Seed.chosen() + i);
       try {
         Path data = Files.createTempDirectory(directory, "run");
         one.run(new Random(seed), data);

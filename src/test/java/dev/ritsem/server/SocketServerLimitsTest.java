@@ -196,10 +196,12 @@ class SocketServerLimitsTest {
   void framesThatAreNoRequestsCloseTheConnection() throws Exception {
     HeldHandler<MetadataRequestData> handler = new HeldHandler<>(ApiKeys.METADATA);
     try (ServerFixture fixture = ServerFixture.serving(Map.of(), handler)) {
+      AtomicInteger sent = new AtomicInteger();
       Seeds.forEach(
           SocketServerLimitsTest.class,
           50,
           seed -> {
+            sent.incrementAndGet();
             Random random = Seeds.random(seed);
             byte[] noise = new byte[random.nextInt(100)];
             random.nextBytes(noise);
@@ -214,7 +216,7 @@ class SocketServerLimitsTest {
       assertThat(
               fixture.server.counters().malformedRequests()
                   + fixture.server.counters().unsupportedRequests())
-          .isEqualTo(50);
+          .isEqualTo(sent.get());
       await("no connection is left", () -> fixture.server.connectionCount() == 0);
       assertThat(fixture.server.requestBytes()).isZero();
     }

@@ -2,11 +2,13 @@ package dev.ritsem.testing;
 
 import java.util.Objects;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Seeds for random tests. A run uses a fixed first seed and a number of seeds after it, so that
+ * Seeds for randomized tests. A run uses a fixed first seed and a number of seeds after it, so that
  * every build tries the same cases; a failure names its seed and the command that tries that one
  * case again. The nightly tier sets {@code -Dritsem.test.first.seed} from the time of the build,
  * and tries four times as many seeds with {@code -Dritsem.test.rounds=4}.
@@ -14,7 +16,8 @@ import java.util.function.Predicate;
 public final class Seeds {
   private static final String PROPERTY = "ritsem.test.seed";
   private static final int ROUNDS = Integer.getInteger("ritsem.test.rounds", 1);
-  private static final long FIRST = Long.getLong("ritsem.test.first.seed", 20_261_120L);
+  private static final long FIRST = 20_261_120L;
+  private static final @Nullable Long FRESH = Long.getLong("ritsem.test.first.seed");
 
   private Seeds() {}
 
@@ -32,8 +35,15 @@ public final class Seeds {
       return;
     }
     for (int i = 0; i < count * ROUNDS; i++) {
-      run(test, FIRST + i, body);
+      run(test, FRESH == null ? FIRST + i : scramble(FRESH + i), body);
     }
+  }
+
+  /**
+   * A seed unlike its neighbour's: {@link Random} starts with almost equal values for close seeds.
+   */
+  public static long scramble(long number) {
+    return new SplittableRandom(number).nextLong() >>> 1;
   }
 
   /**

@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -129,14 +131,28 @@ class BadSituationsTest {
             "offline-log-directory",
             cluster -> {
               cluster.disk(2).fail("b");
-              // The node notices it when it writes there.
+              // The node notices it when it writes there. An empty partition has no files.
               cluster.createTopic("on-failed-disk", 6, 3, Map.of());
+              writeToAllPartitions(cluster, "on-failed-disk");
             },
             List.of(
                 new Row("health", "1 log directory cannot be used"),
                 new Row("status", "1 log directory cannot be used"),
                 new Row("cluster status", "1 log directory cannot be used"),
                 new Row("doctor", "b of node 2 has failed"))));
+  }
+
+  private static void writeToAllPartitions(RitsemCluster cluster, String topic) {
+    String records =
+        IntStream.range(0, 100).mapToObj(key -> key + "\tvalue\n").collect(Collectors.joining());
+    ToolRun.at(
+        cluster.bootstrapServers(),
+        records,
+        "produce",
+        "--topic",
+        topic,
+        "--property",
+        "parse.key=true");
   }
 
   @ParameterizedTest

@@ -4,8 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Runs blocking work of a test on a thread of its own. {@link CompletableFuture}'s default executor
- * is no place for it: on two cores and JDK 25 it has a single thread, which all tests share.
+ * A new thread for each piece of blocking work in a test. {@link CompletableFuture}'s default
+ * executor is no place for it: on two cores and JDK 25 it has a single thread, which all tests
+ * share.
  */
 public final class Background {
   private Background() {}

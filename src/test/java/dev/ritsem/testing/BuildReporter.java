@@ -5,9 +5,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
@@ -27,7 +29,7 @@ import org.junit.platform.launcher.TestPlan;
  * test at a time.
  */
 public final class BuildReporter implements TestExecutionListener {
-  private static final int OUTPUT_LINES_SHOWN = 200;
+  private static final int OUTPUT_LINES_SHOWN = 500;
 
   /** The console, as it was before the first test class redirected it. */
   private static final PrintStream CONSOLE = System.out;
@@ -94,7 +96,7 @@ public final class BuildReporter implements TestExecutionListener {
   @Override
   public void executionSkipped(TestIdentifier test, String reason) {
     if (running != null) {
-      running.skipped += testsIn(test);
+      running.skip(testsIn(test), reason);
     }
   }
 
@@ -109,7 +111,7 @@ public final class BuildReporter implements TestExecutionListener {
       run.failed++;
       console.println(describeFailure(run, test, result, outputStart == null ? 0 : outputStart));
     } else if (result.getStatus() == Status.ABORTED) {
-      run.skipped += testsIn(test);
+      run.skip(testsIn(test), result.getThrowable().map(Throwable::getMessage).orElse("aborted"));
     } else if (test.isTest()) {
       run.passed++;
     }
@@ -129,8 +131,12 @@ public final class BuildReporter implements TestExecutionListener {
     lines.printf("%nFAILED %s: %s%n", run.name, test.getLegacyReportingName());
     result.getThrowable().ifPresent(failure -> failure.printStackTrace(lines));
     if (run.log != null) {
-      lines.printf("The end of its output; all of it is in %s%n", run.log.file());
+      lines.printf("Last lines of the test's output (full log: %s):%n", run.log.file());
       run.log.tail(outputStart, OUTPUT_LINES_SHOWN).forEach(line -> lines.println("  | " + line));
+    }
+    String firstSeed = System.getProperty("ritsem.test.first.seed", "");
+    if (!firstSeed.isBlank()) {
+      lines.println("To use this build's seeds again, add -Dritsem.test.first.seed=" + firstSeed);
     }
     return text.toString();
   }
@@ -153,6 +159,7 @@ public final class BuildReporter implements TestExecutionListener {
     final String name;
     final @Nullable TestLog log;
     final long startNanos = System.nanoTime();
+    final Set<String> skipReasons = new LinkedHashSet<>();
     long passed;
     long failed;
     long skipped;
@@ -161,6 +168,11 @@ public final class BuildReporter implements TestExecutionListener {
       this.container = container;
       this.name = name;
       this.log = log;
+    }
+
+    void skip(long tests, String reason) {
+      skipped += tests;
+      skipReasons.add(reason.strip().lines().findFirst().orElse(""));
     }
 
     String summary() {
@@ -172,7 +184,7 @@ public final class BuildReporter implements TestExecutionListener {
           name,
           passed,
           failed > 0 ? ", " + failed + " failed" : "",
-          skipped > 0 ? ", " + skipped + " skipped" : "");
+          skipped > 0 ? ", " + skipped + " skipped (" + String.join("; ", skipReasons) + ")" : "");
     }
   }
 }

@@ -30,7 +30,7 @@ class BuildReporterTest {
     assertThat(report(Green.class).lines())
         .singleElement()
         .asString()
-        .matches("ok +[0-9.]+ s .*\\$Green: 2 passed, 1 skipped");
+        .matches("ok +[0-9.]+ s .*\\$Green: 2 passed, 1 skipped \\(not installed\\)");
     assertThat(logs.resolve(Green.class.getName() + ".log"))
         .content()
         .contains("node started", "node stopped");
@@ -41,7 +41,7 @@ class BuildReporterTest {
     assertThat(report(Red.class))
         .contains("$Red: fails()", "on purpose", "| line 999", "1 passed, 1 failed")
         .contains(logs.resolve(Red.class.getName() + ".log").toString())
-        .doesNotContain("| line 700", "all is well");
+        .doesNotContain("| line 400", "all is well");
   }
 
   @Test

@@ -4,7 +4,7 @@ import java.net.URI;
 import java.util.List;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Finds classes of {@code src/main}, for tests that must cover every message or event. */
+/** The classes of {@code src/main}, for tests that must cover every message or event. */
 public final class ProductClasses {
   private ProductClasses() {}
 

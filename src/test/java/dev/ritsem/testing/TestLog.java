@@ -22,7 +22,7 @@ final class TestLog implements AutoCloseable {
     this.file = file;
     try {
       Files.createDirectories(file.toAbsolutePath().getParent());
-      // Not a channel's stream, which an interrupted thread would close by printing.
+      // Files.newOutputStream would be closed as soon as an interrupted thread prints.
       stream = new PrintStream(file.toFile(), UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot create " + file, e);

@@ -5,6 +5,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 
 passed=0 failed=0 skipped=0
 timings=()
+step_start=target/ci-step-start
 
 # Installs Debian packages for the tests that use other programs. Such a test is skipped if its program is missing.
 install_packages() {
@@ -17,17 +18,17 @@ install_packages() {
   echo "Could not install $* (this needs root and apt-get). Tests that need a missing program are skipped."
 }
 
-# Sums one attribute over the reports of Surefire and Failsafe.
+# Sums one attribute over the reports that Surefire and Failsafe wrote in the current step.
 sum() {
-  cat target/{surefire,failsafe}-reports/TEST-*.xml 2> /dev/null |
+  find target/{surefire,failsafe}-reports -name 'TEST-*.xml' -newer "$step_start" -exec cat {} + 2> /dev/null |
     grep -o '<testsuite [^>]*>' | grep -o " $1=\"[0-9]*\"" | tr -dc '0-9\n' | awk '{ n += $1 } END { print n + 0 }'
 }
 
-# step NAME COMMAND... runs a Maven command and counts its tests. Returns the command's exit code.
+# step NAME COMMAND... runs a command and counts its tests. Returns the command's exit code.
 step() {
   local name=$1 started=$SECONDS result bad
   shift
-  rm -rf target/{surefire,failsafe}-reports
+  mkdir -p target && touch "$step_start"
   echo "=== $name: $*"
   "$@"
   result=$?

@@ -12,10 +12,10 @@ jobs:
   pre-merge:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
-    # Debian has Chromium as an ordinary package. --init reaps the nodes that tests kill.
+    # Debian has Chromium as an ordinary package. --init reaps the nodes that tests kill. One test mounts a tmpfs, which needs --privileged.
     container:
       image: debian:12
-      options: --init
+      options: --init --privileged
     steps:
       - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless procps curl
       - uses: actions/checkout@v5

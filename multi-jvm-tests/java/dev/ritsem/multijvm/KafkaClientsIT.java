@@ -25,6 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -270,6 +271,7 @@ class KafkaClientsIT {
   }
 
   @Test
+  @Tag("pre-merge")
   void recordsSurviveACleanRestartAndAKill(@TempDir Path own) {
     RealNode other = NODES.start(own);
     TopicPartition partition = new TopicPartition("durable", 0);
@@ -290,6 +292,7 @@ class KafkaClientsIT {
   }
 
   @Test
+  @Tag("pre-merge")
   void aPausedNodeAnswersAfterItResumes(@TempDir Path own) {
     RealNode other = NODES.start(own);
     TopicPartition partition = new TopicPartition("paused", 0);

@@ -61,6 +61,17 @@ class LauncherIT {
 
   @Test
   void aNodeInTheBackgroundAnswersIsFoundUsedAndStopped() throws Exception {
+    startUseAndStopANode();
+  }
+
+  /** The default tier runs without class archives, like a user's first commands. */
+  @Test
+  @Tag("pre-merge")
+  void theSameWorksWithClassArchives() throws Exception {
+    startUseAndStopANode();
+  }
+
+  private void startUseAndStopANode() throws Exception {
     int jmxPort = FreePorts.next();
     environment.put("RITSEM_NODE_OPTS", jmxOptionsOfReadme(jmxPort));
     Run started = startInBackground();
@@ -201,6 +212,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("pre-merge")
   void aClientWithoutABrokerReportsIt() throws Exception {
     Run run = client("topics", "--list", "--timeout", "2");
 
@@ -209,6 +221,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("pre-merge")
   void theDemonstrationComparesAllBytesAndRemovesItsData() throws Exception {
     Path file = directory.resolve("binary");
     byte[] bytes = new byte[300_000];

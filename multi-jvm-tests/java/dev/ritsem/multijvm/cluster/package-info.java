@@ -1,6 +1,6 @@
 /**
  * What three real nodes must survive: each scenario breaks something under load and then holds the
- * cluster to every record it acknowledged. Safety is asserted; how long it took is printed.
+ * cluster to every record it acknowledged. Safety is asserted; how long it took is logged.
  *
  * <p>The scenarios run against Ritsem, and with {@code -Dritsem.multijvm.subject=kafka} against
  * three combined nodes of Apache Kafka, which shows that they ask for nothing a Kafka cluster does

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes go and return at random, and so do controllers. */
@@ -43,6 +44,7 @@ class VoterReplacementTest {
   private String reason = "";
 
   @Test
+  @Tag("pre-merge")
   void aMajorityOfVotersStaysAndLostOnesAreReplaced() {
     Seeds.forEach(VoterReplacementTest.class, 100, seed -> play(Seeds.random(seed)));
   }

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * A system through trouble, each run from a seed, with every invariant checked after each event.
  *
- * <p>{@code -Dritsem.simulation.seeds=10000} runs many more than a build does, and notes those that
- * fail among the regression seeds.
+ * <p>{@code -Dritsem.simulation.seeds=10000 -Dritsem.test.timeout=24h} runs many more than a build
+ * does, and notes those that fail among the regression seeds.
  *
  * @param <S> what happened in one run
  */

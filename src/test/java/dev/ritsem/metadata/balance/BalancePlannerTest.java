@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BalancePlannerTest {
@@ -30,6 +31,7 @@ class BalancePlannerTest {
   private static final int RESTS = 2;
 
   @Test
+  @Tag("pre-merge")
   void neverBreaksARuleNorMakesAnythingWorse() {
     Seeds.forEach(
         BalancePlannerTest.class,

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Feed and follower together, over a network that loses, repeats and delays. */
@@ -123,6 +124,7 @@ class ImageFollowingTest {
   }
 
   @Test
+  @Tag("pre-merge")
   void followersNeverGoBackAndReachTheNewestImage() {
     Seeds.forEach(ImageFollowingTest.class, 200, this::followUnder);
   }

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
  * knows which replicas have all acknowledged records; every leader must be one of them. A broker
  * that crashes loses records, unless no other replica is known to have them.
  */
+@Tag("pre-merge")
 class PartitionModelTest {
   private static final int SEEDS = 300;
   private static final int STEPS = 200;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FormationCoreTest {
@@ -175,6 +176,7 @@ class FormationCoreTest {
    * Nodes start at different times over a network that delays, loses and is cut, and then heals.
    */
   @Test
+  @Tag("pre-merge")
   void allNodesFormOneClusterAndNeverTwo() {
     Seeds.forEach(FormationCoreTest.class, 60, seed -> new World(seed).run());
   }

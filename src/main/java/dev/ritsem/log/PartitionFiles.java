@@ -73,9 +73,9 @@ public final class PartitionFiles {
   public static Path markDeleted(Disk disk, Path directory, TopicIdPartition id, long nowMs) {
     Path renamed = directory.resolveSibling(LogFileNames.deletedDirectory(id, ""));
     try {
-      if (disk.exists(renamed)) {
+      for (long suffix = nowMs; disk.exists(renamed); suffix++) {
         // An earlier replica of the partition was deleted, and its files still exist.
-        String again = Long.toHexString(nowMs);
+        String again = Long.toHexString(suffix);
         renamed = directory.resolveSibling(LogFileNames.deletedDirectory(id, again));
       }
       disk.rename(directory, renamed);

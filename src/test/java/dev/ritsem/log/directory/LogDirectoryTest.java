@@ -342,6 +342,19 @@ class LogDirectoryTest {
     assertThat(log(directory).view().logEndOffset()).isZero();
   }
 
+  @Test
+  void aPartitionCanBeDeletedRepeatedlyWithinOneMillisecond() {
+    LogDirectory directory = open();
+    for (int i = 0; i < 4; i++) {
+      Log log = log(directory);
+      log.appendAsLeader(TestBatches.of(1, "a"), 0);
+      directory.delete(log);
+    }
+
+    clock.advanceMs(60_000);
+    assertThat(directory.removeDeleted()).isEqualTo(4);
+  }
+
   /** Records that are appended after a truncation must not count as flushed after a crash. */
   @Test
   void truncationsLowerTheStoredRecoveryPoints() throws Exception {

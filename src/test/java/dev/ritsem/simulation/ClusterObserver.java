@@ -22,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -127,7 +126,7 @@ final class ClusterObserver {
         } else {
           stillInSync.addAll(complete);
           // It leads again if the others crash, too.
-          Optional.ofNullable(partition.lastKnownLeader()).ifPresent(stillInSync::add);
+          stillInSync.addAll(partition.recovery().candidates());
         }
       }
     }

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * makes followers truncate its uncommitted records.
  *
  * <p>A broker that may have lost records also leaves the ISRs in which it is the last member, if
- * there are eligible leaders (KIP-966).
+ * there are eligible leaders; without them the partition compares its logs (KIP-966).
  *
  * <p>The resulting partition changes may be committed in a later write than the broker's change. A
  * new controller completes them if they are missing. Those of a registration come before it,

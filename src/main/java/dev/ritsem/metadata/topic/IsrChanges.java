@@ -98,6 +98,7 @@ final class IsrChanges {
             .allMatch(
                 member ->
                     isEligible(image, leader, member)
+                        && (before.isr().contains(member.id()) || before.admitsToIsr(member.id()))
                         && !before.isReportedOffline(member.id(), BrokersImage.of(image)));
     return eligible ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA;
   }

@@ -122,6 +122,23 @@ final class LeaderElection {
                     .anyMatch(id -> brokers.mayLead(id) && partition.isOnline(id, brokers)));
   }
 
+  /** Returns the changes after replicas have reported their logs. */
+  List<PartitionChange> afterReports(ClusterImage image, List<ReportedLog> logs) {
+    List<PartitionChange> changes = new ArrayList<>();
+    for (ReportedLog log : logs) {
+      TopicImage topic = TopicsImage.of(image).find(log.partition().topicId());
+      int number = log.partition().partition();
+      PartitionRegistration before = topic == null ? null : topic.partition(number);
+      if (topic != null && before != null && before.hasReplica(log.report().broker())) {
+        next(image, topic, before)
+            .withReport(log.report())
+            .decide()
+            .ifPresent(after -> changes.add(new PartitionChange(topic.id(), number, after)));
+      }
+    }
+    return changes;
+  }
+
   /** Returns the changes for partitions whose files have failed on a broker. */
   List<PartitionChange> afterLogFailure(
       ClusterImage image, BrokerRegistration broker, List<PartitionRef> lost) {
@@ -228,14 +245,18 @@ final class LeaderElection {
     TopicImage topic = PartitionChanges.requireTopic(image, wanted);
     PartitionRegistration before = PartitionChanges.require(topic, wanted);
     boolean preferred = type == ElectionType.PREFERRED;
-    if (preferred ? before.isLedBy(before.preferredLeader()) : before.leader() != null) {
+    boolean isNeeded =
+        preferred
+            ? !before.isLedBy(before.preferredLeader())
+            : before.leader() == null || before.recovery().hasUnacceptedLoss();
+    if (!isNeeded) {
       throw new WireException(
           ErrorCode.ELECTION_NOT_NEEDED, "Leader election not needed for topic partition.");
     }
     Optional<PartitionRegistration> after =
         preferred
             ? preferred(image, topic, before)
-            : next(image, topic, before).uncleanAllowed(true).decide();
+            : next(image, topic, before).acceptingLoss().decide();
     return after
         .filter(next -> preferred ? next.isLedBy(next.preferredLeader()) : next.leader() != null)
         .map(next -> new PartitionChange(topic.id(), wanted.partition(), next))

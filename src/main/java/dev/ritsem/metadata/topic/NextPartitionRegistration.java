@@ -5,6 +5,7 @@ import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.broker.RecordLoss;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.OffsetRange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,8 +20,11 @@ import org.jspecify.annotations.Nullable;
  * decisions about replicas, ISR and leader are made here, in this order:
  *
  * <ol>
+ *   <li>If no replica is known to have all committed records, the replicas report their logs, and
+ *       the {@linkplain LogComparison best log} becomes the ISR. Until then there is no leader.
  *   <li>Replicas on fenced brokers, brokers in controlled shutdown and failed log directories leave
  *       the ISR. The last in-sync replicas stay in it, because they have all acknowledged records.
+ *       Damaged logs leave it if an intact one remains.
  *   <li>If none of them is available, the first eligible leader that can lead replaces them.
  *       Without one, any replica does if unclean elections are allowed: records that only other
  *       replicas have are lost.
@@ -42,12 +46,19 @@ final class NextPartitionRegistration {
   /** The replicas that have all committed records: the ISR before, and the eligible leaders. */
   private List<BrokerId> complete;
 
-  private @Nullable BrokerId lastKnownLeader;
+  // The next PartitionRecovery.
+  private List<BrokerId> candidates;
+  private boolean comparing;
+  private List<LogReport> reports;
+  private @Nullable OffsetRange lost;
+  private boolean electedUncleanly;
+
   private List<BrokerId> adding;
   private List<BrokerId> removing;
   private List<OfflineReplica> offline;
   private boolean preferredFirst;
   private boolean uncleanAllowed;
+  private boolean lossAccepted;
 
   /**
    * @param image with the state of the brokers
@@ -61,15 +72,22 @@ final class NextPartitionRegistration {
     this.replicas = before.replicas();
     this.isr = before.isr();
     this.complete = only(before.replicas(), before::isComplete);
-    this.lastKnownLeader = before.lastKnownLeader();
+    this.candidates = before.recovery().candidates();
+    this.comparing = before.recovery().comparing();
+    this.reports = before.recovery().reports();
+    this.lost = before.recovery().lost();
     this.adding = before.addingReplicas();
     this.removing = before.removingReplicas();
     this.offline = before.offlineReplicas();
   }
 
-  /** Sets the proposed ISR. */
+  /**
+   * Sets the ISR that the leader proposes. A leader with enough replicas commits without the
+   * candidates.
+   */
   NextPartitionRegistration withIsr(List<BrokerId> proposed) {
     isr = proposed;
+    candidates = hasEnoughInSync() ? List.of() : candidates;
     return this;
   }
 
@@ -78,8 +96,7 @@ final class NextPartitionRegistration {
       List<BrokerId> proposed, List<BrokerId> added, List<BrokerId> removed) {
     replicas = proposed;
     isr = only(isr, proposed::contains);
-    lastKnownLeader =
-        lastKnownLeader != null && proposed.contains(lastKnownLeader) ? lastKnownLeader : null;
+
     adding = added;
     removing = removed;
     return this;
@@ -100,36 +117,60 @@ final class NextPartitionRegistration {
     return this;
   }
 
-  /**
-   * The replica on a broker may have lost records. It stays in the ISR only if no other is better.
-   */
+  /** The replica on a broker may have lost its newest records, so it is no longer complete. */
   NextPartitionRegistration withLossOn(BrokerId broker, RecordLoss loss) {
-    complete = without(complete, broker);
-    if (loss != RecordLoss.SOME && broker.equals(lastKnownLeader)) {
-      lastKnownLeader = null;
+    if (replicas.size() > 1) {
+      becomeCandidate(broker);
     }
-    isr = isr.equals(List.of(broker)) ? successorsOf(broker, loss) : without(isr, broker);
+    if (comparing && loss == RecordLoss.ALL && candidates.equals(List.of(broker))) {
+      // Its disk is new, so any other replica may have the best log.
+      candidates = only(byRecords(), id -> !adding.contains(id));
+    }
     return this;
   }
 
-  /** The ISR in place of its last member. */
-  private List<BrokerId> successorsOf(BrokerId last, RecordLoss loss) {
-    if (!complete.isEmpty()) {
-      if (lastKnownLeader == null && loss == RecordLoss.SOME) {
-        lastKnownLeader = last;
-      }
-      return complete;
+  private void becomeCandidate(BrokerId broker) {
+    if (!complete.contains(broker)) {
+      return;
     }
-    if (lastKnownLeader != null) {
-      // All may have lost records; this one had the most.
-      return List.of(lastKnownLeader);
+    complete = without(complete, broker);
+    candidates = Stream.concat(Stream.of(broker), without(candidates, broker).stream()).toList();
+    if (complete.isEmpty()) {
+      comparing = true;
+    } else {
+      isr = isr.equals(List.of(broker)) ? complete : without(isr, broker);
     }
-    List<BrokerId> others = without(byRecords(), last);
-    if (loss != RecordLoss.ALL || others.isEmpty()) {
-      return List.of(last);
+  }
+
+  /** Replaces the report of a replica. */
+  NextPartitionRegistration withReport(LogReport report) {
+    LogReport old = before.recovery().reportOf(report.broker());
+    if (report.isShort()
+        && (old == null || !old.covers(report.brokerEpoch(), report.endOffset()))) {
+      becomeCandidate(report.broker());
     }
-    // An empty leader would have the other replicas remove all that they have.
-    return others.stream().filter(this::mayLead).findFirst().map(List::of).orElse(others);
+    boolean accepted =
+        old != null
+            && old.lossAccepted()
+            && old.damaged().containsAll(report.damaged())
+            && (report.diverged() == null || report.diverged().equals(old.diverged()));
+    reports =
+        Stream.concat(
+                reports.stream().filter(other -> !other.broker().equals(report.broker())),
+                Stream.of(report.withLossAccepted(accepted)))
+            .toList();
+    return this;
+  }
+
+  /** An operator gives up the records that no available replica has. */
+  NextPartitionRegistration acceptingLoss() {
+    uncleanAllowed = true;
+    lossAccepted = true;
+    if (before.leader() != null) {
+      lost = null;
+      reports = reports.stream().map(report -> report.withLossAccepted(true)).toList();
+    }
+    return this;
   }
 
   /** Elects the preferred replica if possible, even if the current leader is available. */
@@ -146,25 +187,28 @@ final class NextPartitionRegistration {
 
   /** Returns the next registration, or empty if nothing changes. */
   Optional<PartitionRegistration> decide() {
-    dropUnavailable();
-    replaceUnavailableIsr();
-    completeReassignment();
-    BrokerId leader = elect();
+    if (comparing) {
+      compareLogs();
+    }
+    if (!comparing) {
+      dropUnavailable();
+      replaceUnavailableIsr();
+      dropDamaged();
+      completeReassignment();
+    }
+    BrokerId leader = comparing ? null : elect();
     if (isr.isEmpty()) {
       // A reassignment removed all in-sync replicas, which callers allow only with unclean
       // elections. The ISR must not be empty, so the first remaining replica becomes its member.
-      isr = replicas.subList(0, 1);
-      complete = List.of();
+      chooseUncleanly(replicas.get(0));
     }
     List<BrokerId> eligible = eligibleLeaders();
-    if (leader != null || (lastKnownLeader != null && isr.contains(lastKnownLeader))) {
-      lastKnownLeader = null;
-    }
+    PartitionRecovery recovery = recovery();
     boolean same =
         replicas.equals(before.replicas())
             && new HashSet<>(isr).equals(new HashSet<>(before.isr()))
             && eligible.equals(before.eligibleLeaders())
-            && Objects.equals(lastKnownLeader, before.lastKnownLeader())
+            && recovery.equals(before.recovery())
             && adding.equals(before.addingReplicas())
             && removing.equals(before.removingReplicas())
             && offline.equals(before.offlineReplicas())
@@ -176,12 +220,103 @@ final class NextPartitionRegistration {
                 .next(replicas, isr, adding, removing, leader)
                 .with(
                     eligible,
-                    lastKnownLeader,
+                    recovery,
                     offline.stream().filter(one -> replicas.contains(one.broker())).toList()));
   }
 
+  private PartitionRecovery recovery() {
+    return new PartitionRecovery(
+        only(candidates, id -> replicas.contains(id) && (comparing || !isr.contains(id))),
+        comparing,
+        reports.stream()
+            .filter(
+                report -> replicas.contains(report.broker()) && (comparing || report.isSuspect()))
+            .toList(),
+        electedUncleanly ? before.leaderEpoch() + 1 : before.recovery().uncleanEpoch(),
+        lost);
+  }
+
+  /**
+   * Ends the comparison when the candidates and all available replicas have reported. If the best
+   * log lacks records that one of them is known to have had, all other replicas must report, too.
+   */
+  private void compareLogs() {
+    List<LogReport> current = currentReports();
+    LogReport best = LogComparison.best(current, candidates).orElse(null);
+    OffsetRange missing = best == null ? null : LogComparison.missingFrom(best, current);
+    boolean needsAll =
+        best == null ? reports.stream().anyMatch(LogReport::isShort) : missing != null;
+    List<BrokerId> awaited =
+        only(
+            replicas,
+            id ->
+                isr.contains(id)
+                    || isOnline(id)
+                    || (isRegistered(id)
+                        && (candidates.contains(id) || (needsAll && !adding.contains(id)))));
+    List<BrokerId> silent =
+        only(awaited, id -> current.stream().noneMatch(report -> report.broker().equals(id)));
+    if (best != null && silent.isEmpty()) {
+      lost = missing == null ? lost : missing;
+      choose(best.broker());
+    } else if (!needsAll && awaited.equals(isr) && isr.stream().anyMatch(this::mayLead)) {
+      // There is no other log to compare with.
+      choose(isr.get(0));
+    } else if (lossAccepted || (uncleanAllowed && silent.stream().noneMatch(this::isOnline))) {
+      LogComparison.best(
+              current.stream().filter(report -> mayLead(report.broker())).toList(), candidates)
+          .map(LogReport::broker)
+          .or(() -> byRecords().stream().filter(this::mayLead).findFirst())
+          .ifPresent(this::chooseUncleanly);
+    }
+  }
+
+  /** In the order of the replicas, so that the preferred leader wins among equal logs. */
+  private List<LogReport> currentReports() {
+    return replicas.stream()
+        .flatMap(id -> reports.stream().filter(report -> report.broker().equals(id)))
+        .filter(report -> before.isCurrent(report, BrokersImage.of(image)))
+        .toList();
+  }
+
+  private boolean isRegistered(BrokerId replica) {
+    return BrokersImage.of(image).find(replica) != null;
+  }
+
+  private void choose(BrokerId replica) {
+    comparing = false;
+    isr = List.of(replica);
+    complete = isr;
+  }
+
+  private void chooseUncleanly(BrokerId replica) {
+    choose(replica);
+    candidates = List.of();
+    electedUncleanly = true;
+  }
+
+  private boolean hasEnoughInSync() {
+    return isr.size() >= Math.min(minInSyncReplicas, replicas.size());
+  }
+
+  private boolean isIntact(BrokerId replica) {
+    return reports.stream()
+        .noneMatch(report -> report.broker().equals(replica) && report.isDamaged());
+  }
+
+  /**
+   * If all available members are damaged they stay, and repair each other while the partition
+   * works.
+   */
+  private void dropDamaged() {
+    List<BrokerId> intact = only(isr, this::isIntact);
+    if (intact.stream().anyMatch(this::mayLead)) {
+      isr = intact;
+    }
+  }
+
   private List<BrokerId> eligibleLeaders() {
-    return isr.size() >= Math.min(minInSyncReplicas, replicas.size())
+    return hasEnoughInSync()
         ? List.of()
         : only(replicas, id -> complete.contains(id) && !isr.contains(id));
   }
@@ -206,14 +341,11 @@ final class NextPartitionRegistration {
     if (isr.stream().anyMatch(this::isOnline)) {
       return;
     }
-    List<BrokerId> candidates = new ArrayList<>(only(replicas, complete::contains));
-    if (uncleanAllowed) {
-      candidates.addAll(byRecords());
-    }
-    List<BrokerId> able = only(candidates, this::mayLead);
+    List<BrokerId> able = only(replicas, id -> complete.contains(id) && mayLead(id));
     if (!able.isEmpty()) {
-      isr = able.subList(0, 1);
-      complete = complete.containsAll(isr) ? complete : List.of();
+      isr = List.of(able.stream().filter(this::isIntact).findFirst().orElse(able.get(0)));
+    } else if (uncleanAllowed) {
+      byRecords().stream().filter(this::mayLead).findFirst().ifPresent(this::chooseUncleanly);
     }
   }
 
@@ -227,7 +359,7 @@ final class NextPartitionRegistration {
         adding.size() < removing.size()
             ? only(replicas, replica -> !removing.contains(replica))
             : adding;
-    if (isr.containsAll(awaited) && staying.stream().anyMatch(this::mayLead)) {
+    if (isr.containsAll(awaited) && staying.stream().anyMatch(id -> mayLead(id) && isIntact(id))) {
       replicas = only(replicas, replica -> !removing.contains(replica));
       isr = staying;
       adding = List.of();
@@ -257,7 +389,7 @@ final class NextPartitionRegistration {
   /** The replicas by the records that they are likely to have; added ones have the fewest. */
   private List<BrokerId> byRecords() {
     return Stream.of(
-            Stream.ofNullable(lastKnownLeader).toList(),
+            only(candidates, replicas::contains),
             only(replicas, id -> !adding.contains(id)),
             adding)
         .flatMap(List::stream)

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param eligibleLeaders replicas that left the ISR when it became smaller than {@code
  *     min.insync.replicas} (KIP-966). They have all committed records, because the leader commits
  *     none while there are some
- * @param lastKnownLeader of a partition without a leader: the last in-sync replica, if it gave way
- *     to eligible leaders after a crash
+ * @param storedRecovery see {@link #recovery}; null if it is empty
  * @param addingReplicas replicas added by the reassignment, which completes when they are in sync
  * @param removingReplicas replicas to be removed when the reassignment completes
  * @param leader null while no in-sync replica is available
@@ -43,7 +42,7 @@ public record PartitionRegistration(
     @Stored("r") List<BrokerId> replicas,
     @Stored("i") List<BrokerId> isr,
     @Stored(value = "g", omittedIfEmpty = true) List<BrokerId> eligibleLeaders,
-    @Stored("k") @Nullable BrokerId lastKnownLeader,
+    @Stored("s") @Nullable PartitionRecovery storedRecovery,
     @Stored(value = "a", omittedIfEmpty = true) List<BrokerId> addingReplicas,
     @Stored(value = "m", omittedIfEmpty = true) List<BrokerId> removingReplicas,
     @Stored("l") @Nullable BrokerId leader,
@@ -57,6 +56,7 @@ public record PartitionRegistration(
 
   public PartitionRegistration {
     offlineReplicas = List.copyOf(offlineReplicas);
+    storedRecovery = PartitionRecovery.NONE.equals(storedRecovery) ? null : storedRecovery;
     replicas = List.copyOf(replicas);
     isr = List.copyOf(isr);
     eligibleLeaders = List.copyOf(eligibleLeaders);
@@ -160,7 +160,7 @@ public record PartitionRegistration(
         nextReplicas,
         nextIsr,
         List.of(),
-        null,
+        storedRecovery,
         nextAdding,
         nextRemoving,
         nextLeader,
@@ -171,13 +171,13 @@ public record PartitionRegistration(
 
   /** The same registration with other offline replicas. */
   public PartitionRegistration withOfflineReplicas(List<OfflineReplica> offline) {
-    return with(eligibleLeaders, lastKnownLeader, offline);
+    return with(eligibleLeaders, recovery(), offline);
   }
 
   /** The same registration with other candidates for an election, and other offline replicas. */
   PartitionRegistration with(
-      List<BrokerId> eligible, @Nullable BrokerId lastKnown, List<OfflineReplica> offline) {
-    if (Objects.equals(lastKnown, lastKnownLeader)
+      List<BrokerId> eligible, PartitionRecovery next, List<OfflineReplica> offline) {
+    if (next.equals(recovery())
         && eligible.equals(eligibleLeaders)
         && offline.equals(offlineReplicas)) {
       return this;
@@ -186,7 +186,7 @@ public record PartitionRegistration(
         replicas,
         isr,
         eligible,
-        lastKnown,
+        next,
         addingReplicas,
         removingReplicas,
         leader,
@@ -195,9 +195,36 @@ public record PartitionRegistration(
         offline);
   }
 
-  /** Whether the replica has all committed records, and so can be elected without a loss. */
+  /** What is known about suspect logs, and about an election that compares logs. */
+  public PartitionRecovery recovery() {
+    return storedRecovery == null ? PartitionRecovery.NONE : storedRecovery;
+  }
+
+  /**
+   * Whether the replica's log reaches the end of the committed records, so that it can be elected.
+   */
   public boolean isComplete(BrokerId replica) {
-    return isr.contains(replica) || eligibleLeaders.contains(replica);
+    return !recovery().comparing() && (isr.contains(replica) || eligibleLeaders.contains(replica));
+  }
+
+  /**
+   * Whether a replica may join the ISR. A short log may not, because the leader may still count the
+   * records that it has lost; a damaged log may if the leader's log is damaged, too.
+   */
+  boolean admitsToIsr(BrokerId replica) {
+    LogReport report = recovery().reportOf(replica);
+    return report == null
+        || (!report.isShort()
+            && (!report.isDamaged() || (leader != null && recovery().isDamaged(leader))));
+  }
+
+  /** Whether a report describes its log as it is now, when the partition has no leader. */
+  public boolean isCurrent(LogReport report, BrokersImage brokers) {
+    BrokerRegistration broker = brokers.find(report.broker());
+    return leader == null
+        && report.leaderEpoch() == leaderEpoch
+        && broker != null
+        && broker.epoch() == report.brokerEpoch();
   }
 
   /** Whether a reassignment is in progress. */
@@ -243,7 +270,8 @@ public record PartitionRegistration(
             + removingReplicas.size();
     return STORED_BYTES_MAX
         + (long) CborFields.NUMBER_BYTES_MAX * ids
-        + (long) OFFLINE_REPLICA_BYTES_MAX * offlineReplicas.size();
+        + (long) OFFLINE_REPLICA_BYTES_MAX * offlineReplicas.size()
+        + (storedRecovery == null ? 0 : storedRecovery.storedBytesMax());
   }
 
   private static void require(

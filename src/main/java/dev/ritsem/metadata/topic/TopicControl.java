@@ -21,6 +21,7 @@ import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicRequest.DeleteTopics;
 import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
 import dev.ritsem.metadata.topic.TopicRequest.FindTieredTopics;
+import dev.ritsem.metadata.topic.TopicRequest.ReportLogs;
 import dev.ritsem.metadata.topic.TopicRequest.ReportOfflineReplicas;
 import dev.ritsem.metadata.topic.TopicRequest.ReportOnlineReplicas;
 import dev.ritsem.model.BrokerId;
@@ -112,6 +113,7 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
     decisions.on(AlterPartitions.class, this::alterPartitions);
     decisions.on(ReportOfflineReplicas.class, this::reportOfflineReplicas);
     decisions.on(ReportOnlineReplicas.class, this::reportOnlineReplicas);
+    decisions.on(ReportLogs.class, this::reportLogs);
     decisions.on(
         ElectLeaders.class,
         (image, request) -> election.elect(image, request.type(), request.partitions()));
@@ -180,6 +182,13 @@ public final class TopicControl implements SubjectControl, BrokerPartitionChange
     return new ControllerResult<>(
         PartitionChanges.events(election.afterLogReturn(image, broker, request.partitions())),
         broker);
+  }
+
+  private ControllerResult<BrokerRegistration> reportLogs(ClusterImage image, ReportLogs request) {
+    BrokerRegistration broker =
+        BrokerControl.checkEpoch(image, request.broker(), request.brokerEpoch());
+    return new ControllerResult<>(
+        PartitionChanges.events(election.afterReports(image, request.logs())), broker);
   }
 
   /** Completes leader changes and reassignments that an earlier controller did not commit. */

@@ -84,8 +84,21 @@ public sealed interface TopicRequest<R> extends ControllerRequest<R> {
   }
 
   /**
+   * Reports logs of a broker, each partition at most once. A report of an intact log withdraws the
+   * last one. Rejected with STALE_BROKER_EPOCH or BROKER_ID_NOT_REGISTERED.
+   */
+  record ReportLogs(BrokerId broker, long brokerEpoch, List<ReportedLog> logs)
+      implements TopicRequest<BrokerRegistration> {
+    @Override
+    public Duration timeout() {
+      return SHORT_TIMEOUT;
+    }
+  }
+
+  /**
    * Elects leaders (KIP-460): PREFERRED where the preferred replica is in sync and does not lead,
-   * UNCLEAN where there is no leader.
+   * UNCLEAN where there is no leader. With a leader, UNCLEAN accepts the loss of records that its
+   * {@link PartitionRecovery} names.
    *
    * @param partitions null for all; the results then omit partitions that need no election
    */

@@ -180,6 +180,7 @@ class BrokerControlTest {
     assertThat(partition(cluster).leader()).as("0 may miss what 1 acknowledged").isNull();
 
     cluster.start(1, null);
+    cluster.reportEnds("a", 5, 9);
     assertThat(partition(cluster).leader()).isEqualTo(B1);
   }
 

@@ -21,13 +21,17 @@ import dev.ritsem.metadata.quota.MutationQuotas;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
 import dev.ritsem.metadata.topic.IsrMember;
 import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.metadata.topic.LogReport;
 import dev.ritsem.metadata.topic.NewTopic;
+import dev.ritsem.metadata.topic.PartitionRef;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.ReplicaAssignment;
+import dev.ritsem.metadata.topic.ReportedLog;
 import dev.ritsem.metadata.topic.TopicConfigRules;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionChange;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionsChanged;
 import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicRequest;
 import dev.ritsem.metadata.topic.TopicRequest.AlterPartitions;
 import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicResult;
@@ -35,6 +39,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
+import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.model.WireException;
@@ -217,6 +222,42 @@ public final class ClusterFixture {
       throw new AssertionError(result.toString());
     }
     return topic(topic).partitions().get(0);
+  }
+
+  /** The report of an intact log whose records are all of leader epoch 0. */
+  public LogReport log(PartitionRegistration partition, int id, long endOffset) {
+    return new LogReport(
+        new BrokerId(id),
+        broker(id).epoch(),
+        partition.leaderEpoch(),
+        endOffset,
+        endOffset == 0 ? List.of() : List.of(new OffsetAndEpoch(0, 0)),
+        0,
+        List.of(),
+        null,
+        false);
+  }
+
+  public void report(TopicImage topic, int partition, LogReport report) {
+    commit(
+        core.decide(
+            image,
+            new TopicRequest.ReportLogs(
+                report.broker(),
+                report.brokerEpoch(),
+                List.of(new ReportedLog(new PartitionRef(topic.id(), partition), report)))));
+  }
+
+  /**
+   * Brokers 0, 1, … report their logs of partition 0 with these end offsets; a negative one reports
+   * nothing.
+   */
+  public void reportEnds(String topic, long... endOffsets) {
+    for (int id = 0; id < endOffsets.length; id++) {
+      if (endOffsets[id] >= 0) {
+        report(topic(topic), 0, log(topic(topic).partitions().get(0), id, endOffsets[id]));
+      }
+    }
   }
 
   public IsrMember member(BrokerId id) {

@@ -250,7 +250,7 @@ class ControllerModelTest {
     if (leader != null) {
       assertThat(partition.isr()).contains(leader);
       assertThat(BrokersImage.of(image).isActive(leader)).as("who leads is active").isTrue();
-    } else {
+    } else if (!partition.recovery().comparing()) {
       assertThat(partition.isr())
           .as("somebody could lead")
           .noneMatch(BrokersImage.of(image)::isActive);

@@ -69,25 +69,27 @@ class EligibleLeadersTest {
     assertThat(state()).isEqualTo("leader 0, ISR [0], eligible []");
 
     restart(0, RecordLoss.SOME);
+    cluster.reportEnds("a", 9, 8);
     assertThat(state()).isEqualTo("leader 0, ISR [0], eligible []");
   }
 
   @ParameterizedTest
   @EnumSource(names = {"SOME", "ALL"})
-  void ifTheEligibleLeaderHasLostRecordsTooTheLastLeaderLeads(RecordLoss loss) {
+  void ifTheEligibleLeaderHasLostRecordsTooTheLongestLogLeads(RecordLoss loss) {
     restart(2, RecordLoss.NONE);
     restart(0, RecordLoss.SOME);
 
     restart(1, loss);
+    cluster.reportEnds("a", 9, 0, 5);
 
     assertThat(state()).isEqualTo("leader 0, ISR [0], eligible []");
   }
 
   @Test
-  void notIfItHasLostADirectory() {
+  void thatNeedNotBeTheLastLeaders() {
     restart(0, RecordLoss.DIRECTORY);
-
     restart(1, RecordLoss.SOME);
+    cluster.reportEnds("a", 0, 8);
 
     assertThat(state()).isEqualTo("leader 1, ISR [1], eligible []");
   }
@@ -107,6 +109,7 @@ class EligibleLeadersTest {
     cluster.commit(cluster.core.decide(cluster.image, new UnregisterBroker(new BrokerId(0))));
 
     restart(0, RecordLoss.ALL);
+    cluster.reportEnds("a", 0, 8);
 
     assertThat(state()).isEqualTo("leader 1, ISR [1], eligible []");
   }
@@ -120,7 +123,8 @@ class EligibleLeadersTest {
     restart(0, RecordLoss.SOME);
 
     assertThat(state()).isEqualTo("leader null, ISR [1], eligible []");
-    assertThat(cluster.topic("a").partitions().get(0).lastKnownLeader()).isEqualTo(new BrokerId(0));
+    assertThat(cluster.topic("a").partitions().get(0).recovery().candidates())
+        .containsExactly(new BrokerId(0));
   }
 
   @Test
@@ -145,6 +149,7 @@ class EligibleLeadersTest {
     restart(1, RecordLoss.SOME);
 
     restart(0, RecordLoss.ALL);
+    cluster.reportEnds("a", 0, 8);
 
     assertThat(state()).isEqualTo("leader 1, ISR [1], eligible []");
     assertThat(cluster.topic("alone").partitions().get(0).leader()).isEqualTo(new BrokerId(0));

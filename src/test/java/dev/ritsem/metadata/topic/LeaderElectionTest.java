@@ -214,6 +214,7 @@ class LeaderElectionTest {
     restart(0);
     assertThat(partition().leader()).as("it was not in sync").isNull();
     restart(2);
+    cluster.reportEnds("a", 5, -1, 9);
     assertThat(partition().leader()).isEqualTo(new BrokerId(2));
     assertThat(partition().isOnline(B0, BrokersImage.of(cluster.image))).isTrue();
   }

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
  * Brokers start, stop, restart, leave and lose log directories while leaders propose ISRs, replicas
  * are reassigned, leaders are elected, and controllers are replaced during their commits. The test
  * knows which replicas have all acknowledged records; every leader must be one of them. A broker
- * that crashes loses records, unless no other replica is known to have them.
+ * that crashes may lose records, as long as another replica that was once in sync has them.
  */
 @Tag("pre-merge")
 class PartitionModelTest {
@@ -78,7 +79,7 @@ class PartitionModelTest {
       for (int step = 0; step < STEPS; step++) {
         ClusterImage before = cluster.image;
         try {
-          act();
+          act(before);
         } catch (WireException refused) {
           assertThat(cluster.image).as("a refused request changes nothing").isSameAs(before);
         }
@@ -86,10 +87,10 @@ class PartitionModelTest {
       }
     }
 
-    private void act() {
+    private void act(ClusterImage before) {
       BrokerId id = new BrokerId(random.nextInt(BROKERS));
       BrokerRegistration broker = BrokersImage.of(cluster.image).find(id);
-      switch (random.nextInt(15)) {
+      switch (random.nextInt(18)) {
         case 0 -> restart(id, broker == null || random.nextBoolean());
         case 1, 2, 3, 4 -> heartbeat(broker, false);
         case 5 -> heartbeat(broker, true);
@@ -100,13 +101,17 @@ class PartitionModelTest {
         }
         case 8, 9, 10 -> propose();
         case 11 -> acknowledge();
-        case 12 -> reassign();
+        case 12 -> {
+          reassign();
+          forgetAbandonedRecords(before);
+        }
         case 13 -> loseFiles(broker);
+        case 14, 15, 16 -> reportLogs(broker);
         default -> {
           if (random.nextInt(4) == 0) {
-            ClusterImage before = cluster.image;
             cluster.commit(cluster.core.decide(cluster.image, new UnregisterBroker(id)));
-            mayHaveLost(id, before);
+            mayHaveLost(id);
+            forgetAbandonedRecords(before);
           } else if (random.nextBoolean()) {
             commit(cluster.due(TopicControl.BALANCE_LEADERS));
           } else {
@@ -118,24 +123,55 @@ class PartitionModelTest {
     }
 
     private void restart(BrokerId id, boolean crashed) {
-      ClusterImage before = cluster.image;
-      if (!crashed) {
+      if (crashed) {
+        cluster.commit(cluster.restarted(id.value(), RecordLoss.SOME));
+        mayHaveLost(id);
+      } else {
         commit(cluster.restarted(id.value(), RecordLoss.NONE));
-        return;
       }
-      cluster.commit(cluster.restarted(id.value(), RecordLoss.SOME));
-      mayHaveLost(id, before);
     }
 
-    private void mayHaveLost(BrokerId id, ClusterImage before) {
+    private void mayHaveLost(BrokerId id) {
       for (TopicPartition partition : partitions()) {
-        PartitionRegistration known =
-            Objects.requireNonNull(TopicsImage.of(before).partition(partition));
-        if (!known.isr().equals(List.of(id)) || !known.eligibleLeaders().isEmpty()) {
+        if (random.nextBoolean() && knownCopies(partition).anyMatch(other -> !other.equals(id))) {
           complete(partition).remove(id);
-        } else {
-          // No replica is known to have all records; the promise begins anew.
-          complete.put(partition, new HashSet<>(registration(partition).isr()));
+        }
+      }
+    }
+
+    /** The replicas that have all acknowledged records, and that an election would wait for. */
+    private Stream<BrokerId> knownCopies(TopicPartition partition) {
+      PartitionRegistration now = registration(partition);
+      return complete(partition).stream()
+          .filter(
+              id ->
+                  now.isr().contains(id)
+                      || now.eligibleLeaders().contains(id)
+                      || (now.recovery().candidates().contains(id)
+                          && BrokersImage.of(cluster.image).find(id) != null));
+    }
+
+    /** An operator can remove the last copy, with its broker or with its replica. */
+    private void forgetAbandonedRecords(ClusterImage before) {
+      for (TopicPartition partition : partitions()) {
+        if (knownCopies(partition).findAny().isEmpty()) {
+          assertThat(
+                  Stream.of(before, cluster.image)
+                      .map(image -> TopicsImage.of(image).partition(partition)))
+              .anyMatch(known -> known != null && known.recovery().comparing());
+          complete(partition).addAll(registration(partition).replicas());
+        }
+      }
+    }
+
+    private void reportLogs(@Nullable BrokerRegistration broker) {
+      for (TopicPartition partition : partitions()) {
+        if (broker != null && registration(partition).recovery().comparing()) {
+          long end = complete(partition).contains(broker.id()) ? 10 : 5;
+          cluster.report(
+              topic(partition),
+              partition.partition(),
+              cluster.log(registration(partition), broker.id().value(), end));
         }
       }
     }
@@ -261,6 +297,10 @@ class PartitionModelTest {
       for (TopicPartition partition : partitions()) {
         PartitionRegistration now = registration(partition);
         BrokerId leader = now.leader();
+        if (now.recovery().comparing()) {
+          assertThat(leader).isNull();
+          continue;
+        }
         assertThat(complete(partition))
             .as("%s is in sync: %s", partition, now)
             .containsAll(now.isr())

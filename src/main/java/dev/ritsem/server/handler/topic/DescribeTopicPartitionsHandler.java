@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
@@ -186,7 +185,7 @@ public final class DescribeTopicPartitionsHandler
           .setReplicaNodes(ids(partition.replicas()))
           .setIsrNodes(ids(partition.isr()))
           .setEligibleLeaderReplicas(ids(partition.eligibleLeaders()))
-          .setLastKnownElr(ids(Stream.ofNullable(partition.lastKnownLeader()).toList()))
+          .setLastKnownElr(ids(partition.recovery().candidates()))
           .setOfflineReplicas(
               ids(
                   partition.replicas().stream()

@@ -1,0 +1,53 @@
+package dev.ritsem.metadata.topic;
+
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.OffsetRange;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The choice of the best log when no replica is known to have all committed records: the unclean
+ * recovery of KIP-966.
+ *
+ * <p>Each candidate had all committed records and may have lost some at the end. Candidates diverge
+ * only after the committed records, so the last leader epoch and then the end offset find the best
+ * of them. Any other replica may still have a deposed leader's records in a newer epoch, so it wins
+ * only if its log continues that of the best candidate.
+ */
+final class LogComparison {
+  private static final Comparator<LogReport> BY_RECORDS =
+      Comparator.comparingInt(LogReport::lastEpoch)
+          .thenComparingLong(LogReport::endOffset)
+          .thenComparingLong(report -> -report.damagedOffsets());
+
+  private LogComparison() {}
+
+  /**
+   * The best log; empty without reports.
+   *
+   * @param reports of equal logs the first one wins
+   */
+  static Optional<LogReport> best(List<LogReport> reports, List<BrokerId> candidates) {
+    Optional<LogReport> base =
+        longest(reports.stream().filter(report -> candidates.contains(report.broker())));
+    return longest(reports.stream().filter(report -> base.map(report::continues).orElse(true)));
+  }
+
+  /** The offsets that a replica is known to have had and the best log lacks; null if none. */
+  static @Nullable OffsetRange missingFrom(LogReport best, List<LogReport> reports) {
+    long required =
+        reports.stream()
+            .filter(LogReport::isShort)
+            .mapToLong(LogReport::requiredEnd)
+            .max()
+            .orElse(0);
+    return required > best.endOffset() ? new OffsetRange(best.endOffset(), required) : null;
+  }
+
+  private static Optional<LogReport> longest(Stream<LogReport> reports) {
+    return reports.reduce((first, next) -> BY_RECORDS.compare(next, first) > 0 ? next : first);
+  }
+}

@@ -1,0 +1,71 @@
+package dev.ritsem.metadata.topic;
+
+import dev.ritsem.metadata.image.CborFields;
+import dev.ritsem.metadata.image.Stored;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.OffsetRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the controller knows about a partition's logs after crashes and disk faults: the part of a
+ * {@link PartitionRegistration} that is empty in a healthy cluster.
+ *
+ * @param candidates replicas that had all committed records before they crashed or lost some, the
+ *     most recent first; Kafka's last known ELR (KIP-966). An election compares at least their logs
+ * @param comparing whether no replica is known to have all committed records, not even the one in
+ *     the ISR. The partition then has no leader until the replicas have reported their logs
+ * @param reports at most one per replica
+ * @param uncleanEpoch the leader epoch that began with the last unclean election; 0 if there was
+ *     none. Followers may truncate committed records of earlier epochs
+ * @param lost offsets that a replica once had, and that none had at the last comparison; until an
+ *     operator accepts the loss. New records use these offsets again
+ */
+public record PartitionRecovery(
+    @Stored(value = "c", omittedIfEmpty = true) List<BrokerId> candidates,
+    @Stored(value = "w", omittedIfEmpty = true) boolean comparing,
+    @Stored(value = "r", omittedIfEmpty = true) List<LogReport> reports,
+    @Stored(value = "u", omittedIfEmpty = true) int uncleanEpoch,
+    @Stored("l") @Nullable OffsetRange lost) {
+
+  public static final PartitionRecovery NONE =
+      new PartitionRecovery(List.of(), false, List.of(), 0, null);
+
+  private static final int STORED_BYTES_MAX = 50;
+
+  public PartitionRecovery {
+    candidates = List.copyOf(candidates);
+    reports = List.copyOf(reports);
+  }
+
+  /** The last report of a replica; null if it has none. */
+  public @Nullable LogReport reportOf(BrokerId replica) {
+    for (LogReport report : reports) {
+      if (report.broker().equals(replica)) {
+        return report;
+      }
+    }
+    return null;
+  }
+
+  /** Whether a replica has reported offsets that it cannot read. */
+  public boolean isDamaged(BrokerId replica) {
+    LogReport report = reportOf(replica);
+    return report != null && report.isDamaged();
+  }
+
+  /** Whether there is a loss that an operator can accept. */
+  boolean hasUnacceptedLoss() {
+    return lost != null
+        || reports.stream()
+            .anyMatch(
+                report ->
+                    !report.lossAccepted() && (report.isDamaged() || report.diverged() != null));
+  }
+
+  long storedBytesMax() {
+    return STORED_BYTES_MAX
+        + (long) CborFields.NUMBER_BYTES_MAX * candidates.size()
+        + reports.stream().mapToLong(LogReport::storedBytesMax).sum();
+  }
+}

@@ -1,0 +1,24 @@
+package dev.ritsem.model;
+
+/** The offsets of a partition from {@code from} up to, but not including, {@code to}. */
+public record OffsetRange(long from, long to) {
+  public OffsetRange {
+    if (from < 0 || to < from) {
+      throw new IllegalArgumentException("invalid offset range from %d to %d".formatted(from, to));
+    }
+  }
+
+  public long size() {
+    return to - from;
+  }
+
+  public boolean contains(long offset) {
+    return from <= offset && offset < to;
+  }
+
+  /** The first and the last offset, as operators read them: {@code 100-119}. */
+  @Override
+  public String toString() {
+    return size() <= 1 ? Long.toString(from) : from + "-" + (to - 1);
+  }
+}

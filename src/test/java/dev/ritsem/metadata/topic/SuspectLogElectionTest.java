@@ -1,0 +1,190 @@
+package dev.ritsem.metadata.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.metadata.broker.RecordLoss;
+import dev.ritsem.metadata.controller.ClusterFixture;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.OffsetAndEpoch;
+import dev.ritsem.model.OffsetRange;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Elections after crashes and disk faults, when logs are short or damaged. */
+class SuspectLogElectionTest {
+  private static final OffsetRange DAMAGE = new OffsetRange(20, 40);
+
+  private final ClusterFixture cluster = ClusterFixture.ofBrokers(3);
+
+  @BeforeEach
+  void createTopic() {
+    cluster.create(
+        new NewTopic(
+            "a",
+            -1,
+            -1,
+            List.of(new ReplicaAssignment(0, List.of(0, 1, 2))),
+            Map.of("min.insync.replicas", "2")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void afterAllReplicasCrashedTheLongestLogLeads(int longest) {
+    crashAll();
+    long[] ends = {100, 100, 100};
+    ends[longest] = 900;
+
+    cluster.reportEnds("a", ends[0], ends[1]);
+    assertThat(partition().leader()).isNull();
+    cluster.reportEnds("a", -1, -1, ends[2]);
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(longest));
+    assertThat(partition().recovery().reports()).isEmpty();
+    assertThat(partition().recovery().uncleanEpoch()).isZero();
+  }
+
+  @Test
+  void aReportFromBeforeAnotherCrashDoesNotCount() {
+    crashAll();
+    cluster.reportEnds("a", 900, 800);
+    crash(0);
+
+    cluster.reportEnds("a", -1, -1, 700);
+    assertThat(partition().leader()).isNull();
+    cluster.reportEnds("a", 100);
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(1));
+  }
+
+  @Test
+  void aDeposedLeadersNewerEpochDoesNotBeatCommittedRecords() {
+    LogReport committed = logWithEpochs(0, 100, new OffsetAndEpoch(0, 3));
+    LogReport deposed = logWithEpochs(1, 120, new OffsetAndEpoch(0, 3), new OffsetAndEpoch(90, 4));
+    LogReport longer = logWithEpochs(2, 110, new OffsetAndEpoch(0, 3), new OffsetAndEpoch(100, 5));
+    List<BrokerId> candidates = List.of(committed.broker());
+
+    assertThat(LogComparison.best(List.of(deposed, committed), candidates)).contains(committed);
+    assertThat(LogComparison.best(List.of(deposed, committed, longer), candidates))
+        .contains(longer);
+  }
+
+  @Test
+  void aShortLeaderGivesWayAndCannotRejoinUntilItWithdrawsItsReport() {
+    report(0, 440, 900, List.of());
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(1));
+    assertThatThrownBy(() -> cluster.joins("a", 0)).hasMessageContaining("INELIGIBLE_REPLICA");
+
+    report(0, 900, 0, List.of());
+    assertThat(cluster.joins("a", 0).isr()).hasSize(3);
+    assertThat(partition().recovery()).isEqualTo(PartitionRecovery.NONE);
+  }
+
+  @Test
+  void aLogThatIsKnownToBeShortWaitsForAllReplicas() {
+    onlyBroker0HasTheNewestRecords();
+
+    cluster.reportEnds("a", -1, 500);
+    assertThat(partition().leader()).isNull();
+
+    crash(2);
+    cluster.reportEnds("a", -1, -1, 600);
+    assertThat(partition().leader()).isEqualTo(new BrokerId(2));
+    assertThat(partition().recovery().lost()).isEqualTo(new OffsetRange(600, 900));
+
+    acceptLoss();
+    assertThat(partition().recovery().lost()).isNull();
+  }
+
+  @Test
+  void anOperatorCanChooseTheBestAvailableLog() {
+    onlyBroker0HasTheNewestRecords();
+    cluster.reportEnds("a", -1, 500);
+
+    acceptLoss();
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(1));
+    assertThat(partition().recovery().uncleanEpoch()).isEqualTo(partition().leaderEpoch());
+  }
+
+  private void onlyBroker0HasTheNewestRecords() {
+    cluster.fence(2);
+    crash(1);
+    report(0, 440, 900, List.of());
+    report(0, 440, 900, List.of());
+  }
+
+  @Test
+  void aDamagedLogLeavesTheIsrIfAnIntactOneRemains() {
+    report(0, 900, 0, List.of(DAMAGE));
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(1));
+    assertThatThrownBy(() -> cluster.joins("a", 0)).hasMessageContaining("INELIGIBLE_REPLICA");
+  }
+
+  @Test
+  void thePartitionStaysWritableIfAllLogsAreDamaged() {
+    for (int id = 0; id < 3; id++) {
+      report(id, 900, 0, List.of(DAMAGE));
+    }
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(2));
+    assertThat(cluster.joins("a", 0).isr()).hasSize(2);
+  }
+
+  @Test
+  void anAcceptedLossDoesNotCoverLaterDamage() {
+    report(0, 900, 0, List.of(DAMAGE));
+    acceptLoss();
+    assertThat(partition().recovery().reports()).allMatch(LogReport::lossAccepted).hasSize(1);
+
+    report(0, 900, 0, List.of(DAMAGE, new OffsetRange(60, 80)));
+
+    assertThat(partition().recovery().reports()).noneMatch(LogReport::lossAccepted);
+  }
+
+  private void crashAll() {
+    for (int id = 0; id < 3; id++) {
+      crash(id);
+    }
+  }
+
+  private void crash(int id) {
+    cluster.unfence(cluster.commit(cluster.restarted(id, RecordLoss.SOME)));
+  }
+
+  private void acceptLoss() {
+    cluster.commit(
+        cluster.core.decide(
+            cluster.image, new TopicRequest.ElectLeaders(ElectionType.UNCLEAN, null)));
+  }
+
+  private void report(int id, long end, long requiredEnd, List<OffsetRange> damaged) {
+    cluster.report(
+        cluster.topic("a"),
+        0,
+        new LogReport(
+            new BrokerId(id),
+            cluster.broker(id).epoch(),
+            partition().leaderEpoch(),
+            end,
+            List.of(new OffsetAndEpoch(0, 0)),
+            requiredEnd,
+            damaged,
+            null,
+            false));
+  }
+
+  private static LogReport logWithEpochs(int id, long end, OffsetAndEpoch... epochs) {
+    return new LogReport(new BrokerId(id), 1, 6, end, List.of(epochs), 0, List.of(), null, false);
+  }
+
+  private PartitionRegistration partition() {
+    return cluster.topic("a").partitions().get(0);
+  }
+}

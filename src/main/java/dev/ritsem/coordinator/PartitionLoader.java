@@ -78,6 +78,10 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
     long end = log.highWatermark();
     long offset = log.logStartOffset();
     while (offset < end && !cancelled.getAsBoolean()) {
+      if (log.mayBlock(offset)) {
+        // This verifies the records, so that damage is repaired before the next attempt.
+        log.readAhead(offset, bufferBytes);
+      }
       LogRead read = log.read(offset, bufferBytes, true, end);
       if (read.isEmpty()) {
         // Compaction may have removed the last records.

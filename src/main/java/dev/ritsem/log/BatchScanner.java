@@ -4,6 +4,7 @@ import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -30,6 +31,7 @@ final class BatchScanner {
   private int position;
   private int nextPosition;
   private RecordBatch batch;
+  private List<Damage> skipped = List.of();
 
   /**
    * @param start position of a batch
@@ -46,8 +48,26 @@ final class BatchScanner {
     this.batch = RecordBatch.at(buffer, 0);
   }
 
+  /** Passes over the damaged parts of the file, as if their offsets had been compacted away. */
+  BatchScanner skipping(List<Damage> damage) {
+    skipped = damage;
+    return this;
+  }
+
+  /** Continues at a position where a batch may begin. */
+  BatchScanner movedTo(int start) {
+    nextPosition = start;
+    return this;
+  }
+
   /** Moves to the next batch; false if no whole batch is left, or none that can be one. */
   boolean next() throws IOException {
+    for (int i = 0; i < skipped.size(); i++) {
+      Damage damage = skipped.get(i);
+      if (damage.position() <= nextPosition && nextPosition < damage.endPosition()) {
+        nextPosition = damage.endPosition();
+      }
+    }
     if (end - nextPosition < RecordBatch.HEADER_BYTES) {
       return false;
     }
@@ -71,6 +91,14 @@ final class BatchScanner {
   /** The header of the batch; its body may lie outside the buffer. Valid until the next call. */
   RecordBatch batch() {
     return batch;
+  }
+
+  /**
+   * Whether no bytes are left after the batch. If there are and {@link #next} fails, they are
+   * damaged.
+   */
+  boolean isAtEnd() {
+    return nextPosition >= end;
   }
 
   /** Where the batch begins in the file. */

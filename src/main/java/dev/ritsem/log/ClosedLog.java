@@ -126,6 +126,10 @@ public record ClosedLog(
     return new ClosedLogView(this, epochs, opening);
   }
 
+  public LogPosition position() {
+    return new LogPosition(logEndOffset, epochs.startsBefore(logEndOffset));
+  }
+
   /** The leader epoch of the last record; -1 if there is none. */
   public int epochOfLastRecord() {
     return logEndOffset > logStartOffset ? epochs.epochAt(logEndOffset - 1) : -1;

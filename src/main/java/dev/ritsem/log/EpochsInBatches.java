@@ -13,9 +13,14 @@ import java.util.List;
  */
 final class EpochsInBatches {
   private final List<Segment> segments;
+  private final long fromOffset;
   private final long logEndOffset;
 
-  EpochsInBatches(List<Segment> segments, long logEndOffset) {
+  /**
+   * @param fromOffset the epochs before it are known from the manifest
+   */
+  EpochsInBatches(List<Segment> segments, long fromOffset, long logEndOffset) {
+    this.fromOffset = fromOffset;
     this.segments = segments;
     this.logEndOffset = logEndOffset;
   }
@@ -28,9 +33,10 @@ final class EpochsInBatches {
     List<Entry> entries = epochs.entries();
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
-      long start = Math.max(entry.startOffset(), segments.get(0).baseOffset());
+      long start =
+          Math.max(entry.startOffset(), Math.max(fromOffset, segments.get(0).baseOffset()));
       long end = i + 1 < entries.size() ? entries.get(i + 1).startOffset() : logEndOffset;
-      boolean mayBeginWithinBatch = i == 0;
+      boolean mayBeginWithinBatch = i == 0 || start == fromOffset;
       if (start < end
           && !(confirms(entry.epoch(), start, end, mayBeginWithinBatch)
               && confirms(entry.epoch(), end - 1, end, /* mayBeginWithinBatch= */ true))) {
@@ -66,16 +72,17 @@ final class EpochsInBatches {
     }
   }
 
-  /** Reads the epochs from all headers. */
-  LeaderEpochs read() throws IOException {
-    LeaderEpochs found = LeaderEpochs.NONE;
+  /** Adds the epochs in the headers to those of the manifest. */
+  LeaderEpochs read(LeaderEpochs known) throws IOException {
+    LeaderEpochs found = known;
     ByteBuffer buffer = ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES);
     for (Segment segment : segments) {
       DiskFile file = segment.file().acquire();
       try {
-        BatchScanner batches = new BatchScanner(file, 0, segment.sizeInBytes(), buffer);
+        BatchScanner batches = segment.scanner(file, 0, segment.sizeInBytes(), buffer);
         while (batches.next()) {
-          if (batches.batch().partitionLeaderEpoch() > found.latest()) {
+          if (batches.batch().baseOffset() >= fromOffset
+              && batches.batch().partitionLeaderEpoch() > found.latest()) {
             found =
                 found.with(batches.batch().partitionLeaderEpoch(), batches.batch().baseOffset());
           }

@@ -140,6 +140,37 @@ final class LeaderEpochs {
     return new OffsetAndEpoch(endOffset, floor < 0 ? epoch : entries.get(floor).epoch());
   }
 
+  /** Whether a batch has the epoch in force at its offset, as far as either is known. */
+  boolean agreeWith(RecordBatch batch) {
+    int epoch = epochAt(batch.baseOffset());
+    return epoch == UNKNOWN_EPOCH
+        || batch.partitionLeaderEpoch() == UNKNOWN_EPOCH
+        || batch.partitionLeaderEpoch() == epoch;
+  }
+
+  /** These epochs below an offset, and the other ones from there on. */
+  LeaderEpochs continuedAt(long offset, LeaderEpochs later) {
+    LeaderEpochs joined = truncatedTo(offset);
+    for (Entry entry : later.entries) {
+      if (entry.startOffset() >= offset && entry.epoch() > joined.latest()) {
+        joined = joined.with(entry.epoch(), entry.startOffset());
+      }
+    }
+    return joined;
+  }
+
+  static LeaderEpochs ofStarts(List<OffsetAndEpoch> starts) {
+    return of(
+        starts.stream().map(start -> new Entry(start.leaderEpoch(), start.offset())).toList());
+  }
+
+  /** Each epoch with records below an offset, with its first offset. */
+  List<OffsetAndEpoch> startsBefore(long endOffset) {
+    return truncatedTo(endOffset).entries.stream()
+        .map(entry -> new OffsetAndEpoch(entry.startOffset(), entry.epoch()))
+        .toList();
+  }
+
   /** The epoch in force at an offset, or -1. */
   int epochAt(long offset) {
     for (int i = entries.size() - 1; i >= 0; i--) {

@@ -11,6 +11,7 @@ import java.util.List;
  * @param activeFile the last segment's file, open for writing
  * @param closedUpTo base of a segment; those before it are on the disk with all that belongs to
  *     them
+ * @param replayFrom see {@link LogManifest}
  */
 record LoadedLog(
     List<Segment> segments,
@@ -21,4 +22,5 @@ record LoadedLog(
     long logEndOffset,
     long recoveryPoint,
     long closedUpTo,
-    TransactionIndexChecksums transactionChecksums) {}
+    TransactionIndexChecksums transactionChecksums,
+    long replayFrom) {}

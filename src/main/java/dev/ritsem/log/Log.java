@@ -68,6 +68,7 @@ public final class Log implements Checkpointed {
   private final LogRetention retention;
   private final LogTruncation truncation;
   private final LeaderEpochFile epochs;
+  private final LogIntegrity integrity;
 
   private volatile Path directory;
   private volatile LogConfig config;
@@ -117,13 +118,16 @@ public final class Log implements Checkpointed {
             loaded.activeFile(),
             loaded.transactionChecksums());
     this.snapshots = new ProducerSnapshots(disk, directory);
+    this.integrity = new LogIntegrity(this, disk, flusher, state, loaded);
+    chain.reportHealthTo(integrity::changed);
     this.cleaning = new LogCleaning(this, disk, chain, producers, snapshots, flusher);
     this.tiering = new LogTiering(this, disk, flusher);
     this.retention = new LogRetention(this, clock, chain, snapshots, flusher);
     this.epochs = new LeaderEpochFile(disk, directory, flusher, loaded.epochs());
     this.appender = new LogAppender(this, chain, producers, epochs);
     this.truncation =
-        new LogTruncation(disk, directory, clock, chain, producers, snapshots, epochs, flusher);
+        new LogTruncation(
+            disk, directory, clock, chain, producers, snapshots, epochs, flusher, integrity);
     this.logStartOffset = loaded.logStartOffset();
     this.logEndOffset = loaded.logEndOffset();
     this.highWatermark = Math.min(Math.max(state.highWatermark(), logStartOffset), logEndOffset);
@@ -199,6 +203,16 @@ public final class Log implements Checkpointed {
     source.remote().set(remote);
   }
 
+  /** Whether the log has what it must have. */
+  public LogIntegrity integrity() {
+    return integrity;
+  }
+
+  /** False after the log was closed, abandoned or deleted. Any thread. */
+  public boolean isOpen() {
+    return !closed;
+  }
+
   /** What tiered storage does with this log. */
   public LogTiering tiering() {
     return tiering;
@@ -258,6 +272,8 @@ public final class Log implements Checkpointed {
     tailOffset = firstOffset;
     tailPosition = position;
     logEndOffset = lastOffset + 1;
+    source.readAheads().appended(firstOffset);
+    integrity.endsAt(logEndOffset);
     changedSinceOpen = true;
     publish();
   }
@@ -302,6 +318,36 @@ public final class Log implements Checkpointed {
    * Blocks; may run on another thread than the writer's while that one changes nothing.
    */
   public void truncateTo(long offset) {
+    truncateTo(offset, /* setsAside= */ false);
+  }
+
+  /**
+   * Like {@link #truncateTo}, for committed records: they are kept in the directory of a stray
+   * partition.
+   */
+  public void setAsideFrom(long offset) {
+    truncateTo(offset, /* setsAside= */ true);
+  }
+
+  /**
+   * Sets all records aside, to copy them again. The log is short until it has the committed ones
+   * back.
+   */
+  public void setAsideAll() {
+    long committed = Math.max(highWatermark, integrity.requiredEnd());
+    long start = view.localLogStartOffset();
+    restart(
+        start,
+        logStartOffset,
+        () -> truncation.restartAt(start, integrity.newAsideDirectory(), config));
+    integrity.requireEnd(committed > start ? committed : 0);
+  }
+
+  private @Nullable Path aside(boolean setsAside) throws IOException {
+    return setsAside ? integrity.newAsideDirectory() : null;
+  }
+
+  private void truncateTo(long offset, boolean setsAside) {
     checkUsable();
     if (offset >= logEndOffset) {
       // An epoch that began here and got no records must go all the same: the next leader may not
@@ -312,13 +358,13 @@ public final class Log implements Checkpointed {
     }
     if (offset < chain.firstBase()) {
       long firstReadable = config.isTiered() ? Math.min(logStartOffset, offset) : offset;
-      restart(offset, firstReadable, () -> truncation.restartAt(offset, config));
+      restart(offset, firstReadable, () -> truncation.restartAt(offset, aside(setsAside), config));
       return;
     }
     try {
       cleaning.interrupt();
       hideFrom(offset);
-      endsAt(truncation.to(offset, config));
+      endsAt(truncation.to(offset, aside(setsAside), config));
     } catch (IOException e) {
       throw breakDown("a truncation stopped half-way", e);
     }
@@ -326,7 +372,7 @@ public final class Log implements Checkpointed {
 
   /** Removes everything; the next record gets the given offset. See {@link #truncateTo}. */
   public void truncateFullyAndStartAt(long offset) {
-    restart(offset, offset, () -> truncation.restartAt(offset, config));
+    restart(offset, offset, () -> truncation.restartAt(offset, null, config));
   }
 
   /**
@@ -378,8 +424,12 @@ public final class Log implements Checkpointed {
     highWatermark = Math.max(logStartOffset, Math.min(highWatermark, endOffset));
     tailOffset = NO_TAIL;
     changedSinceOpen = true;
+    source.readAheads().truncated();
+    integrity.released(0);
     producers.highWatermarkMoved(highWatermark);
     publish();
+    integrity.endsAt(endOffset);
+    integrity.changed();
   }
 
   /**
@@ -407,7 +457,8 @@ public final class Log implements Checkpointed {
   /**
    * Closes the active segment if it is past its age or all in it has expired, and removes the
    * closed ones that have expired and were flushed. Those with a damaged index stay until it is
-   * rebuilt.
+   * rebuilt. Files stay until a journaled manifest does without them, so this is called again after
+   * {@link LogIntegrity#journaled}.
    *
    * @return how many were removed
    */
@@ -479,7 +530,8 @@ public final class Log implements Checkpointed {
     return unused
         && view.logEndOffset() == endAtIdleCheck
         && ClosedLog.canDescribe(view, config)
-        && chain.deleted().isEmpty();
+        && chain.deleted().isEmpty()
+        && !integrity.isSuspect();
   }
 
   /** Forgets producers that have been silent for too long. */
@@ -553,7 +605,7 @@ public final class Log implements Checkpointed {
 
   @Override
   public @Nullable ClosedLog closed() {
-    return closed && broken == null && chain.deleted().isEmpty()
+    return closed && broken == null && !integrity.isSuspect() && chain.deleted().isEmpty()
         ? ClosedLog.of(id, view, config, recoveryPoint(), clock.nowMs())
         : null;
   }

@@ -22,11 +22,12 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>deleted and incomplete files, and indexes without records, are removed;
+ *   <li>the segments are compared with the manifest: {@link ManifestCheck};
  *   <li>after a clean shutdown the indexes of closed segments only have to exist, and the end of
  *       the active segment is found from its last index entry;
  *   <li>after a crash the batches from the recovery point on are validated. The log is truncated at
- *       the first invalid batch or gap, so it keeps a prefix of the appended records with all
- *       flushed ones;
+ *       the first invalid batch or gap above the flushed offset, so it keeps a prefix of the
+ *       appended records with all flushed ones;
  *   <li>leader epochs that begin beyond the end are dropped, those found in batches are added;
  *   <li>the producers' state comes from the newest valid snapshot and the batches after it.
  * </ol>
@@ -45,6 +46,7 @@ final class LogLoader {
   private LeaderEpochs epochs = LeaderEpochs.NONE;
   private LeaderEpochs written = LeaderEpochs.NONE;
   private long logEndOffset;
+  private long replayFrom = LogManifest.NO_REPLAY;
   private final TransactionIndexChecksums transactionChecksums;
 
   LogLoader(
@@ -69,7 +71,7 @@ final class LogLoader {
     PartitionFiles files = PartitionFiles.sweep(disk, directory);
     findSegments(files);
     loadEpochs();
-    long rebuiltFrom = recover(files);
+    long rebuiltFrom = Math.min(recover(files), forgetStateAcrossRepair(files));
     if (logEndOffset < state.logStartOffset() && !segments.isEmpty()) {
       LOG.warn(
           "{}: the log ends at offset {}, below its log start offset {}; no record is readable",
@@ -85,12 +87,39 @@ final class LogLoader {
     }
     removeStraySnapshots(files);
     ProducerStates producers = new ProducerStates(partition);
-    new ProducerReplay(disk, directory, producers, segments, rebuiltFrom)
-        .upTo(logEndOffset, files.snapshots());
+    replayFrom =
+        Math.min(
+            replayFrom,
+            new ProducerReplay(disk, directory, producers, segments, rebuiltFrom)
+                .upTo(logEndOffset, files.snapshots()));
     forceTransactionsFrom(rebuiltFrom);
     transactionChecksums.noteUnknown(segments, rebuiltFrom);
     producers.expire(nowMs, config.producerIdExpirationMs());
     return loaded(producers);
+  }
+
+  /**
+   * Removes the snapshots and transaction indexes that were computed while a segment was damaged,
+   * once it is repaired.
+   *
+   * @return base of the first segment whose transactions have to be indexed again
+   */
+  private long forgetStateAcrossRepair(PartitionFiles files) throws IOException {
+    long from = state.manifest().replayFrom();
+    if (from == LogManifest.NO_REPLAY || segments.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    List<Segment> later = segments.subList(floor(from), segments.size());
+    long baseOffset = later.get(0).baseOffset();
+    if (!later.get(0).health().damage().isEmpty()) {
+      replayFrom = from;
+      return Long.MAX_VALUE;
+    }
+    removeSnapshots(files, new HashSet<>(files.snapshots().headSet(baseOffset, true)));
+    for (Segment segment : later) {
+      segment.transactionIndex().reset();
+    }
+    return baseOffset;
   }
 
   /**
@@ -109,12 +138,13 @@ final class LogLoader {
     long logStartOffset = Math.max(state.logStartOffset(), firstReadable());
     // An epoch that begins at the log end has no records yet and is kept.
     epochs = epochs.truncatedTo(logEndOffset + 1);
-    EpochsInBatches inBatches = new EpochsInBatches(segments, logEndOffset);
-    if (logEndOffset > logStartOffset
+    long journaled = Math.min(state.manifest().flushedOffset(), logEndOffset);
+    EpochsInBatches inBatches = new EpochsInBatches(segments, journaled, logEndOffset);
+    if (logEndOffset > Math.max(logStartOffset, journaled)
         && !(epochs.cover(Math.max(logStartOffset, segments.get(0).baseOffset()))
             && inBatches.confirm(epochs))) {
       // The checkpoint is missing, damaged, or beyond the log end.
-      epochs = inBatches.read();
+      epochs = inBatches.read(epochs.truncatedTo(journaled));
     }
     LeaderEpochs known = epochs.startingAt(logStartOffset);
     if (!known.equals(written)) {
@@ -132,7 +162,8 @@ final class LogLoader {
         logEndOffset,
         Math.min(state.recoveryPoint(), logEndOffset),
         closedUpTo(),
-        transactionChecksums);
+        transactionChecksums,
+        replayFrom);
   }
 
   /**
@@ -154,6 +185,7 @@ final class LogLoader {
   }
 
   private void findSegments(PartitionFiles files) throws IOException {
+    List<Segment> found = new ArrayList<>();
     for (Disk.Entry file : files.logs().values()) {
       long baseOffset = LogFileNames.offset(file.name(), LogFileNames.LOG).orElseThrow();
       if (file.sizeInBytes() > Integer.MAX_VALUE) {
@@ -167,9 +199,10 @@ final class LogLoader {
               baseOffset,
               (int) file.sizeInBytes(),
               files.has(baseOffset, LogFileNames.TRANSACTION_INDEX));
-      segment.setCreatedMs(nowMs);
-      segments.add(segment);
+      found.add(segment);
     }
+    segments.addAll(ManifestCheck.of(disk, directory, state.manifest(), found));
+    segments.forEach(segment -> segment.setCreatedMs(nowMs));
   }
 
   /**
@@ -190,7 +223,8 @@ final class LogLoader {
       checksumsFrom = state.recoveryPoint();
     } else if (!files.hasIndexes(last.baseOffset()) || !resume(last)) {
       LOG.warn(
-          "{}: closed cleanly, but the last batches are damaged; recovering the log", directory);
+          "{}: closed cleanly, but the last segment is damaged or repaired; recovering it",
+          directory);
       recoverFrom = segments.size() - 1;
       checksumsFrom = last.baseOffset();
     } else {
@@ -236,7 +270,7 @@ final class LogLoader {
     for (int i = from; i < segments.size(); i++) {
       Segment segment = segments.get(i);
       boolean gap = i > from && segment.baseOffset() != logEndOffset;
-      if (gap && segment.baseOffset() > checksumsFrom) {
+      if (gap && segment.baseOffset() > state.flushedOffset()) {
         LOG.warn(
             "{}: removing the segments from offset {} on; the log before them ends at {}",
             directory,
@@ -245,8 +279,15 @@ final class LogLoader {
         remove(segment.baseOffset());
         return;
       }
+      long endOffset = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE;
+      boolean wasDamaged = state.manifest().damagedSegments().contains(segment.baseOffset());
+      SegmentRecovery.Crash crash =
+          new SegmentRecovery.Crash(state, wasDamaged ? 0 : checksumsFrom, endOffset, epochs);
       SegmentRecovery recovery =
-          SegmentRecovery.afterCrash(segment, checksumsFrom, config.indexIntervalBytes(), epochs);
+          SegmentRecovery.afterCrash(segment, crash, config.indexIntervalBytes());
+      if (wasDamaged) {
+        segment.health().suspect();
+      }
       recovery.run();
       epochs = recovery.epochs();
       logEndOffset = recovery.nextOffset();
@@ -264,7 +305,11 @@ final class LogLoader {
   private boolean resume(Segment segment) throws IOException {
     SegmentTail tail = SegmentTail.resume(segment);
     logEndOffset = tail.nextOffset();
-    return tail.sound() && tail.timesEnd();
+    long flushed = state.flushedOffset();
+    return tail.sound()
+        && tail.timesEnd()
+        && (flushed == 0 || flushed == logEndOffset)
+        && !state.manifest().damagedSegments().contains(segment.baseOffset());
   }
 
   private void loadEpochs() throws IOException {
@@ -278,6 +323,10 @@ final class LogLoader {
       epochs = LeaderEpochs.NONE;
     }
     written = epochs;
+    // The file has no checksum, and neither has the epoch in a batch.
+    LogManifest manifest = state.manifest();
+    epochs =
+        LeaderEpochs.ofStarts(manifest.epochs()).continuedAt(manifest.flushedOffset(), written);
   }
 
   /** Removes the segments that begin at or after an offset, the last one first. */

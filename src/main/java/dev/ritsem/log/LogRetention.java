@@ -37,6 +37,10 @@ final class LogRetention {
         (allExpired || expiredAwaitFlush) && flusher.closedUpTo() < chain.active().baseOffset();
     int expired = rules(nowMs).expiredSegments();
     if (expired > 0) {
+      release(chain.list().get(expired).baseOffset());
+      expired = Math.min(expired, log.published().floor(log.integrity().journaledLocalStart()));
+    }
+    if (expired > 0) {
       removeFirst(expired, nowMs);
     }
     return expired;
@@ -46,12 +50,18 @@ final class LogRetention {
     return new Retention(log.published(), log.config(), flusher.closedUpTo(), nowMs);
   }
 
-  private void removeFirst(int count, long nowMs) throws IOException {
-    // The start moves before the files go, so that no reader sees an offset without records.
-    List<Segment> removed = chain.takeFirst(count);
-    if (!log.config().isTiered() || hasNoCopies()) {
-      log.startsAt(chain.firstBase());
+  /**
+   * The start moves before the files go, so that neither a reader nor the next start misses them.
+   */
+  private void release(long localStartOffset) {
+    if (!log.config().isTiered() || hasNoCopies(localStartOffset)) {
+      log.startsAt(localStartOffset);
     }
+    log.integrity().released(localStartOffset);
+  }
+
+  private void removeFirst(int count, long nowMs) throws IOException {
+    List<Segment> removed = chain.takeFirst(count);
     log.publish();
     for (Segment segment : removed) {
       chain.markDeleted(segment, log.config(), nowMs);
@@ -63,8 +73,8 @@ final class LogRetention {
    * Whether records went that only this log had. While segments are copied, none go before that,
    * even if the copies are unknown again by now: then a higher start would delete them.
    */
-  private boolean hasNoCopies() {
-    return log.config().isCopyDisabled() && chain.firstBase() > log.published().copiedUpTo();
+  private boolean hasNoCopies(long localStartOffset) {
+    return log.config().isCopyDisabled() && localStartOffset > log.published().copiedUpTo();
   }
 
   /** See {@link Log#deleteRecordsBefore}. */

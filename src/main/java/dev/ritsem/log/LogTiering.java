@@ -1,12 +1,12 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
 import dev.ritsem.log.producer.ProducerStates;
-import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,6 +48,30 @@ public final class LogTiering {
     return closed;
   }
 
+  /**
+   * Reads a segment before it is copied. Damage is noted in the log, which has it repaired.
+   *
+   * @throws LogIoException if the segment is damaged, or no longer part of the log
+   */
+  public void verify(ClosedSegment closed) {
+    PublishedView view = log.published();
+    int index = view.floor(closed.baseOffset());
+    try {
+      SegmentVerifier verifier = view.verifier(index);
+      verifier.verify(Integer.MAX_VALUE);
+      view.verified(index, verifier);
+      if (view.segments().get(index).baseOffset() != closed.baseOffset()
+          || !verifier.damage().isEmpty()) {
+        throw new CorruptFileException(
+            closed.records(),
+            "damaged offsets %s; it is copied after its repair"
+                .formatted(verifier.damage().stream().map(Damage::offsets).toList()));
+      }
+    } catch (IOException e) {
+      throw new LogIoException("verify", closed.records(), e);
+    }
+  }
+
   /** The size of the active segment. */
   public int activeBytes() {
     return log.published().activeBytes();
@@ -80,9 +104,7 @@ public final class LogTiering {
             ? file(segment, LogFileNames.TRANSACTION_INDEX)
             : null,
         snapshotAt(view, endOffset),
-        view.epochs().truncatedTo(endOffset).entries().stream()
-            .map(entry -> new OffsetAndEpoch(entry.startOffset(), entry.epoch()))
-            .toList());
+        view.epochs().startsBefore(endOffset));
   }
 
   /** As in Kafka, records without timestamps are as old as their file. */

@@ -8,6 +8,7 @@ import dev.ritsem.model.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes records from the end of a log, and brings all that is derived from them in line. For the
@@ -24,6 +25,7 @@ final class LogTruncation {
   private final ProducerSnapshots snapshots;
   private final LeaderEpochFile epochs;
   private final LogFlusher flusher;
+  private final LogIntegrity integrity;
 
   LogTruncation(
       Disk disk,
@@ -33,7 +35,9 @@ final class LogTruncation {
       ProducerStates producers,
       ProducerSnapshots snapshots,
       LeaderEpochFile epochs,
-      LogFlusher flusher) {
+      LogFlusher flusher,
+      LogIntegrity integrity) {
+    this.integrity = integrity;
     this.disk = disk;
     this.directory = directory;
     this.clock = clock;
@@ -49,16 +53,16 @@ final class LogTruncation {
    *
    * @return the new log end offset
    */
-  long to(long offset, LogConfig config) throws IOException {
-    long endOffset = chain.cut(offset, config, clock.nowMs());
+  long to(long offset, @Nullable Path aside, LogConfig config) throws IOException {
+    long endOffset = chain.cut(offset, aside, config, clock.nowMs());
     snapshots.removeAfter(endOffset);
     endsAt(endOffset);
     return endOffset;
   }
 
   /** Removes everything; the next record gets the given offset. */
-  void restartAt(long offset, LogConfig config) throws IOException {
-    chain.restartAt(offset, config, clock.nowMs());
+  void restartAt(long offset, @Nullable Path aside, LogConfig config) throws IOException {
+    chain.restartAt(offset, aside, config, clock.nowMs());
     snapshots.removeAfter(ALL);
     flusher.startedAt(offset);
     endsAt(offset);
@@ -76,7 +80,7 @@ final class LogTruncation {
     // They come first: a log that begins here without them would take repeated batches again.
     AtomicFile.replaceDurably(disk, snapshots.at(offset), snapshot);
     epochs.replace(known);
-    chain.restartAt(offset, config, clock.nowMs());
+    chain.restartAt(offset, null, config, clock.nowMs());
     snapshots.removeOthers(offset);
     flusher.startedAt(offset);
     endsAt(offset);
@@ -86,7 +90,8 @@ final class LogTruncation {
     flusher.truncated(endOffset, chain.firstBase());
     epochs.truncateTo(endOffset);
     producers.clear();
-    new ProducerReplay(disk, directory, producers, chain.list(), Long.MAX_VALUE)
-        .upTo(endOffset, PartitionFiles.snapshots(disk, directory));
+    integrity.replayedAcross(
+        new ProducerReplay(disk, directory, producers, chain.list(), Long.MAX_VALUE)
+            .upTo(endOffset, PartitionFiles.snapshots(disk, directory)));
   }
 }

@@ -69,20 +69,20 @@ public interface LogView {
    * @param upToOffset the exclusive end: the high watermark, the last stable offset or the log end,
    *     depending on the reader
    * @throws dev.ritsem.model.WireException OFFSET_OUT_OF_RANGE below the log start or above the log
-   *     end
+   *     end; KAFKA_STORAGE_ERROR for damaged records
    * @throws LogIoException if the file cannot be read
    */
   LogRead read(long offset, int maxBytes, boolean atLeastOneBatch, long upToOffset);
 
   /**
-   * Whether a read at an offset may wait for the disk: the offset is far behind the log end and was
-   * not prefetched recently. Reads nothing.
+   * Whether a read at an offset may wait for the disk: the record was neither appended nor
+   * prefetched recently. Reads nothing.
    */
   boolean mayBlock(long offset);
 
   /**
-   * Prefetches records into the page cache, so that {@link #mayBlock} is false for a while. Blocks.
-   * Ignores an offset outside the log.
+   * Prefetches records into the page cache and verifies them, so that {@link #mayBlock} is false
+   * for a while. Blocks. Ignores an offset outside the log.
    *
    * @param maxBytes the size of the following reads
    * @throws LogIoException if the file cannot be read

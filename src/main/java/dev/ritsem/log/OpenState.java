@@ -8,9 +8,53 @@ package dev.ritsem.log;
  * @param logStartOffset the first readable offset, if delete-records moved it beyond the first
  *     segment's base
  * @param highWatermark the last high watermark in the checkpoint
+ * @param manifest what the replica has journaled about the log
+ * @param leaderEpochMax the leader epoch of the replica's last role, which no batch can exceed
  */
 public record OpenState(
-    boolean cleanShutdown, long recoveryPoint, long logStartOffset, long highWatermark) {
+    boolean cleanShutdown,
+    long recoveryPoint,
+    long logStartOffset,
+    long highWatermark,
+    LogManifest manifest,
+    int leaderEpochMax) {
   /** The state of a partition without checkpoints. */
   public static final OpenState UNKNOWN = new OpenState(false, 0, 0, 0);
+
+  /** The checkpoints alone. */
+  public OpenState(
+      boolean cleanShutdown, long recoveryPoint, long logStartOffset, long highWatermark) {
+    this(
+        cleanShutdown,
+        recoveryPoint,
+        logStartOffset,
+        highWatermark,
+        LogManifest.EMPTY,
+        Integer.MAX_VALUE);
+  }
+
+  /**
+   * The same checkpoints with what the replica has journaled.
+   *
+   * @param leaderEpoch of its last role; negative if it has had none
+   */
+  public OpenState with(LogManifest journaled, int leaderEpoch) {
+    return new OpenState(
+        cleanShutdown,
+        recoveryPoint,
+        Math.max(logStartOffset, journaled.logStartOffset()),
+        highWatermark,
+        journaled,
+        leaderEpoch < 0 ? Integer.MAX_VALUE : leaderEpoch);
+  }
+
+  /** Damage below this offset is never the torn end of an interrupted write. */
+  long flushedOffset() {
+    return Math.max(recoveryPoint, manifest.flushedOffset());
+  }
+
+  /** The end offset that the log is known to have had. */
+  long requiredEnd() {
+    return Math.max(Math.max(flushedOffset(), highWatermark), manifest.requiredEnd());
+  }
 }

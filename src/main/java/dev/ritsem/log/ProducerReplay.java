@@ -41,6 +41,8 @@ final class ProducerReplay {
   /** After that, each open transaction has a batch in the log, and so keeps its marker. */
   private boolean hasPassedGap;
 
+  private long firstDamaged = LogManifest.NO_REPLAY;
+
   /**
    * @param producers an empty state, to be filled
    */
@@ -61,8 +63,10 @@ final class ProducerReplay {
    * Restores the state at the end of the log.
    *
    * @param snapshots offsets of the snapshots that are there
+   * @return the base offset of the first segment with damage that it passed; or {@link
+   *     LogManifest#NO_REPLAY}
    */
-  void upTo(long logEndOffset, NavigableSet<Long> snapshots) throws IOException {
+  long upTo(long logEndOffset, NavigableSet<Long> snapshots) throws IOException {
     long usable = Math.min(logEndOffset, indexTransactionsFrom);
     long from = segments.get(0).baseOffset();
     for (long offset : snapshots.headSet(usable, true).descendingSet()) {
@@ -75,6 +79,7 @@ final class ProducerReplay {
       replay(from);
       reach(logEndOffset);
     }
+    return firstDamaged;
   }
 
   private boolean restore(long offset) throws IOException {
@@ -112,6 +117,10 @@ final class ProducerReplay {
       BatchScanner batches = batchesFrom(segment, file, from);
       while (batches.next()) {
         RecordBatch batch = batches.batch();
+        if (batch.isControl() && !batches.wholeBatch().hasValidCrc()) {
+          passedDamage(segment);
+          continue;
+        }
         // Kafka may keep the batch of a marker that it has removed.
         boolean isRemoved = batch.isControl() && batch.isEmpty();
         reach(isRemoved ? batch.nextOffset() : batch.baseOffset());
@@ -125,8 +134,18 @@ final class ProducerReplay {
           }
         }
       }
+      if (!batches.isAtEnd() || !segment.health().damage().isEmpty()) {
+        passedDamage(segment);
+      }
     } finally {
       segment.file().release();
+    }
+  }
+
+  private void passedDamage(Segment segment) {
+    firstDamaged = Math.min(firstDamaged, segment.baseOffset());
+    if (segment.health().damage().isEmpty()) {
+      segment.health().suspect();
     }
   }
 
@@ -179,7 +198,7 @@ final class ProducerReplay {
     int end = segment.sizeInBytes();
     int start =
         offset <= segment.baseOffset() ? 0 : SegmentLookup.positionOf(segment, file, offset, end);
-    return new BatchScanner(
+    return segment.scanner(
         file,
         start == SegmentLookup.NOT_FOUND ? end : start,
         end,

@@ -7,6 +7,7 @@ import dev.ritsem.log.index.OffsetIndex;
 import dev.ritsem.log.index.TransactionIndex;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -43,7 +44,7 @@ record PublishedView(
   /** Bytes before the log end that are assumed to be in the page cache. */
   private static final int RECENT_BYTES = 16 << 20;
 
-  /** Minimum and additional bytes of a prefetch. */
+  /** Minimum bytes of a prefetch. */
   private static final int READ_AHEAD_BYTES = 8 << 20;
 
   /** The state that all views of a log share. */
@@ -115,6 +116,9 @@ record PublishedView(
     if (offset < segments.get(0).baseOffset()) {
       return remote().read(offset, maxBytes, atLeastOneBatch, end);
     }
+    // A prefetched read ends with the verified records; the reader's next one prefetches again.
+    long verified = isRecent(offset) ? offset : source.readAheads().verifiedUpTo(offset);
+    end = verified > offset && !isRecent(verified) ? Math.min(end, verified) : end;
     for (int index = floor(offset); index < segments.size(); index++) {
       Segment segment = segments.get(index);
       try {
@@ -124,7 +128,11 @@ record PublishedView(
         }
         // All of that segment ends before the offset: what follows begins in the next one.
       } catch (NoSuchFileException e) {
-        throw outOfRange(offset);
+        if (segment.health().isRemoved()) {
+          throw outOfRange(offset);
+        }
+        segment.health().suspect();
+        throw damaged(segment.baseOffset(), endOffsetOf(index));
       } catch (IOException e) {
         throw new LogIoException("read", segment.file().path(), e);
       }
@@ -136,16 +144,28 @@ record PublishedView(
   private @Nullable LogRead readSegment(
       int index, long offset, int maxBytes, boolean atLeastOneBatch, long end) throws IOException {
     Segment segment = segments.get(index);
-    int limit = bytesOf(index);
+    Damage damage = segment.health().damageFrom(offset);
+    if (damage != null
+        && damage.offsets().from() <= Math.max(offset, segment.baseOffset())
+        && damage.offsets().size() > 0) {
+      throw damaged(damage.offsets().from(), damage.offsets().to());
+    }
+    int limit = damage == null ? bytesOf(index) : Math.min(bytesOf(index), damage.position());
     DiskFile file = open(index);
     LogRead read = null;
     try {
       int start = position(index, file, offset, limit);
       if (start == SegmentLookup.NOT_FOUND) {
+        if (segment.health().isSuspect() || damage != null) {
+          throw damaged(offset, endOffsetOf(index));
+        }
         return null;
       }
       if (end < endOffsetOf(index)) {
         int endPosition = position(index, file, end, limit);
+        if (endPosition == SegmentLookup.NOT_FOUND && segment.health().isSuspect()) {
+          throw damaged(offset, endOffsetOf(index));
+        }
         limit = endPosition == SegmentLookup.NOT_FOUND ? limit : endPosition;
       }
       read = slice(segment, file, offset, start, limit, maxBytes, atLeastOneBatch, end);
@@ -214,10 +234,13 @@ record PublishedView(
     return offset >= localLogStartOffset()
         && offset < logEndOffset
         && !isRecent(offset)
-        && !source.readAheads().cover(offset);
+        && source.readAheads().verifiedUpTo(offset) == offset;
   }
 
   private boolean isRecent(long offset) {
+    if (!source.readAheads().isFresh(offset)) {
+      return false;
+    }
     int active = segments.size() - 1;
     Segment segment = segments.get(active);
     if (offset == tailOffset || (offset >= segment.baseOffset() && activeBytes <= RECENT_BYTES)) {
@@ -243,34 +266,42 @@ record PublishedView(
     }
     int index = floor(offset);
     try {
-      readAhead(index, offset, maxBytes);
-    } catch (NoSuchFileException e) {
-      // Retention has deleted the segment; the following read reports it.
-      return;
+      source
+          .readAheads()
+          .add(
+              offset,
+              new VerifiedPrefetch(this, index).from(offset, Math.max(READ_AHEAD_BYTES, maxBytes)));
     } catch (IOException e) {
       throw new LogIoException("read ahead", segments.get(index).file().path(), e);
     }
   }
 
-  private void readAhead(int index, long offset, int maxBytes) throws IOException {
-    DiskFile file = open(index);
-    try {
-      int limit = bytesOf(index);
-      int start = position(index, file, offset, limit);
-      long next = endOffsetOf(index);
-      if (start != SegmentLookup.NOT_FOUND) {
-        long covered = (long) start + READ_AHEAD_BYTES;
-        file.readAhead(start, Math.min(limit, covered + maxBytes) - start);
-        OffsetIndex.Entries entries = segments.get(index).offsetEntries();
-        int last = entries.firstAtOrAfter(covered) - 1;
-        if (covered < limit && last >= 0) {
-          next = Math.max(offset + 1, entries.lastOffset(last) + 1);
-        }
-      }
-      source.readAheads().add(offset, next);
-    } finally {
-      segments.get(index).file().release();
+  /** Verifies what this view has of a segment. */
+  SegmentVerifier verifier(int index) {
+    return verifier(index, bytesOf(index), endOffsetOf(index));
+  }
+
+  SegmentVerifier verifier(int index, int endPosition, long endOffset) {
+    return new SegmentVerifier(
+        segments.get(index), new SegmentVerifier.Bounds(endPosition, endOffset, epochs, endOffset));
+  }
+
+  /** Notes the result of a verifier that has read a whole segment. */
+  void verified(int index, SegmentVerifier done) {
+    Segment segment = segments.get(index);
+    if (segment.health().isRemoved()) {
+      return;
     }
+    List<Damage> damage = new ArrayList<>(done.damage());
+    if (damage.isEmpty() && index < segments.size() - 1) {
+      segment.setChecksum(done.checksum());
+    }
+    // A newer view may have found damage in what was appended since.
+
+    segment.health().damage().stream()
+        .filter(known -> known.position() >= bytesOf(index))
+        .forEach(damage::add);
+    segment.health().verified(damage);
   }
 
   @Override
@@ -361,6 +392,17 @@ record PublishedView(
       }
     }
     return open;
+  }
+
+  /**
+   * Clients refresh their metadata and try again, so they continue at an intact replica or after
+   * the repair.
+   */
+  private WireException damaged(long fromOffset, long toOffset) {
+    return new WireException(
+        ErrorCode.KAFKA_STORAGE_ERROR,
+        "Offsets %s of partition %s are damaged on this broker"
+            .formatted(new OffsetRange(fromOffset, Math.max(fromOffset, toOffset)), source.name()));
   }
 
   private WireException outOfRange(long offset) {

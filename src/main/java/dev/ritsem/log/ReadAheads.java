@@ -2,17 +2,22 @@ package dev.ritsem.log;
 
 import dev.ritsem.model.Clock;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The recently prefetched ranges of a log. The system may have evicted the pages; then a reader
- * waits for the disk. Thread-safe.
+ * The records of a log that are assumed to be in the page cache, and intact: those that were just
+ * appended, and ranges that were recently prefetched and verified. The system may have evicted the
+ * pages; then a reader waits for the disk. Thread-safe.
  */
 final class ReadAheads {
   /** Maximum number of ranges; a new one replaces another. */
-  private static final int KEPT_MAX = 8;
+  private static final int KEPT_MAX = 16;
 
   /** How long pages are assumed to stay in the page cache. */
   private static final long KEPT_NANOS = 30_000_000_000L;
+
+  /** Appended records are fresh for at least this long, and at most three times as long. */
+  private static final long FRESH_NANOS = 500_000_000L;
 
   private record Range(long fromOffset, long toOffset, long readNanos) {
     boolean covers(long offset, long nowNanos) {
@@ -20,23 +25,59 @@ final class ReadAheads {
     }
   }
 
+  /**
+   * The current period of appends.
+   *
+   * @param freshOffset the first offset of the period before, if that has just ended
+   */
+  private record Period(long firstOffset, long beginNanos, long freshOffset) {}
+
   private final Clock clock;
   private final Range[] kept = new Range[KEPT_MAX];
   private int eldest;
+  private volatile @Nullable Period period;
 
   ReadAheads(Clock clock) {
     this.clock = clock;
     Arrays.fill(kept, new Range(0, 0, clock.nanoTime()));
   }
 
-  synchronized boolean cover(long offset) {
+  /** For the log's writer, after each append. */
+  void appended(long firstOffset) {
     long now = clock.nanoTime();
-    for (Range range : kept) {
-      if (range.covers(offset, now)) {
-        return true;
-      }
+    Period last = period;
+    if (last == null || now - last.beginNanos() >= FRESH_NANOS) {
+      boolean adjoins = last != null && now - last.beginNanos() < 2 * FRESH_NANOS;
+      period =
+          new Period(firstOffset, now, last != null && adjoins ? last.firstOffset() : firstOffset);
     }
-    return false;
+  }
+
+  /**
+   * Whether the record was appended so recently that readers get the bytes that were validated
+   * then.
+   */
+  boolean isFresh(long offset) {
+    Period last = period;
+    return last != null
+        && offset >= last.freshOffset()
+        && clock.nanoTime() - last.beginNanos() < 2 * FRESH_NANOS;
+  }
+
+  /** The offsets may get other records. */
+  synchronized void truncated() {
+    period = null;
+    Arrays.fill(kept, new Range(0, 0, clock.nanoTime()));
+  }
+
+  /** The end of the verified records from an offset on; the offset itself if there are none. */
+  synchronized long verifiedUpTo(long offset) {
+    long now = clock.nanoTime();
+    long end = offset;
+    for (Range range : kept) {
+      end = range.covers(offset, now) ? Math.max(end, range.toOffset()) : end;
+    }
+    return end;
   }
 
   synchronized void add(long fromOffset, long toOffset) {

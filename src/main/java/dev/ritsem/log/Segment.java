@@ -23,6 +23,11 @@ final class Segment {
   /** Bytes of the largest segment: positions are ints. */
   private static final long BYTES_MAX = Integer.MAX_VALUE;
 
+  /** The checksum of a segment without batches. */
+  static final long EMPTY_CHECKSUM = 1;
+
+  private static final long UNKNOWN_CHECKSUM = 0;
+
   private final Disk disk;
   private final Path directory;
   private final long baseOffset;
@@ -41,6 +46,11 @@ final class Segment {
   private long createdMs;
 
   private volatile boolean indexDamaged;
+
+  private final SegmentHealth health = new SegmentHealth();
+
+  /** See {@link SealedSegment#checksum}. */
+  private volatile long checksum = UNKNOWN_CHECKSUM;
 
   private Segment(
       Disk disk,
@@ -78,6 +88,7 @@ final class Segment {
       file.truncate(0);
     }
     segment.createdMs = nowMs;
+    segment.checksum = EMPTY_CHECKSUM;
     return segment;
   }
 
@@ -111,6 +122,7 @@ final class Segment {
     try (DiskFile file = disk.open(log)) {
       file.truncate(0);
     }
+    segment.checksum = EMPTY_CHECKSUM;
     return segment;
   }
 
@@ -144,6 +156,44 @@ final class Segment {
 
   SegmentFile file() {
     return file;
+  }
+
+  SegmentHealth health() {
+    return health;
+  }
+
+  /**
+   * Reads the batches between two positions of the open file, without those that are known to be
+   * damaged.
+   */
+  BatchScanner scanner(DiskFile open, int start, int end, ByteBuffer buffer) {
+    return new BatchScanner(open, start, end, buffer).skipping(health.damage());
+  }
+
+  long checksum() {
+    return checksum;
+  }
+
+  /** Sets the checksum of a closed segment: from the manifest, or after it was verified. */
+  void setChecksum(long known) {
+    checksum = known;
+  }
+
+  /** Whether this segment is known to have another checksum at this size. */
+  boolean contradicts(long computed, int bytes) {
+    return health.isSealed()
+        && checksum != UNKNOWN_CHECKSUM
+        && bytes == sizeInBytes
+        && computed != checksum;
+  }
+
+  /** Adds a batch to a segment's checksum, which is odd, so that it is never unknown. */
+  static long checksumAfter(long checksum, RecordBatch batch) {
+    long fields =
+        batch.baseOffset() * 0x9E3779B97F4A7C15L
+            + ((long) batch.partitionLeaderEpoch() << Integer.SIZE | batch.sizeInBytes());
+    long mixed = (checksum ^ fields) * 0xBF58476D1CE4E5B9L;
+    return (mixed ^ (mixed >>> Integer.SIZE)) | 1;
   }
 
   OffsetIndex offsetIndex() {
@@ -244,13 +294,16 @@ final class Segment {
 
   /** Updates the size after an append; never fails. */
   void appended(ByteBuffer batches, int indexIntervalBytes) {
+    long sum = checksum;
     for (int at = batches.position(); at < batches.limit(); ) {
       RecordBatch batch = RecordBatch.at(batches, at);
       int size = batch.sizeInBytes();
       index(batch, sizeInBytes, size, indexIntervalBytes);
+      sum = sum == UNKNOWN_CHECKSUM ? sum : checksumAfter(sum, batch);
       sizeInBytes += size;
       at += size;
     }
+    checksum = sum;
   }
 
   /** Adds a batch to the indexes, and updates the largest timestamp. */
@@ -423,9 +476,22 @@ final class Segment {
 
   /** Renames the files so that they count as removed; readers that hold the records go on. */
   void markDeleted() throws IOException {
+    markDeleted(LogFileNames.withSuffix(file.path(), LogFileNames.DELETED));
+  }
+
+  /** Removes the segment from its log, but keeps its records in another directory. */
+  void setAside(Path aside) throws IOException {
+    markDeleted(path(aside, baseOffset, LogFileNames.LOG));
+    deleteIndexes();
+  }
+
+  private void markDeleted(Path records) throws IOException {
+    health.removed();
     // The .log goes first: an index without records is swept away at the next start, records
     // without an index would be given a new one.
-    file.rename(LogFileNames.withSuffix(file.path(), LogFileNames.DELETED));
+    if (disk.exists(file.path())) {
+      file.rename(records);
+    }
     for (IndexFile index :
         new IndexFile[] {offsetIndex.file(), timeIndex.file(), transactionIndex.file()}) {
       index.rename(LogFileNames.withSuffix(index.path(), LogFileNames.DELETED));
@@ -435,6 +501,10 @@ final class Segment {
   /** Removes the files under their current names. */
   void deleteFiles() throws IOException {
     disk.delete(file.path());
+    deleteIndexes();
+  }
+
+  private void deleteIndexes() throws IOException {
     disk.delete(offsetIndex.file().path());
     disk.delete(timeIndex.file().path());
     disk.delete(transactionIndex.file().path());

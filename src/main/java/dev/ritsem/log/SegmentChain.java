@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ final class SegmentChain {
   private @Nullable DiskFile activeFile;
 
   private long closedBytes;
+  private Runnable healthListener = () -> {};
   private final TransactionIndexChecksums transactionChecksums;
 
   SegmentChain(
@@ -45,6 +47,18 @@ final class SegmentChain {
     this.activeFile = activeFile;
     this.transactionChecksums = transactionChecksums;
     this.closedBytes = countClosedBytes();
+    segments.subList(0, segments.size() - 1).forEach(closed -> closed.health().seal());
+  }
+
+  /** Sets who is told about suspicion and damage in these and all later segments. */
+  void reportHealthTo(Runnable listener) {
+    healthListener = listener;
+    setSegments(segments);
+  }
+
+  private void setSegments(List<Segment> changed) {
+    changed.forEach(segment -> segment.health().reportTo(healthListener));
+    segments = List.copyOf(changed);
   }
 
   List<Segment> list() {
@@ -125,7 +139,8 @@ final class SegmentChain {
     endAppends();
     List<Segment> withNext = new ArrayList<>(segments);
     withNext.add(next);
-    segments = List.copyOf(withNext);
+    old.health().seal();
+    setSegments(withNext);
     activeFile = nextFile;
     closedBytes += old.sizeInBytes();
     old.unloadIndexes();
@@ -145,26 +160,40 @@ final class SegmentChain {
    * Removes everything from an offset on; a batch that holds it goes as a whole. The offset is not
    * before the first segment. Waits for the disk.
    *
+   * @param aside a directory that keeps the removed records; null if they are deleted
    * @return the offset after the last batch that is left, or the given one if that is lower
    */
-  long cut(long offset, LogConfig config, long nowMs) throws IOException {
+  long cut(long offset, @Nullable Path aside, LogConfig config, long nowMs) throws IOException {
     int index = floor(offset);
     Segment kept = segments.get(index);
     kept.writeIndexes();
-    int position = positionOf(kept, offset);
-    long endOffset = Math.min(offset, baseOffsetAt(kept, position));
+    Damage damage = kept.health().damageFrom(offset);
+    boolean endsInDamage = damage != null && damage.offsets().from() <= offset;
+    int position = damage != null && endsInDamage ? damage.position() : positionOf(kept, offset);
+    long endOffset =
+        damage != null && endsInDamage
+            ? damage.offsets().from()
+            : Math.min(offset, baseOffsetAt(kept, position));
+    if (aside != null) {
+      copyTail(kept, position, LogFileNames.file(aside, endOffset, LogFileNames.LOG));
+    }
     endAppends();
     List<Segment> gone = segments.subList(index + 1, segments.size());
     if (!gone.isEmpty()) {
-      markDeleted(gone, config, nowMs);
+      remove(gone, aside, config, nowMs);
       // They must not reappear behind the gap that the next steps leave.
       disk.forceDirectory(directory);
     }
     // Readers of older views keep the old object and its file; appends go through a new one.
     Segment reopened = kept.reopened();
+    reopened
+        .health()
+        .verified(
+            kept.health().damage().stream().filter(one -> one.position() < position).toList());
+    kept.health().removed();
     List<Segment> left = new ArrayList<>(segments.subList(0, index));
     left.add(reopened);
-    segments = List.copyOf(left);
+    setSegments(left);
     DiskFile reopenedFile = reopened.openForAppends();
     activeFile = reopenedFile;
     closedBytes = countClosedBytes();
@@ -179,13 +208,40 @@ final class SegmentChain {
     return endOffset;
   }
 
-  /** Removes all segments and begins one at an offset. */
-  void restartAt(long offset, LogConfig config, long nowMs) throws IOException {
+  private void copyTail(Segment segment, int position, Path copy) throws IOException {
+    try (DiskFile from = disk.openForReading(segment.file().path());
+        DiskFile to = disk.open(copy)) {
+      FileRanges.copy(from, position, from.size(), to, 0);
+      to.force();
+    }
+    disk.forceDirectory(Objects.requireNonNull(copy.getParent()));
+  }
+
+  private void remove(List<Segment> gone, @Nullable Path aside, LogConfig config, long nowMs)
+      throws IOException {
+    if (aside == null) {
+      markDeleted(gone, config, nowMs);
+      return;
+    }
+    for (int i = gone.size() - 1; i >= 0; i--) {
+      recentFiles.drop(gone.get(i).file());
+      gone.get(i).setAside(aside);
+    }
+    disk.forceDirectory(aside);
+  }
+
+  /**
+   * Removes all segments and begins one at an offset.
+   *
+   * @param aside as for {@link #cut}
+   */
+  void restartAt(long offset, @Nullable Path aside, LogConfig config, long nowMs)
+      throws IOException {
     endAppends();
-    markDeleted(segments, config, nowMs);
+    remove(segments, aside, config, nowMs);
     Segment only = Segment.create(disk, directory, offset, nowMs);
     activeFile = only.openForAppends();
-    segments = List.of(only);
+    setSegments(List.of(only));
     closedBytes = 0;
   }
 
@@ -207,7 +263,8 @@ final class SegmentChain {
     List<Segment> changed = new ArrayList<>(segments.subList(0, at));
     changed.add(cleaned);
     changed.addAll(segments.subList(at + sources.size(), segments.size()));
-    segments = List.copyOf(changed);
+    cleaned.health().seal();
+    setSegments(changed);
     closedBytes = countClosedBytes();
     transactionChecksums.note(List.of(cleaned), segments);
   }
@@ -235,6 +292,7 @@ final class SegmentChain {
 
   /** Releases all files. */
   void letGo() {
+    segments.forEach(segment -> segment.health().removed());
     recentFiles.close();
     endAppends();
   }

@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,13 @@ final class SegmentFile {
     }
     appendable = true;
     return acquire();
+  }
+
+  /** An open file stays readable after another process has removed it, until the next start. */
+  synchronized void requireExists() throws IOException {
+    if (!disk.exists(path)) {
+      throw new NoSuchFileException(path.toString());
+    }
   }
 
   /** The writer needs the file no more. */

@@ -37,23 +37,27 @@ final class SegmentLookup {
     int start = floor < 0 ? 0 : index.position(floor);
     if (next < index.count()
         && index.position(next) - start > LOOKUP_BYTES - HEADER_BYTES
+        && segment.health().damage().isEmpty()
         && holds(file, index.position(next), offset, limit)) {
       // The batches are large, so the offset most likely lies in the one that has the next entry.
       return index.position(next);
     }
     if (floor < 0) {
-      return scan(file, 0, offset, limit);
+      return scan(segment, scanner(segment, file, 0, limit), offset);
     }
     ByteBuffer neighbourhood = HEADERS.get().clear().slice(0, LOOKUP_BYTES);
-    BatchScanner batches = new BatchScanner(file, start, limit, neighbourhood);
+    BatchScanner batches = segment.scanner(file, start, limit, neighbourhood);
     if (start < 0
         || start >= limit
         || !batches.next()
-        || batches.batch().lastOffset() != index.lastOffset(floor)) {
+        || (batches.position() == start
+            && batches.batch().lastOffset() != index.lastOffset(floor))) {
       segment.indexIsDamaged();
-      return scan(file, 0, offset, limit);
+      return scan(segment, scanner(segment, file, 0, limit), offset);
     }
-    return batches.batch().lastOffset() >= offset ? start : scan(batches, offset);
+    return batches.batch().lastOffset() >= offset
+        ? batches.position()
+        : scan(segment, batches, offset);
   }
 
   /**
@@ -113,6 +117,10 @@ final class SegmentLookup {
     return new BatchScanner(file, start, end, HEADERS.get());
   }
 
+  private static BatchScanner scanner(Segment segment, DiskFile file, int start, int end) {
+    return segment.scanner(file, start, end, HEADERS.get());
+  }
+
   private static boolean holds(DiskFile file, int position, long offset, int limit)
       throws IOException {
     if (position < 0 || limit - position < HEADER_BYTES) {
@@ -133,15 +141,14 @@ final class SegmentLookup {
         : null;
   }
 
-  private static int scan(DiskFile file, int start, long offset, int limit) throws IOException {
-    return scan(scanner(file, start, limit), offset);
-  }
-
-  private static int scan(BatchScanner batches, long offset) throws IOException {
+  private static int scan(Segment segment, BatchScanner batches, long offset) throws IOException {
     while (batches.next()) {
       if (batches.batch().lastOffset() >= offset) {
         return batches.position();
       }
+    }
+    if (!batches.isAtEnd()) {
+      segment.health().suspect();
     }
     return NOT_FOUND;
   }

@@ -16,7 +16,13 @@ final class SegmentReading implements AutoCloseable {
   private final Segment segment;
   private final BatchScanner batches;
 
+  private long nextOffset;
+
+  /** Of the batches so far; 0 unless they were read from the beginning. */
+  private long checksum;
+
   private SegmentReading(Segment segment, BatchScanner batches) {
+    this.checksum = batches.endPosition() == 0 ? Segment.EMPTY_CHECKSUM : 0;
     this.segment = segment;
     this.batches = batches;
   }
@@ -49,15 +55,18 @@ final class SegmentReading implements AutoCloseable {
    */
   @Nullable RecordBatch next() throws IOException {
     if (!batches.next()) {
-      if (batches.endPosition() != segment.sizeInBytes()) {
+      if (!batches.isAtEnd()
+          || (checksum != 0 && segment.contradicts(checksum, batches.endPosition()))) {
         throw damaged("after position " + batches.endPosition());
       }
       return null;
     }
     RecordBatch batch = batches.inMemory();
-    if (!batch.hasValidCrc()) {
+    if (!batch.hasValidCrc() || batch.baseOffset() < nextOffset) {
       throw damaged("at offset " + batch.baseOffset());
     }
+    nextOffset = batch.nextOffset();
+    checksum = checksum == 0 ? 0 : Segment.checksumAfter(checksum, batch);
     return batch;
   }
 
@@ -72,6 +81,7 @@ final class SegmentReading implements AutoCloseable {
   }
 
   private WireException damaged(String where) {
+    segment.health().suspect();
     return new WireException(
         ErrorCode.CORRUPT_MESSAGE, "%s is damaged %s".formatted(segment, where));
   }

@@ -3,82 +3,159 @@ package dev.ritsem.log;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads all batches of a segment and rebuilds its indexes. After a crash it also finds where the
  * last valid batch ends and cuts the file there; of batches below the recovery point, which were
  * flushed, only the headers are read.
+ *
+ * <p>Damage among flushed records is not the torn end of a write. It stays, with the batches after
+ * it, until it is repaired from another replica.
  */
 final class SegmentRecovery {
+  private static final int NO_POSITION = -1;
+
   private final Segment segment;
-  private final boolean afterCrash;
-  private final long checksumsFrom;
+  private final @Nullable Crash crash;
   private final int indexIntervalBytes;
-  private LeaderEpochs epochs;
+
+  private LeaderEpochs epochs = LeaderEpochs.NONE;
   private long nextOffset;
   private int validBytes;
   private boolean cut;
 
-  private SegmentRecovery(
-      Segment segment,
-      boolean afterCrash,
-      long checksumsFrom,
-      int indexIntervalBytes,
-      LeaderEpochs epochs) {
+  /** Where the last valid batch begins, if a gap or a newer epoch before it makes it doubtful. */
+  private int positionAfterGap = NO_POSITION;
+
+  private int positionOfNewEpoch = NO_POSITION;
+  private int lastEpoch;
+
+  /**
+   * What is known about a segment that may not have been closed in order.
+   *
+   * @param checksumsFrom batches that end at or after it have their checksums verified
+   * @param endOffset the base offset of the next segment; {@code Long.MAX_VALUE} for the last one
+   * @param epochs those known so far; newer ones are added
+   */
+  record Crash(OpenState state, long checksumsFrom, long endOffset, LeaderEpochs epochs) {}
+
+  private SegmentRecovery(Segment segment, @Nullable Crash crash, int indexIntervalBytes) {
     this.segment = segment;
-    this.afterCrash = afterCrash;
-    this.checksumsFrom = checksumsFrom;
+    this.crash = crash;
     this.indexIntervalBytes = indexIntervalBytes;
-    this.epochs = epochs;
-    this.nextOffset = segment.baseOffset();
   }
 
   /**
    * For a segment that may not have been closed in order. The caller indexes its transactions
-   * again, from the producers' state.
-   *
-   * @param recoveryPoint batches that end at or after it have their checksums looked at
-   * @param epochs those known so far; newer ones are added
+   * again.
    */
-  static SegmentRecovery afterCrash(
-      Segment segment, long recoveryPoint, int indexIntervalBytes, LeaderEpochs epochs) {
-    return new SegmentRecovery(segment, true, recoveryPoint, indexIntervalBytes, epochs);
+  static SegmentRecovery afterCrash(Segment segment, Crash crash, int indexIntervalBytes) {
+    return new SegmentRecovery(segment, crash, indexIntervalBytes);
   }
 
   /** Rebuilds missing or corrupt indexes of a closed segment, without changing its records. */
   static SegmentRecovery ofIndexes(Segment segment, int indexIntervalBytes) {
-    return new SegmentRecovery(
-        segment, false, Long.MAX_VALUE, indexIntervalBytes, LeaderEpochs.NONE);
+    return new SegmentRecovery(segment, null, indexIntervalBytes);
   }
 
   void run() throws IOException {
-    int fileBytes = segment.fileBytes();
-    segment.resetIndexes(!afterCrash);
-    if (afterCrash) {
-      segment.transactionIndex().reset();
+    int bytes = segment.health().damage().isEmpty() ? segment.fileBytes() : segment.sizeInBytes();
+    index(bytes);
+    if (crash != null) {
+      recover(crash, bytes);
+    } else if (validBytes < bytes) {
+      segment.health().suspect();
     }
+    segment.writeIndexes();
+    segment.indexesRebuilt();
+  }
+
+  private void recover(Crash known, int bytes) throws IOException {
+    long flushed = known.state().flushedOffset();
+    boolean endsEarly = validBytes < bytes || known.endOffset() == Long.MAX_VALUE;
+    boolean lacksFlushed =
+        nextOffset < flushed || (positionAfterGap != NO_POSITION && segment.baseOffset() < flushed);
+    if (endsEarly && lacksFlushed) {
+      index(keepFlushedDamage(known, bytes));
+    }
+    // Only the batch after it can confirm the offset or the epoch of a batch.
+    if (positionAfterGap != NO_POSITION
+        && nextOffset > flushed
+        && nextOffset != known.endOffset()) {
+      index(positionAfterGap);
+    } else if (positionOfNewEpoch != NO_POSITION
+        && validBytes < bytes
+        && nextOffset > flushed
+        && isFollowedByOlderEpoch()) {
+      index(positionOfNewEpoch);
+    }
+    segment.setSizeInBytes(validBytes);
+    if (validBytes < bytes) {
+      cut = true;
+      segment.cutFile();
+    }
+  }
+
+  /** Notes the damage that ends among the flushed records; returns where other damage begins. */
+  private int keepFlushedDamage(Crash known, int bytes) throws IOException {
+    OpenState state = known.state();
+    List<Damage> found =
+        SegmentVerifier.damageOf(
+            segment,
+            new SegmentVerifier.Bounds(
+                bytes, known.endOffset(), known.epochs(), state.manifest().flushedOffset()));
+    List<Damage> flushed =
+        found.stream().filter(one -> one.offsets().to() <= state.flushedOffset()).toList();
+    segment.health().verified(flushed);
+    return flushed.size() == found.size() ? bytes : found.get(flushed.size()).position();
+  }
+
+  private boolean isFollowedByOlderEpoch() throws IOException {
     DiskFile file = segment.file().acquire();
     try {
-      int bufferBytes =
-          Math.max(
-              RecordBatch.HEADER_BYTES, Math.min(fileBytes, BatchScanner.CHECKSUM_BUFFER_BYTES));
-      BatchScanner batches = new BatchScanner(file, 0, fileBytes, ByteBuffer.allocate(bufferBytes));
-      while (batches.next() && isValid(batches)) {
+      BatchScanner next = SegmentLookup.scanner(file, validBytes, segment.fileBytes());
+      return next.next()
+          && next.batch().partitionLeaderEpoch() < lastEpoch
+          && next.hasValidChecksum();
+    } finally {
+      segment.file().release();
+    }
+  }
+
+  /** Indexes the valid batches before a position. */
+  private void index(int endPosition) throws IOException {
+    segment.resetIndexes(crash == null);
+    if (crash != null) {
+      segment.transactionIndex().reset();
+      epochs = crash.epochs();
+    }
+    nextOffset = segment.baseOffset();
+    validBytes = 0;
+    lastEpoch = LeaderEpochs.UNKNOWN_EPOCH;
+    positionAfterGap = NO_POSITION;
+    positionOfNewEpoch = NO_POSITION;
+    DiskFile file = segment.file().acquire();
+    try {
+      BatchScanner batches = new BatchScanner(file, 0, endPosition, ScanBuffer.ofThisThread());
+      while (skipDamage(batches, endPosition).next() && isValid(batches)) {
         accept(batches);
       }
     } finally {
       segment.file().release();
     }
-    if (afterCrash) {
-      segment.setSizeInBytes(validBytes);
-      if (validBytes < fileBytes) {
-        cut = true;
-        segment.cutFile();
+  }
+
+  private BatchScanner skipDamage(BatchScanner batches, int endPosition) {
+    for (Damage damage : segment.health().damage()) {
+      if (damage.position() == validBytes && damage.endPosition() <= endPosition) {
+        validBytes = damage.endPosition();
+        nextOffset = damage.offsets().to();
+        positionAfterGap = NO_POSITION;
       }
     }
-    segment.writeIndexes();
-    segment.indexesRebuilt();
+    return batches.movedTo(validBytes);
   }
 
   /** The offset after the last valid batch. */
@@ -100,16 +177,34 @@ final class SegmentRecovery {
     long lastOffset = batch.lastOffset();
     return batch.baseOffset() >= nextOffset
         && lastOffset - segment.baseOffset() <= Integer.MAX_VALUE
-        && (lastOffset < checksumsFrom || batches.hasValidChecksum());
+        && (crash == null
+            || (hasPossibleEpoch(batch, crash)
+                && (lastOffset < crash.checksumsFrom() || batches.hasValidChecksum())));
+  }
+
+  /** The epochs of flushed batches are verified later, so that their damage cuts nothing off. */
+  private boolean hasPossibleEpoch(RecordBatch batch, Crash known) {
+    int epoch = batch.partitionLeaderEpoch();
+    return batch.baseOffset() < known.state().flushedOffset()
+        || epoch == LeaderEpochs.UNKNOWN_EPOCH
+        || (epoch >= lastEpoch
+            && epoch <= Math.max(known.state().leaderEpochMax(), known.epochs().latest()));
   }
 
   private void accept(BatchScanner batches) {
     RecordBatch batch = batches.batch();
-    int size = batches.endPosition() - batches.position();
-    segment.index(batch, batches.position(), size, indexIntervalBytes);
-    if (batch.partitionLeaderEpoch() > epochs.latest()) {
-      epochs = epochs.with(batch.partitionLeaderEpoch(), batch.baseOffset());
+    int epoch = batch.partitionLeaderEpoch();
+    segment.index(batch, batches.position(), batch.sizeInBytes(), indexIntervalBytes);
+    if (crash != null
+        && batch.baseOffset() >= crash.state().manifest().flushedOffset()
+        && epoch > epochs.latest()) {
+      epochs = epochs.with(epoch, batch.baseOffset());
     }
+    if (crash != null && batch.baseOffset() >= crash.state().flushedOffset()) {
+      positionOfNewEpoch = epoch > lastEpoch ? batches.position() : NO_POSITION;
+      lastEpoch = Math.max(lastEpoch, epoch);
+    }
+    positionAfterGap = batch.baseOffset() > nextOffset ? batches.position() : NO_POSITION;
     validBytes = batches.endPosition();
     nextOffset = batch.nextOffset();
   }

@@ -172,11 +172,6 @@ public final class FailingDisk implements Disk {
     }
 
     @Override
-    public void readAhead(long position, long count) throws IOException {
-      file.readAhead(position, count);
-    }
-
-    @Override
     public void force() throws IOException {
       checkTakes(path);
       file.force();

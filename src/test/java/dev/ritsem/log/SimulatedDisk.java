@@ -42,7 +42,7 @@ public final class SimulatedDisk implements Disk {
 
   private int generation;
   private long bytesUntilFull = Long.MAX_VALUE;
-  private long readAheadBytes;
+
   private volatile Runnable beforeForce = () -> {};
   private boolean refusesForce;
   private boolean refusesTruncate;
@@ -363,11 +363,6 @@ public final class SimulatedDisk implements Disk {
     forces++;
   }
 
-  /** The number of bytes for which read-ahead was requested. */
-  synchronized long readAheadBytes() {
-    return readAheadBytes;
-  }
-
   private final class OpenFile implements DiskFile {
     private final Inode inode;
     private final int openedIn;
@@ -413,14 +408,6 @@ public final class SimulatedDisk implements Disk {
       ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(count));
       read(bytes, position);
       return target.write(bytes.flip());
-    }
-
-    @Override
-    public void readAhead(long position, long count) throws IOException {
-      synchronized (SimulatedDisk.this) {
-        checkOpen();
-        readAheadBytes += count;
-      }
     }
 
     @Override

@@ -60,6 +60,24 @@ public final class LogSettings {
                   + " has written are never removed.")
           .addTo(DECLARED);
 
+  public static final Setting<Long> SCRUB_INTERVAL_MS =
+      Setting.ofLong("ritsem.scrub.interval.ms", 86_400_000L)
+          .dynamic()
+          .atLeast(0L)
+          .documentation(
+              "Interval at which each local log is read and verified in the background; 0 turns the scrubber"
+                  + " off. Damage is repaired from other replicas.")
+          .addTo(DECLARED);
+
+  public static final Setting<Long> SCRUB_BYTES_PER_SECOND =
+      Setting.ofLong("ritsem.scrub.bytes.per.second", 10_485_760L)
+          .dynamic()
+          .atLeast(1L)
+          .documentation(
+              "Maximum rate at which the scrubber reads. If the node has more data than fits into an"
+                  + " interval, each pass takes longer.")
+          .addTo(DECLARED);
+
   public static final Setting<Long> RETENTION_CHECK_INTERVAL_MS =
       Setting.ofLong("log.retention.check.interval.ms", 300_000L)
           .atLeast(1L)

@@ -110,6 +110,9 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   /** Deleted directories that still exist, with the time of their deletion. Guarded by the map. */
   private final Deque<PendingDeletion> pendingDeletions = new ArrayDeque<>();
 
+  /** Partitions that were deleted just before a crash, or whose directory is lost. */
+  private final Set<TopicPartition> vanished = new HashSet<>();
+
   private final StrayPartitions strays;
   private final ClosedLogs closedLogs;
 
@@ -274,10 +277,11 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     return offsets;
   }
 
-  /** Lowers the recovery points of truncated logs. Required before the next append. */
+  /** Lowers the checkpoints of truncated or short logs. Required before the next append. */
   public void checkpointTruncations(Collection<? extends Checkpointed> logs) {
     Map<TopicPartition, Long> offsets = offsets(logs, Checkpointed::recoveryPoint);
     recoveryPoints.lower(offsets);
+    highWatermarks.lower(offsets(logs, Checkpointed::highWatermark));
     cleanerOffsets.lower(offsets);
   }
 
@@ -301,7 +305,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
    * @param logs all logs of this directory
    */
   public void checkpointHighWatermarks(Collection<? extends Checkpointed> logs) {
-    highWatermarks.write(offsets(logs, Checkpointed::highWatermark));
+    highWatermarks.write(() -> offsets(logs, Checkpointed::highWatermark));
   }
 
   /**
@@ -359,6 +363,27 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     Path renamed = strays.setAside(id);
     forget(id.topicPartition());
     return renamed;
+  }
+
+  /** Treats the records that a truncation has set aside as a stray partition. */
+  public void adoptStray(Path aside) {
+    try {
+      strays.add(aside);
+    } catch (IOException e) {
+      throw new LogIoException("look into", aside, e);
+    }
+  }
+
+  /**
+   * Whether the checkpoints had records of a partition at the start, although it had no directory.
+   */
+  public boolean hasLost(TopicPartition partition) {
+    return vanished.contains(partition);
+  }
+
+  /** Whether the directory still has its identity; if not, its disk may have been unmounted. */
+  public boolean isPresent() {
+    return isLogDirectory(path);
   }
 
   /**
@@ -480,8 +505,8 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
         present.add(new TopicPartition(name.group(1), Integer.parseInt(name.group(2))));
       }
     }
-    recoveryPoints.retain(present);
-    highWatermarks.retain(present);
+    vanished.addAll(recoveryPoints.retain(present));
+    vanished.addAll(highWatermarks.retain(present));
     logStartOffsets.retain(present);
     cleanerOffsets.retain(present);
   }

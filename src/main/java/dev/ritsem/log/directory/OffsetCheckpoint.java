@@ -116,11 +116,12 @@ final class OffsetCheckpoint {
     }
   }
 
-  /** Forgets all partitions that are not among these. */
-  synchronized void retain(Set<TopicPartition> present) {
+  /** Forgets all partitions that are not among these; returns those of them that had records. */
+  synchronized Set<TopicPartition> retain(Set<TopicPartition> present) {
     List.copyOf(offsets.keySet()).stream()
         .filter(partition -> !present.contains(partition))
         .forEach(this::forget);
+    return Set.copyOf(forgotten);
   }
 
   /**

@@ -85,7 +85,7 @@ public final class StrayPartitions {
     }
   }
 
-  private void add(Path stray) throws IOException {
+  void add(Path stray) throws IOException {
     OptionalLong since = setAsideMs(stray.getFileName().toString());
     if (since.isPresent() && !ForeignPartitions.isForeign(disk, stray)) {
       synchronized (removable) {

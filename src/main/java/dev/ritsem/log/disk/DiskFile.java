@@ -28,9 +28,6 @@ public interface DiskFile extends Closeable {
    */
   long transferTo(long position, long count, WritableByteChannel target) throws IOException;
 
-  /** Reads bytes into the page cache. Blocks. */
-  void readAhead(long position, long count) throws IOException;
-
   /** Makes the bytes written so far survive a crash of the machine. Blocks. */
   void force() throws IOException;
 

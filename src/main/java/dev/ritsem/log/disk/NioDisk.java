@@ -32,13 +32,8 @@ import org.slf4j.LoggerFactory;
 public enum NioDisk implements Disk {
   INSTANCE;
 
-  /** Discards all bytes. */
-  private static final Path NOWHERE = Path.of("/dev/null");
-
   private static final Set<PosixFilePermission> OWNERS =
       PosixFilePermissions.fromString("rwx------");
-
-  private static final int READ_AWAY_BYTES = 128 * 1024;
 
   @Override
   public DiskFile open(Path file) throws IOException {
@@ -207,34 +202,6 @@ public enum NioDisk implements Disk {
      * Transfers the bytes to /dev/null, which on Linux costs a sixth of reading them. Elsewhere
      * they are read.
      */
-    @Override
-    public void readAhead(long position, long count) throws IOException {
-      if (Files.exists(NOWHERE)) {
-        try (FileChannel nowhere = FileChannel.open(NOWHERE, StandardOpenOption.WRITE)) {
-          long end = position + count;
-          for (long at = position, sent; at < end; at += sent) {
-            sent = channel.transferTo(at, end - at, nowhere);
-            if (sent <= 0) {
-              return;
-            }
-          }
-        }
-      } else {
-        readAway(position, count);
-      }
-    }
-
-    private void readAway(long position, long count) throws IOException {
-      ByteBuffer buffer = ByteBuffer.allocate(READ_AWAY_BYTES);
-      long end = position + count;
-      for (long at = position; at < end; at += READ_AWAY_BYTES) {
-        buffer.clear();
-        if (read(buffer, at) <= 0) {
-          return;
-        }
-      }
-    }
-
     @Override
     public void force() throws IOException {
       channel.force(false);

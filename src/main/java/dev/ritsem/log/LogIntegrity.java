@@ -1,0 +1,263 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.OffsetRange;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a log has what it must have. A log is <em>suspect</em> if it is short, which means that
+ * it has lost its newest records, or if it has damaged ranges. It keeps its files and can be
+ * appended to, and reads of the damaged offsets fail until a {@link SegmentPatch} has repaired
+ * them.
+ *
+ * <p>Changed by the log's writer, except for the damage, which any reader may find. Any thread
+ * reads.
+ */
+public final class LogIntegrity {
+  private final Log log;
+  private final Disk disk;
+  private final LogFlusher flusher;
+
+  private volatile Runnable listener = () -> {};
+  private volatile long requiredEnd;
+  private volatile @Nullable OffsetRange diverged;
+  private volatile long replayFrom;
+  private volatile long released;
+
+  /** Null for a log without a journal, whose decisions count at once. */
+  private volatile @Nullable LogManifest journaled;
+
+  private volatile @Nullable Path setAside;
+
+  LogIntegrity(Log log, Disk disk, LogFlusher flusher, OpenState state, LoadedLog loaded) {
+    this.log = log;
+    this.disk = disk;
+    this.flusher = flusher;
+    this.requiredEnd = state.requiredEnd() > loaded.logEndOffset() ? state.requiredEnd() : 0;
+    this.replayFrom = loaded.replayFrom();
+  }
+
+  /**
+   * Sets who is told, on any thread, when the log becomes suspect or ceases to be. It must not
+   * block.
+   */
+  public void onChange(Runnable changed) {
+    listener = changed;
+  }
+
+  void changed() {
+    listener.run();
+  }
+
+  /**
+   * Whether the log is short, damaged or diverged, or a reader has met bytes that are not verified
+   * yet.
+   */
+  public boolean isSuspect() {
+    return isShort() || diverged != null || needsVerification() || !damage().isEmpty();
+  }
+
+  // The end of the log.
+
+  public boolean isShort() {
+    return requiredEnd > 0;
+  }
+
+  /** The end offset that a short log has had; 0 if the log is not short. */
+  public long requiredEnd() {
+    return requiredEnd;
+  }
+
+  /** The log is complete as it is: its leader has no more, or no replica has. */
+  public void acceptEnd() {
+    requireEnd(0);
+  }
+
+  void requireEnd(long offset) {
+    if (offset != requiredEnd) {
+      requiredEnd = offset;
+      changed();
+    }
+  }
+
+  void endsAt(long logEndOffset) {
+    if (requiredEnd > 0 && logEndOffset >= requiredEnd) {
+      acceptEnd();
+    }
+  }
+
+  /** The log end offset and each leader epoch with records, from one view of the log. */
+  public LogPosition position() {
+    PublishedView view = log.published();
+    return new LogPosition(view.logEndOffset(), view.epochs().startsBefore(view.logEndOffset()));
+  }
+
+  /** The committed offsets that the leader does not have; null if there are none. */
+  public @Nullable OffsetRange diverged() {
+    return diverged;
+  }
+
+  public void setDiverged(@Nullable OffsetRange offsets) {
+    if (!Objects.equals(offsets, diverged)) {
+      diverged = offsets;
+      changed();
+    }
+  }
+
+  // Damage.
+
+  /** The offsets that cannot be read, in order; none below the log start offset. */
+  public List<OffsetRange> damage() {
+    PublishedView view = log.published();
+    List<OffsetRange> ranges = new ArrayList<>(0);
+    for (Segment segment : view.segments()) {
+      needed(segment, view)
+          .forEach(
+              damage ->
+                  ranges.add(
+                      new OffsetRange(
+                          Math.max(damage.offsets().from(), view.logStartOffset()),
+                          damage.offsets().to())));
+    }
+    return ranges;
+  }
+
+  private static List<Damage> needed(Segment segment, PublishedView view) {
+    List<Damage> all = segment.health().damage();
+    return all.isEmpty()
+        ? all
+        : all.stream().filter(damage -> damage.offsets().to() > view.logStartOffset()).toList();
+  }
+
+  /** Whether a reader has met bytes that cannot be right. */
+  public boolean needsVerification() {
+    return log.published().segments().stream().anyMatch(segment -> segment.health().isSuspect());
+  }
+
+  /** A follower has received damaged records from this offset on. */
+  public void suspect(long offset) {
+    PublishedView view = log.published();
+    view.segments().get(view.floor(offset)).health().suspect();
+  }
+
+  /**
+   * Begins to verify the segments that the log has now.
+   *
+   * @param suspectOnly whether to read only those that {@link #needsVerification} is about
+   */
+  public LogVerification verification(boolean suspectOnly) {
+    return new LogVerification(log, suspectOnly);
+  }
+
+  /** An empty patch for each damaged range. */
+  public List<SegmentPatch> patches() {
+    PublishedView view = log.published();
+    List<SegmentPatch> patches = new ArrayList<>();
+    for (Segment segment : view.segments()) {
+      needed(segment, view)
+          .forEach(damage -> patches.add(new SegmentPatch(disk, log, view, segment, damage)));
+    }
+    return patches;
+  }
+
+  void replayedAcross(long damagedSegment) {
+    replayFrom = Math.min(replayFrom, damagedSegment);
+  }
+
+  // Records that a truncation sets aside.
+
+  /** Creates the directory of a stray partition, for records that may be the last copy. */
+  Path newAsideDirectory() throws IOException {
+    Path aside;
+    long time = log.nowMs();
+    do {
+      aside =
+          log.directory()
+              .resolveSibling(LogFileNames.strayDirectory(log.id(), Long.toHexString(time++)));
+    } while (disk.exists(aside));
+    disk.createDirectories(aside);
+    disk.forceDirectory(Objects.requireNonNull(aside.getParent()));
+    PartitionMetadataFile.ensure(disk, aside, log.id());
+    setAside = aside;
+    return aside;
+  }
+
+  /** The directory in which a truncation has set records aside since the last call; or null. */
+  public @Nullable Path takeAsideDirectory() {
+    Path aside = setAside;
+    setAside = null;
+    return aside;
+  }
+
+  // The manifest.
+
+  /** What the log must contain from now on. Not while it is being truncated. */
+  public LogManifest manifest() {
+    PublishedView view = log.published();
+    long flushed = Math.min(flusher.recoveryPoint(), view.logEndOffset());
+
+    long localStart = Math.max(view.localLogStartOffset(), released);
+    List<SealedSegment> sealed = new ArrayList<>();
+    List<Long> damaged = new ArrayList<>();
+    for (int i = view.floor(localStart); i < view.segmentCount(); i++) {
+      Segment segment = view.segments().get(i);
+      if (i < view.segmentCount() - 1 && view.endOffsetOf(i) <= flushed) {
+        sealed.add(
+            new SealedSegment(
+                segment.baseOffset(),
+                view.endOffsetOf(i),
+                segment.sizeInBytes(),
+                segment.checksum()));
+      }
+      if (!needed(segment, view).isEmpty()) {
+        damaged.add(segment.baseOffset());
+      }
+    }
+    return new LogManifest(
+        view.logStartOffset(),
+        localStart,
+        flushed,
+        requiredEnd,
+        view.epochs().startsBefore(flushed),
+        sealed,
+        damaged,
+        replayFrom);
+  }
+
+  /** Changes when a flush has sealed another segment. */
+  public long sealedUpTo() {
+    return flusher.closedUpTo();
+  }
+
+  /** The journal has this manifest. From the first call on, no file is removed that it requires. */
+  public void journaled(LogManifest manifest) {
+    journaled = manifest;
+  }
+
+  /** The manifest that the journal has. */
+  public LogManifest journaled() {
+    return Objects.requireNonNullElse(journaled, LogManifest.EMPTY);
+  }
+
+  /** The log start offset that a restart keeps. */
+  public long durableLogStartOffset() {
+    LogManifest last = journaled;
+    return Math.min(log.logStartOffset(), last == null ? Long.MAX_VALUE : last.logStartOffset());
+  }
+
+  /** Retention no longer needs the local segments before an offset. */
+  void released(long offset) {
+    released = offset;
+  }
+
+  long journaledLocalStart() {
+    LogManifest last = journaled;
+    return last == null ? Long.MAX_VALUE : last.localStartOffset();
+  }
+}

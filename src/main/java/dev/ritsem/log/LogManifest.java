@@ -1,0 +1,61 @@
+package dev.ritsem.log;
+
+import dev.ritsem.model.OffsetAndEpoch;
+import java.util.List;
+
+/**
+ * What a log must contain. Its replica journals the manifest, and the files are checked against it
+ * when the log is opened. A manifest gains records only after they are flushed, and loses old
+ * segments before their files are removed.
+ *
+ * @param logStartOffset the first offset that may be read
+ * @param localStartOffset the first offset that must be on the local disk
+ * @param flushedOffset everything below this offset was flushed
+ * @param requiredEnd of a short log: the end offset that it has had; otherwise 0
+ * @param epochs the leader epochs below the flushed offset, each with its first offset
+ * @param segments those that end after the local start offset, oldest first
+ * @param damagedSegments the base offsets of segments with damage, which are verified at the next
+ *     start
+ * @param replayFrom the base offset of a damaged segment across which the state of producers and
+ *     transactions was computed, so that it must be computed again after the repair; or {@link
+ *     #NO_REPLAY}
+ */
+public record LogManifest(
+    long logStartOffset,
+    long localStartOffset,
+    long flushedOffset,
+    long requiredEnd,
+    List<OffsetAndEpoch> epochs,
+    List<SealedSegment> segments,
+    List<Long> damagedSegments,
+    long replayFrom) {
+
+  public static final long NO_REPLAY = Long.MAX_VALUE;
+
+  /** The manifest of a log about which nothing is known: whatever is found counts as complete. */
+  public static final LogManifest EMPTY = startingAt(0);
+
+  public LogManifest {
+    epochs = List.copyOf(epochs);
+    segments = List.copyOf(segments);
+    damagedSegments = List.copyOf(damagedSegments);
+  }
+
+  /** A manifest that requires no records. */
+  public static LogManifest startingAt(long logStartOffset) {
+    return new LogManifest(
+        logStartOffset, logStartOffset, 0, 0, List.of(), List.of(), List.of(), NO_REPLAY);
+  }
+
+  public LogManifest withSegments(List<SealedSegment> other) {
+    return new LogManifest(
+        logStartOffset,
+        localStartOffset,
+        flushedOffset,
+        requiredEnd,
+        epochs,
+        other,
+        damagedSegments,
+        replayFrom);
+  }
+}

@@ -1,0 +1,11 @@
+package dev.ritsem.log;
+
+import dev.ritsem.model.OffsetAndEpoch;
+import java.util.List;
+
+/**
+ * How far a log has come: enough to compare it with the logs of other replicas.
+ *
+ * @param epochs each leader epoch that has records, with its first offset, oldest first
+ */
+public record LogPosition(long endOffset, List<OffsetAndEpoch> epochs) {}

@@ -1,0 +1,69 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.LogIoException;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the segments of a log step by step, and notes their damage in the log. */
+public final class LogVerification implements LogWork {
+  private static final int STEP_BYTES = 4 << 20;
+
+  private final Log log;
+  private final PublishedView view;
+  private final boolean suspectOnly;
+
+  private int index = -1;
+  private @Nullable SegmentVerifier verifier;
+  private final AtomicLong verifiedBytes = new AtomicLong();
+
+  LogVerification(Log log, boolean suspectOnly) {
+    this.log = log;
+    this.view = log.published();
+    this.suspectOnly = suspectOnly;
+  }
+
+  /** The bytes that were read so far. Any thread. */
+  public long verifiedBytes() {
+    return verifiedBytes.get();
+  }
+
+  @Override
+  public Step step() {
+    SegmentVerifier current = verifier == null ? nextVerifier() : verifier;
+    if (current == null) {
+      return End.DONE;
+    }
+    Segment segment = view.segments().get(index);
+    if (!log.isOpen()) {
+      return End.OVERTAKEN;
+    }
+    // A log that is being read does not become idle.
+    view.source().recentFiles().touch();
+    try {
+      int bytes = segment.health().isRemoved() ? 0 : current.verify(STEP_BYTES);
+      verifiedBytes.addAndGet(bytes);
+      verifier = current.isDone() || segment.health().isRemoved() ? null : current;
+      if (current.isDone()) {
+        view.verified(index, current);
+      }
+      return new More(bytes);
+    } catch (IOException e) {
+      throw new LogIoException("verify", segment.file().path(), e);
+    }
+  }
+
+  private @Nullable SegmentVerifier nextVerifier() {
+    while (++index < view.segmentCount()) {
+      if (!suspectOnly || view.segments().get(index).health().isSuspect()) {
+        return view.verifier(index);
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public void abandon() {
+    // Nothing was written, and no file is open between the steps.
+  }
+}

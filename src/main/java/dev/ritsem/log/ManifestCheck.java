@@ -1,0 +1,155 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Compares the segment files of a log with its {@link LogManifest}, when the log is opened. A
+ * missing segment gets an empty file. Segments that are missing, have another size or were damaged
+ * before are verified, so that the log knows the offsets that it lacks. What is missing at the end
+ * is left to {@link LogLoader}.
+ */
+final class ManifestCheck {
+  /**
+   * The size that stands for a missing segment that was never sealed: that of the smallest batch.
+   */
+  private static final int UNKNOWN_BYTES = RecordBatch.HEADER_BYTES;
+
+  private final Disk disk;
+  private final Path directory;
+  private final LogManifest manifest;
+  private final Map<Long, SealedSegment> sealed = new HashMap<>();
+  private final NavigableMap<Long, Segment> segments = new TreeMap<>();
+  private final Set<Long> doubtful = new TreeSet<>();
+
+  private ManifestCheck(Disk disk, Path directory, LogManifest manifest, List<Segment> found) {
+    this.disk = disk;
+    this.directory = directory;
+    this.manifest = manifest;
+    manifest.segments().forEach(segment -> sealed.put(segment.baseOffset(), segment));
+    found.forEach(segment -> segments.put(segment.baseOffset(), segment));
+    doubtful.addAll(manifest.damagedSegments());
+  }
+
+  /**
+   * Returns the segments of the log, oldest first. Blocks.
+   *
+   * @param found those that have a file
+   */
+  static List<Segment> of(Disk disk, Path directory, LogManifest manifest, List<Segment> found)
+      throws IOException {
+    if (found.isEmpty()) {
+      return found;
+    }
+    ManifestCheck check = new ManifestCheck(disk, directory, manifest, found);
+    check.addMissing();
+    for (Segment closed : check.segments.headMap(check.segments.lastKey()).values()) {
+      check.compare(closed, check.segments.higherKey(closed.baseOffset()));
+    }
+    return List.copyOf(check.segments.values());
+  }
+
+  private void addMissing() throws IOException {
+    long nextOffset = manifest.localStartOffset();
+    for (SealedSegment segment : manifest.segments()) {
+      addIfMissing(segment.baseOffset(), segment.sizeInBytes());
+      nextOffset = segment.endOffset();
+    }
+    if (nextOffset < manifest.flushedOffset()) {
+      addIfMissing(nextOffset, UNKNOWN_BYTES);
+    }
+  }
+
+  private void addIfMissing(long baseOffset, int sizeInBytes) throws IOException {
+    if (baseOffset < segments.lastKey()
+        && !segments.containsKey(baseOffset)
+        && !isInEarlierFile(baseOffset)) {
+      disk.open(LogFileNames.file(directory, baseOffset, LogFileNames.LOG)).close();
+      segments.put(baseOffset, Segment.existing(disk, directory, baseOffset, sizeInBytes, false));
+      doubtful.add(baseOffset);
+    }
+  }
+
+  /**
+   * Compaction merges segments before the manifest says so, and a log can start within a segment.
+   */
+  private boolean isInEarlierFile(long offset) throws IOException {
+    Map.Entry<Long, Segment> earlier = segments.lowerEntry(offset);
+    if (earlier == null) {
+      return false;
+    }
+    Segment segment = earlier.getValue();
+    if (!sealed.containsKey(segment.baseOffset())) {
+      // It lies before the local start, or contains it and was never sealed.
+      return sealed.isEmpty() || endOfBatches(segment) > offset;
+    }
+    return !hasSealedSize(segment) && endOfBatches(segment) > offset;
+  }
+
+  private boolean hasSealedSize(Segment segment) {
+    SealedSegment known = sealed.get(segment.baseOffset());
+    return known != null && known.sizeInBytes() == segment.sizeInBytes();
+  }
+
+  private void compare(Segment segment, long endOffset) throws IOException {
+    SealedSegment known = sealed.get(segment.baseOffset());
+    if (known != null && hasSealedSize(segment)) {
+      segment.setChecksum(known.endOffset() == endOffset ? known.checksum() : 0);
+      segment.health().seal();
+    } else if (known != null && endOfBatches(segment) != endOffset) {
+      boolean isCut = segment.sizeInBytes() < known.sizeInBytes();
+      segment.setSizeInBytes(isCut ? known.sizeInBytes() : segment.sizeInBytes() + UNKNOWN_BYTES);
+      doubtful.add(segment.baseOffset());
+    }
+    if (doubtful.contains(segment.baseOffset())) {
+      verify(segment, endOffset);
+    }
+  }
+
+  private void verify(Segment segment, long endOffset) throws IOException {
+    List<Damage> damage =
+        new ArrayList<>(
+            SegmentVerifier.damageOf(
+                segment,
+                new SegmentVerifier.Bounds(
+                    segment.sizeInBytes(),
+                    endOffset,
+                    LeaderEpochs.ofStarts(manifest.epochs()),
+                    manifest.flushedOffset())));
+    Damage last = damage.isEmpty() ? null : damage.get(damage.size() - 1);
+    if (last != null && last.offsets().from() == endOffset) {
+      // All batches are there; only the size of the file is unexpected.
+      damage.remove(damage.size() - 1);
+      segment.setSizeInBytes(last.position());
+      segment.cutFile();
+    }
+    segment.health().verified(damage);
+  }
+
+  /** The offset after the last batch; -1 unless the headers lead exactly to the end of the file. */
+  private static long endOfBatches(Segment segment) throws IOException {
+    DiskFile file = segment.file().acquire();
+    try {
+      BatchScanner batches = SegmentLookup.scanner(file, 0, Math.toIntExact(file.size()));
+      long endOffset = segment.baseOffset();
+      while (batches.next()) {
+        endOffset = batches.batch().nextOffset();
+      }
+      return batches.isAtEnd() ? endOffset : -1;
+    } finally {
+      segment.file().release();
+    }
+  }
+}

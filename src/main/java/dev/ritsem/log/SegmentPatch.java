@@ -1,0 +1,218 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+
+/**
+ * The replacement for one damaged range of a segment. It collects the batches from other copies of
+ * the log in a temporary file, and is applied while the log is closed. Replicas have equal batches,
+ * so a patch usually has the size of the damage and overwrites it in place. Blocks; one thread at a
+ * time.
+ */
+public final class SegmentPatch {
+  private static final String SUFFIX = ".patch" + LogFileNames.TEMPORARY;
+
+  private final Disk disk;
+  private final Log log;
+  private final LeaderEpochs epochs;
+  private final Segment segment;
+  private final Damage damage;
+  private final Path file;
+
+  /** The offset after the last collected batch. */
+  private long endOffset;
+
+  private long nextOffset;
+  private int bytes;
+  private boolean hasGaps;
+
+  SegmentPatch(Disk disk, Log log, PublishedView view, Segment segment, Damage damage) {
+    this.disk = disk;
+    this.log = log;
+    this.epochs = view.epochs();
+    this.segment = segment;
+    this.damage = damage;
+    this.file = LogFileNames.file(log.directory(), damage.offsets().from(), SUFFIX);
+    this.endOffset = damage.offsets().from();
+    this.nextOffset = Math.max(endOffset, view.logStartOffset());
+  }
+
+  /** The damaged offsets. */
+  public OffsetRange offsets() {
+    return damage.offsets();
+  }
+
+  /** The first offset that is still needed. */
+  public long nextOffset() {
+    return nextOffset;
+  }
+
+  public int sizeInBytes() {
+    return bytes;
+  }
+
+  public boolean isComplete() {
+    return nextOffset >= damage.offsets().to();
+  }
+
+  /**
+   * Whether a complete patch can be applied. Replicas compact independently: with batches that were
+   * compacted further or less far than their neighbours, deleted values could return.
+   */
+  public boolean fits() {
+    return bytes == damage.endPosition() - damage.position()
+        || !(log.config().compacts() || hasGaps);
+  }
+
+  /**
+   * Adds what another copy of the log has from {@link #nextOffset} on.
+   *
+   * @param batches whole batches; those after the damage are ignored
+   * @return false if nothing was added: they are damaged, or belong to another history of the
+   *     partition
+   */
+  public boolean add(ByteBuffer batches) {
+    long offsetBefore = nextOffset;
+    int at = batches.position();
+    while (!isComplete() && RecordBatch.fits(batches, at) && isNext(RecordBatch.at(batches, at))) {
+      RecordBatch batch = RecordBatch.at(batches, at);
+      hasGaps |= batch.baseOffset() > nextOffset;
+      if (batch.baseOffset() >= damage.offsets().to()) {
+        nextOffset = damage.offsets().to();
+      } else {
+        endOffset = batch.nextOffset();
+        nextOffset = endOffset;
+        at += batch.sizeInBytes();
+      }
+    }
+    write(batches.duplicate().limit(at));
+    return nextOffset > offsetBefore;
+  }
+
+  private boolean isNext(RecordBatch batch) {
+    boolean crossesEnd =
+        batch.baseOffset() < damage.offsets().to() && batch.nextOffset() > damage.offsets().to();
+    return batch.magic() == RecordBatch.MAGIC_V2
+        && batch.baseOffset() >= endOffset
+        && batch.nextOffset() > nextOffset
+        && !crossesEnd
+        && epochs.agreeWith(batch)
+        && batch.hasValidCrc();
+  }
+
+  /**
+   * Gives up the records that are still missing: readers pass over them as if they were compacted.
+   */
+  public void skipRest() {
+    nextOffset = damage.offsets().to();
+  }
+
+  private void write(ByteBuffer batches) {
+    int count = batches.remaining();
+    try (DiskFile patch = disk.open(file)) {
+      patch.write(batches, bytes);
+      bytes = Math.addExact(bytes, count);
+    } catch (IOException e) {
+      throw new LogIoException("write", file, e);
+    }
+  }
+
+  /** Whether the log still has this damage in this segment. */
+  public boolean isCurrent(Log current) {
+    return current == log
+        && log.published().segments().contains(segment)
+        && segment.health().damage().contains(damage);
+  }
+
+  /**
+   * Changes the segment of the closed log. Patches of one log are applied from the last to the
+   * first. A crash leaves the segment damaged or repaired, and without indexes, which the next
+   * start rebuilds.
+   */
+  public void apply() {
+    Path records = segment.file().path();
+    try {
+      disk.delete(segment.offsetIndex().file().path());
+      disk.delete(segment.timeIndex().file().path());
+      disk.forceDirectory(log.directory());
+      if (bytes == damage.endPosition() - damage.position()) {
+        overwrite(records);
+      } else {
+        splice(records);
+      }
+      disk.delete(file);
+      disk.forceDirectory(log.directory());
+    } catch (IOException e) {
+      throw new LogIoException("repair", records, e);
+    }
+  }
+
+  private void overwrite(Path records) throws IOException {
+    try (DiskFile patch = disk.open(file);
+        DiskFile target = disk.open(records)) {
+      FileRanges.copy(patch, 0, bytes, target, damage.position());
+      target.force();
+    }
+  }
+
+  private void splice(Path records) throws IOException {
+    Path spliced = LogFileNames.withSuffix(records, LogFileNames.TEMPORARY);
+    try (DiskFile old = disk.open(records);
+        DiskFile patch = disk.open(file);
+        DiskFile target = disk.open(spliced)) {
+      target.truncate(0);
+      FileRanges.copy(old, 0, damage.position(), target, 0);
+      long end = FileRanges.copy(patch, 0, bytes, target, damage.position());
+      if (endOffset < damage.offsets().to()) {
+        ByteBuffer empty = emptyBatch();
+        int count = empty.remaining();
+        target.write(empty, end);
+        end += count;
+      }
+      FileRanges.copy(old, damage.endPosition(), old.size(), target, end);
+      target.force();
+    }
+    disk.rename(spliced, records);
+  }
+
+  /**
+   * A batch without records for the offsets that are still missing, as compaction leaves them: the
+   * segment keeps its end.
+   */
+  private ByteBuffer emptyBatch() {
+    long offset = endOffset;
+    ByteBuffer batch =
+        ByteBuffer.allocate(RecordBatch.HEADER_BYTES)
+            .putLong(RecordBatch.BASE_OFFSET_AT, offset)
+            .putInt(
+                RecordBatch.LENGTH_AT, RecordBatch.HEADER_BYTES - RecordBatch.LOG_OVERHEAD_BYTES)
+            .putInt(RecordBatch.PARTITION_LEADER_EPOCH_AT, epochs.epochAt(offset))
+            .put(RecordBatch.MAGIC_AT, RecordBatch.MAGIC_V2)
+            .putInt(RecordBatch.LAST_OFFSET_DELTA_AT, (int) (damage.offsets().to() - 1 - offset))
+            .putLong(RecordBatch.BASE_TIMESTAMP_AT, RecordBatch.NO_TIMESTAMP)
+            .putLong(RecordBatch.MAX_TIMESTAMP_AT, RecordBatch.NO_TIMESTAMP)
+            .putLong(RecordBatch.PRODUCER_ID_AT, RecordBatch.NO_PRODUCER_ID)
+            .putShort(RecordBatch.PRODUCER_EPOCH_AT, (short) -1)
+            .putInt(RecordBatch.BASE_SEQUENCE_AT, RecordBatch.NO_SEQUENCE);
+    CRC32C checksum = new CRC32C();
+    checksum.update(batch.duplicate().position(RecordBatch.ATTRIBUTES_AT));
+    return batch.putInt(RecordBatch.CRC_AT, (int) checksum.getValue());
+  }
+
+  /** Removes the temporary file. */
+  public void abandon() {
+    try {
+      disk.delete(file);
+    } catch (IOException e) {
+      throw new LogIoException("remove", file, e);
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.index.OffsetIndex;
+import dev.ritsem.model.FileFaults;
+import java.io.IOException;
+
+/**
+ * Reads old records into the page cache before they are sent, and verifies them on the way. Blocks.
+ */
+final class VerifiedPrefetch {
+  private final PublishedView view;
+  private final int index;
+  private final Segment segment;
+
+  VerifiedPrefetch(PublishedView view, int index) {
+    this.view = view;
+    this.index = index;
+    this.segment = view.segments().get(index);
+  }
+
+  /**
+   * Verifies the batch with an offset and those after it, up to the next damage. New damage has the
+   * whole segment verified, which locates it.
+   *
+   * @return the offset after the verified records; the given one if there are none
+   */
+  long from(long offset, int bytes) throws IOException {
+    long end = verifyWindow(offset, bytes);
+    if (end < 0 && !segment.health().isRemoved()) {
+      locateDamage(offset, bytes);
+      end = verifyWindow(offset, bytes);
+    }
+    return Math.max(offset, end);
+  }
+
+  /** Readers that meet the same damage wait for the first one. */
+  private void locateDamage(long offset, int bytes) throws IOException {
+    synchronized (segment.health()) {
+      if (verifyWindow(offset, bytes) < 0) {
+        SegmentVerifier whole = view.verifier(index);
+        whole.verify(Integer.MAX_VALUE);
+        view.verified(index, whole);
+      }
+    }
+  }
+
+  /** Returns -1 for damage that is not known yet. */
+  private long verifyWindow(long offset, int bytes) throws IOException {
+    Damage next = segment.health().damageFrom(offset);
+    if (next != null && next.offsets().from() <= offset) {
+      return offset;
+    }
+    SegmentVerifier window =
+        next == null || next.position() > view.bytesOf(index)
+            ? view.verifier(index)
+            : view.verifier(index, next.position(), next.offsets().from());
+    try {
+      DiskFile file = view.open(index);
+      try {
+        return verifyWindow(window, file, offset, bytes);
+      } finally {
+        segment.file().release();
+      }
+    } catch (IOException e) {
+      if (FileFaults.isPassing(e)) {
+        throw e;
+      }
+      return -1;
+    }
+  }
+
+  /**
+   * Begins at an indexed batch or after known damage: a lookup alone would trust damaged offsets.
+   */
+  private long verifyWindow(SegmentVerifier window, DiskFile file, long offset, int bytes)
+      throws IOException {
+    int limit = view.bytesOf(index);
+    int found = SegmentLookup.positionOf(segment, file, offset, limit);
+    int start = 0;
+    long firstOffset = segment.baseOffset();
+    OffsetIndex.Entries entries = segment.offsetEntries();
+    int floor = entries.floor(offset);
+    if (floor >= 0) {
+      start = entries.position(floor);
+    }
+    for (Damage earlier : segment.health().damage()) {
+      if (earlier.offsets().to() <= offset && earlier.endPosition() >= start) {
+        start = earlier.endPosition();
+        firstOffset = earlier.offsets().to();
+      }
+    }
+    long until = (found == SegmentLookup.NOT_FOUND ? limit : found) + (long) bytes;
+    return start < 0 || start > limit ? -1 : window.verifyWindow(file, start, firstOffset, until);
+  }
+}

@@ -1,0 +1,288 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.model.WireException;
+import dev.ritsem.record.LogRecord;
+import dev.ritsem.record.RecordBatch;
+import dev.ritsem.record.RecordsSlice;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A log whose segment files are damaged, cut or lost, and its repair from an intact twin. */
+class LogDamageTest extends LogFixture {
+  private static final int RECORDS = 40;
+
+  private final SimulatedDisk twinDisk = new SimulatedDisk();
+  private final Log twin = Log.open(twinDisk, DIRECTORY, ID, config, clock, OpenState.UNKNOWN);
+  private final List<String> written = new ArrayList<>();
+
+  @BeforeEach
+  void appendInThreeEpochs() {
+    for (int i = 0; i < RECORDS; i++) {
+      written.add("value-" + i);
+      for (Log copy : List.of(log, twin)) {
+        copy.appendAsLeader(TestBatches.of(NOW_MS, written.get(i)), i / 15);
+        copy.advanceHighWatermark(Long.MAX_VALUE);
+      }
+    }
+    log.flush();
+    clock.advanceMs(2_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void everyFlippedBitIsFoundAndRepaired(boolean whileClosed) throws IOException {
+    for (Path segment : segments()) {
+      byte[] intact = disk.content(segment);
+      // Each byte of two batches, which include all header fields; a sample of the others.
+      for (int position = 0;
+          position < intact.length;
+          position += position < 75 || position > intact.length - 80 ? 1 : 31) {
+        byte[] damaged = intact.clone();
+        damaged[position] ^= (byte) (1 << (position % Byte.SIZE));
+        if (whileClosed) {
+          restart(() -> disk.put(segment, damaged));
+        } else {
+          restart(() -> {});
+          disk.put(segment, damaged);
+        }
+
+        assertThat(readUntilError()).as("%s at %d", segment, position).isLessThan(RECORDS);
+        assertThat(damagedOffsets())
+            .as("%s at %d", segment, position)
+            .isBetween(log.integrity().isShort() ? 0L : 1L, 2L);
+        repair();
+
+        assertThat(disk.content(segment)).as("%s at %d", segment, position).isEqualTo(intact);
+        assertThat(readUntilError()).isEqualTo(RECORDS);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aMissingSegmentIsAGapThatNoReaderPasses(int index) throws IOException {
+    Path segment = segments().get(index);
+    long baseOffset = log.published().segments().get(index).baseOffset();
+    long endOffset = log.published().endOffsetOf(index);
+
+    restart(() -> disk.lose(segment));
+
+    assertThat(log.view().logStartOffset()).isZero();
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(baseOffset, endOffset));
+    assertThat(readUntilError()).isEqualTo(baseOffset);
+    assertThat(values(endOffset)).isEqualTo(written.subList((int) endOffset, RECORDS));
+
+    restart(() -> {});
+    assertThat(log.integrity().damage()).as("it is not forgotten").hasSize(1);
+    repair();
+    assertThat(disk.content(segment)).isEqualTo(twinDisk.content(segment));
+  }
+
+  @Test
+  void aSegmentThatDisappearsWhileTheLogIsOpenIsNotOutOfRange() {
+    disk.lose(segments().get(1));
+
+    assertThat(readUntilError()).isEqualTo(log.published().endOffsetOf(0));
+    repair();
+    assertThat(readUntilError()).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void aSegmentThatIsCutBetweenTwoBatchesLacksTheRest() throws IOException {
+    Path segment = segments().get(1);
+    byte[] intact = disk.content(segment);
+    int firstBatch = RecordBatch.at(ByteBuffer.wrap(intact), 0).sizeInBytes();
+
+    restart(() -> disk.put(segment, Arrays.copyOf(intact, firstBatch)));
+
+    assertThat(readUntilError()).isEqualTo(log.published().endOffsetOf(0) + 1);
+    repair();
+    assertThat(disk.content(segment)).isEqualTo(intact);
+  }
+
+  @Test
+  void aLogWithoutItsLastSegmentIsShortUntilItHasTheRecordsBack() {
+    Path last = segments().get(segments().size() - 1);
+
+    restart(() -> disk.lose(last));
+    restart(() -> {});
+
+    assertThat(log.integrity().requiredEnd()).isEqualTo(RECORDS);
+    repair();
+    assertThat(log.integrity().isSuspect()).isFalse();
+  }
+
+  @Test
+  void aCrashDoesNotCutFlushedRecordsOffAfterDamage() throws IOException {
+    LogManifest manifest = log.integrity().manifest();
+    disk.killProcess();
+    disk.corrupt(segments().get(0), RecordBatch.MAGIC_AT);
+
+    log = open(OpenState.UNKNOWN.with(manifest, 2));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 1));
+  }
+
+  @Test
+  void theScrubberFindsDamageThatNoReaderHasMet() throws IOException {
+    disk.corrupt(segments().get(1), RecordBatch.HEADER_BYTES + 3);
+
+    run(log.integrity().verification(/* suspectOnly= */ false));
+
+    long offset = log.published().endOffsetOf(0);
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(offset, offset + 1));
+  }
+
+  @Test
+  void batchesOfAnotherHistoryAreNoRepair() throws IOException {
+    disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);
+    readUntilError();
+    twin.truncateTo(0);
+    twin.appendAsLeader(TestBatches.of(NOW_MS, "value-X"), 7);
+
+    assertThat(log.integrity().patches().get(0).add(fromTwin(0))).isFalse();
+  }
+
+  @Test
+  void recordsThatAreGivenUpLeaveAGap() throws IOException {
+    disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);
+    readUntilError();
+    SegmentPatch patch = log.integrity().patches().get(0);
+
+    patch.skipRest();
+    reopenAfter(() -> new LogRepair.Patch(List.of(patch)).run(log));
+
+    assertThat(log.integrity().isSuspect()).isFalse();
+    assertThat(records(log.view().read(0, 200, true, RECORDS).records()).get(0).offset()).isOne();
+  }
+
+  @Test
+  void retentionRemovesNoFileThatTheJournaledManifestRequires() {
+    log.integrity().journaled(log.integrity().manifest());
+    log.deleteRecordsBefore(20);
+
+    assertThat(log.applyRetention()).isZero();
+    assertThat(log.integrity().durableLogStartOffset()).isZero();
+    log.integrity().journaled(log.integrity().manifest());
+    assertThat(log.applyRetention()).isOne();
+  }
+
+  @Test
+  void committedRecordsThatATruncationRemovesAreSetAside() throws IOException {
+    long bytes = log.view().sizeInBytes();
+
+    log.setAsideFrom(5);
+
+    Path aside = Objects.requireNonNull(log.integrity().takeAsideDirectory());
+    assertThat(
+            disk.list(aside).stream()
+                .filter(file -> file.name().endsWith(".log"))
+                .mapToLong(Disk.Entry::sizeInBytes)
+                .sum())
+        .isEqualTo(bytes - log.view().sizeInBytes());
+    assertThat(values(0)).isEqualTo(written.subList(0, 5));
+  }
+
+  private List<Path> segments() {
+    return disk.files().stream().filter(file -> file.toString().endsWith(".log")).toList();
+  }
+
+  private long damagedOffsets() {
+    return log.integrity().damage().stream().mapToLong(OffsetRange::size).sum();
+  }
+
+  private void restart(Runnable meanwhile) {
+    reopenAfter(
+        () -> {
+          log.close();
+          meanwhile.run();
+        });
+  }
+
+  private void reopenAfter(Runnable closing) {
+    closing.run();
+    log =
+        open(
+            new OpenState(true, log.recoveryPoint(), 0, log.highWatermark())
+                .with(log.integrity().manifest(), 2));
+  }
+
+  /** Reads as a consumer does, and checks each record. Returns the offset at which it must wait. */
+  private long readUntilError() {
+    long offset = 0;
+    while (offset < log.view().logEndOffset()) {
+      if (log.view().mayBlock(offset)) {
+        log.view().readAhead(offset, 300);
+      }
+      try {
+        List<LogRecord> records =
+            records(log.view().read(offset, 300, true, Long.MAX_VALUE).records());
+        assertThat(records).as("at offset %d", offset).isNotEmpty();
+        for (LogRecord record : records) {
+          assertThat(record.offset()).isEqualTo(offset);
+          assertThat(
+                  StandardCharsets.UTF_8.decode(Objects.requireNonNull(record.value())).toString())
+              .isEqualTo(written.get((int) offset++));
+        }
+      } catch (WireException damaged) {
+        assertThat(damaged.error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+        break;
+      }
+    }
+    return offset;
+  }
+
+  /** Patches the damage, and replicates what is missing at the end. */
+  private void repair() {
+    List<SegmentPatch> patches = log.integrity().patches();
+    for (SegmentPatch patch : patches) {
+      while (!patch.isComplete()) {
+        assertThat(patch.add(fromTwin(patch.nextOffset()))).isTrue();
+      }
+      assertThat(patch.fits()).isTrue();
+    }
+    reopenAfter(() -> new LogRepair.Patch(patches).run(log));
+    while (log.view().logEndOffset() < RECORDS) {
+      log.appendAsFollower(fromTwin(log.view().logEndOffset()));
+    }
+    log.advanceHighWatermark(RECORDS);
+    run(log.integrity().verification(/* suspectOnly= */ true));
+    assertThat(log.integrity().isSuspect()).isFalse();
+    clock.advanceMs(2_000);
+  }
+
+  private ByteBuffer fromTwin(long offset) {
+    RecordsSlice records = twin.view().read(offset, 1, true, Long.MAX_VALUE).records();
+    try {
+      return records.toByteBuffer();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      records.release();
+    }
+  }
+
+  private static void run(LogWork work) {
+    LogWork.Step step = work.step();
+    while (step instanceof LogWork.More) {
+      step = work.step();
+    }
+  }
+}

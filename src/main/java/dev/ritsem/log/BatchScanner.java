@@ -114,6 +114,14 @@ final class BatchScanner {
   /** Reads the whole batch and compares its checksum. */
   boolean hasValidChecksum() throws IOException {
     long stored = batch.storedCrc();
+    if (nextPosition - bufferedFrom > buffer.limit()) {
+      // The rest of the batch replaces its header in the buffer.
+      batch =
+          RecordBatch.at(
+              ByteBuffer.allocate(RecordBatch.HEADER_BYTES)
+                  .put(0, batch.buffer(), batch.position(), RecordBatch.HEADER_BYTES),
+              0);
+    }
     CRC32C checksum = new CRC32C();
     int at = position + RecordBatch.ATTRIBUTES_AT;
     while (at < nextPosition) {
@@ -123,7 +131,6 @@ final class BatchScanner {
       checksum.update(buffer.slice(from, piece));
       at += piece;
     }
-    restoreHeader();
     return checksum.getValue() == stored;
   }
 
@@ -142,11 +149,6 @@ final class BatchScanner {
     ByteBuffer whole = ByteBuffer.allocate(nextPosition - position);
     file.read(whole, position);
     return RecordBatch.at(whole.flip(), 0);
-  }
-
-  private void restoreHeader() throws IOException {
-    int from = buffer(position, RecordBatch.HEADER_BYTES);
-    batch = RecordBatch.at(buffer, from);
   }
 
   /**

@@ -6,9 +6,12 @@ import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.metadata.topic.LogReport;
+import dev.ritsem.metadata.topic.PartitionRecovery;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.replication.peer.FollowedPartition;
 import dev.ritsem.replication.role.FollowerReplica;
 import dev.ritsem.replication.role.IsrHandover;
@@ -18,12 +21,16 @@ import dev.ritsem.replication.role.ReplicaRole;
 import dev.ritsem.replication.role.VerificationGuards;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The present role of a replica. Begins and ends roles, publishes them, and gives them their
  * timers, flushes and messages. Runs on the thread of its {@link PartitionActor}.
  */
 final class CurrentRole implements ReplicaRole.Owner {
+  private static final Logger logger = LoggerFactory.getLogger(CurrentRole.class);
+
   private final PartitionActor actor;
   private final PartitionActor.Parts parts;
   private final PartitionHandle partition;
@@ -74,8 +81,15 @@ final class CurrentRole implements ReplicaRole.Owner {
     return role instanceof LeaderReplica leader ? leader : null;
   }
 
-  /** Begins to lead, or leads on in a newer epoch or with another ISR. */
-  void lead(Log log, LeaderAndIsr committed) {
+  /**
+   * Begins to lead, or leads on in a newer epoch or with another ISR. A short log leads only if the
+   * controller has elected it after its report: the other replicas would give up what it has lost.
+   */
+  void lead(Log log, LeaderAndIsr committed, PartitionRecovery recovery) {
+    if (log.integrity().isShort() && !acceptShortLog(log, ownReport(recovery))) {
+      standDown(committed.leaderEpoch());
+      return;
+    }
     ReplicaStatus before = partition.status();
     assignedPartitionEpoch = committed.partitionEpoch();
     boolean sameEpoch = before.leaderEpoch().equals(committed.leaderEpoch());
@@ -113,6 +127,26 @@ final class CurrentRole implements ReplicaRole.Owner {
     }
     publish(log, leader, committed);
     leader.begin();
+  }
+
+  private @Nullable LogReport ownReport(PartitionRecovery recovery) {
+    LogReport report = recovery.reportOf(parts.node().self());
+    return report != null && report.brokerEpoch() == parts.node().brokerEpoch().getAsLong()
+        ? report
+        : null;
+  }
+
+  private static boolean acceptShortLog(Log log, @Nullable LogReport report) {
+    long end = log.view().logEndOffset();
+    if (report == null || !report.covers(report.brokerEpoch(), end)) {
+      return false;
+    }
+    logger.error(
+        "{}: offsets {} are lost, because no replica that was asked has them. This replica leads, and new records get these offsets",
+        log.id().topicPartition(),
+        new OffsetRange(end, log.integrity().requiredEnd()));
+    log.integrity().acceptEnd();
+    return true;
   }
 
   private void continueAfter(IdleReplica rested, LeaderReplica leader) {
@@ -153,23 +187,23 @@ final class CurrentRole implements ReplicaRole.Owner {
   }
 
   /** Begins to follow a leader, unless the replica does so already in this leader epoch. */
-  void follow(Log log, LeaderEpoch leaderEpoch, BrokerId leader) {
-    if (role instanceof FollowerReplica follower && follower.leaderEpoch().equals(leaderEpoch)) {
-      return;
-    }
+  void follow(Log log, LeaderEpoch leaderEpoch, BrokerId leader, PartitionRecovery recovery) {
+    FollowerReplica follower =
+        role instanceof FollowerReplica same && same.leaderEpoch().equals(leaderEpoch)
+            ? same
+            : beginToFollow(log, leaderEpoch, leader);
+    role = follower;
+    follower.assigned(recovery.uncleanEpoch(), ownReport(recovery));
+  }
+
+  private FollowerReplica beginToFollow(Log log, LeaderEpoch leaderEpoch, BrokerId leader) {
     leave();
     IdleReplica rested = partition.idle();
     predecessor = rested == null ? null : rested.handOver(leaderEpoch);
     LogConfig config = partition.status().config();
     partition.publish(ReplicaStatus.following(leaderEpoch, log, config));
-    role =
-        new FollowerReplica(
-            log,
-            leaderEpoch,
-            config,
-            parts.fetchBytesMax(),
-            this,
-            follower -> fetch(leader, follower));
+    return new FollowerReplica(
+        log, leaderEpoch, config, parts.fetchBytesMax(), this, follower -> fetch(leader, follower));
   }
 
   private FollowedPartition fetch(BrokerId leader, FollowerReplica follower) {

@@ -52,7 +52,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
     }
   }
 
-  private record Reported(long brokerEpoch, int leaderEpoch, long end) {}
+  private record Reported(long brokerEpoch, int leaderEpoch, long end, long logStart) {}
 
   FollowerFetchReplica(PartitionHandle partition) {
     this.partition = partition;
@@ -76,6 +76,9 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
     if (refusal != ErrorCode.NONE || log == null) {
       return refuse(follower, request, status.leaderEpoch(), refusal);
     }
+    if (request.purpose() == FollowerFetchRequest.Purpose.REFETCH) {
+      log.integrity().suspect(request.fetchOffset());
+    }
     LogView view = log.view();
     try {
       if (maxBytes > 0 && beginsAfterCopied(view, request)) {
@@ -87,11 +90,16 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
       if (answer instanceof FollowerFetchResponse.Records found) {
         partition.metrics().count(Event.REPLICATION_BYTES_OUT, found.records().sizeInBytes());
         tellOwner(follower, request);
+      } else if (answer instanceof FollowerFetchResponse.StartMoved) {
+        tellOwner(follower, request);
       }
       return answer;
     } catch (LogIoException | WireException e) {
-      // The segment may have been deleted since the view was taken; the next request sees it.
-      logger.warn("{}: cannot read records for a follower", partition.id().topicPartition(), e);
+      // The segment was deleted since the view was taken, or is damaged, which its repair reports.
+      readAheads.remove(follower.id());
+      if (e instanceof LogIoException) {
+        logger.warn("{}: cannot read records for a follower", partition.id().topicPartition(), e);
+      }
       return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
     }
   }
@@ -150,7 +158,11 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
   /** Returns whether the request says something new. */
   private boolean tellOwner(FollowerId follower, FollowerFetchRequest request) {
     Reported now =
-        new Reported(follower.brokerEpoch(), request.leaderEpoch(), request.fetchOffset());
+        new Reported(
+            follower.brokerEpoch(),
+            request.leaderEpoch(),
+            request.fetchOffset(),
+            request.logStartOffset());
     boolean isNew = !now.equals(reported.put(follower.id(), now));
     if (isNew) {
       tellOwner(follower.id(), now);
@@ -161,7 +173,10 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
   private void tellOwner(BrokerId follower, Reported fetched) {
     partition.tellOwner(
         new PartitionCommand.FollowerFetched(
-            new FollowerId(follower, fetched.brokerEpoch()), fetched.leaderEpoch(), fetched.end()));
+            new FollowerId(follower, fetched.brokerEpoch()),
+            fetched.leaderEpoch(),
+            fetched.end(),
+            fetched.logStart()));
   }
 
   /**
@@ -317,6 +332,11 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
     reported.remove(follower.id());
     readAheads.remove(follower.id());
     partition.tellOwner(new PartitionCommand.FollowerDisconnected(follower));
+  }
+
+  @Override
+  public FollowerFetchTarget forRepair() {
+    return new RepairReads(partition);
   }
 
   /**

@@ -73,7 +73,9 @@ final class IdleFollower implements IdleDuty, FollowerFetchListener {
               log.logEndOffset(),
               log.epochOfLastRecord(),
               log.highWatermark(),
-              FETCH_BYTES));
+              FETCH_BYTES,
+              log.logStartOffset(),
+              FollowerFetchRequest.Purpose.REPLICATE));
     }
   }
 

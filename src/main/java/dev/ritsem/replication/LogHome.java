@@ -2,6 +2,7 @@ package dev.ritsem.replication;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogCompaction;
+import dev.ritsem.log.LogRepair;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -10,8 +11,8 @@ public interface LogHome {
   /**
    * Opens the log on another thread; creates it if there is none.
    *
-   * @param decided the journaled state: the lowest log start offset, and a leader epoch of this
-   *     replica that may have to be added to the log's leader epochs
+   * @param decided the journaled state: the manifest, and a leader epoch of this replica that may
+   *     have to be added to the log's leader epochs
    */
   CompletionStage<Log> open(PartitionHandle partition, ReplicaState decided);
 
@@ -32,6 +33,9 @@ public interface LogHome {
 
   /** Runs the flushes for which appends wait. */
   FlushRounds flushes();
+
+  /** Closes and repairs a log, which is {@linkplain #open opened} next. Blocks, or ends later. */
+  CompletionStage<Void> repair(Log log, LogRepair repair);
 
   /** Deletes a log. Blocks. */
   void delete(Log log);

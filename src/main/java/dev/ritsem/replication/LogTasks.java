@@ -2,8 +2,10 @@ package dev.ritsem.replication;
 
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ritsem.log.Log;
+import dev.ritsem.log.LogRepair;
 import dev.ritsem.model.Clock;
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +25,8 @@ final class LogTasks {
     FLUSH,
     /** Rebuilds damaged indexes, which reads a segment. */
     INDEX_REBUILD,
+    /** Closes the log and repairs its files. */
+    REPAIR,
     CLOSE,
     DELETE
   }
@@ -37,6 +41,8 @@ final class LogTasks {
 
   /** What the next truncation removes. */
   private Runnable truncation = () -> {};
+
+  private @Nullable LogRepair repair;
 
   LogTasks(
       PartitionHandle partition,
@@ -64,6 +70,13 @@ final class LogTasks {
   void truncateSoon(Runnable next, Log log) {
     truncation = next;
     doSoon(Task.TRUNCATION, log);
+  }
+
+  /** Repairs the log after the current task, in place of those that have not begun. */
+  void repairSoon(LogRepair next, Log log) {
+    repair = next;
+    forgetAll();
+    doSoon(Task.REPAIR, log);
   }
 
   /** Starts a flush, unless a task is running; the owner then calls this again. */
@@ -116,6 +129,9 @@ final class LogTasks {
         metrics.flushed(clock.nanoTime() - begunNanos);
       }
       case INDEX_REBUILD -> log.rebuildDamagedIndexes();
+      case REPAIR -> {
+        return home.repair(log, Objects.requireNonNull(repair));
+      }
       case CLOSE -> log.close();
       case DELETE -> home.delete(log);
     }

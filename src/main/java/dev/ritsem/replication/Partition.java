@@ -110,7 +110,8 @@ public interface Partition {
   Waiter awaitProgress(long seenEndOffset, boolean readCommitted, Runnable listener);
 
   /**
-   * Moves the log start offset up, so that older records can no longer be read.
+   * Moves the log start offset up, so that older records can no longer be read. Completes when all
+   * in-sync replicas have journaled it, so callers need a timeout.
    *
    * @param beforeOffset the first offset to keep; -1 for the high watermark
    * @return never fails exceptionally: errors are part of the result

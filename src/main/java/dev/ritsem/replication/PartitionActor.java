@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.StashBuffer;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.log.Log;
+import dev.ritsem.log.LogRepair;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
@@ -63,6 +64,10 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
   private final StashBuffer<PartitionCommand> stash;
   private final LogTasks tasks;
   private final CurrentRole role;
+  private final ManifestReports manifests;
+
+  /** The last role from the parent; null before the first. */
+  private PartitionCommand.@Nullable RoleCommand assigned;
 
   /** Null until the log is open, and again after a fault: then it is not touched any more. */
   private @Nullable Log log;
@@ -83,6 +88,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     this.parts = parts;
     this.partition = parts.partition();
     this.tasks = new LogTasks(partition, parts.node().clock(), parts.blockingIo(), context);
+    this.manifests = new ManifestReports(parts.parent());
     this.role = new CurrentRole(this, parts, context.getSelf(), timers, tasks);
   }
 
@@ -101,7 +107,8 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
                                     context,
                                     stash,
                                     parts,
-                                    new PartitionActor(context, stash, timers, parts))))));
+                                    new PartitionActor(context, stash, timers, parts),
+                                    null)))));
   }
 
   @Override
@@ -119,9 +126,10 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
         .onMessage(PartitionCommand.ListProducers.class, this::onListProducers)
         .onMessage(
             PartitionCommand.TruncationJournaled.class, message -> this) // The log has failed.
-        .onMessage(PartitionCommand.Lead.class, this::onLead)
-        .onMessage(PartitionCommand.Follow.class, this::onFollow)
-        .onMessage(PartitionCommand.StandDown.class, this::onStandDown)
+        .onMessage(PartitionCommand.Journaled.class, this::onJournaled)
+        .onMessage(PartitionCommand.IntegrityChanged.class, message -> onIntegrityChanged())
+        .onMessage(PartitionCommand.Repair.class, this::onRepair)
+        .onMessage(PartitionCommand.RoleCommand.class, this::onRole)
         .onMessage(PartitionCommand.Reconfigure.class, message -> reconfigure(message.config()))
         .onMessage(PartitionCommand.BecomeIdle.class, this::onBecomeIdle)
         .onMessage(PartitionCommand.Idle.class, message -> this) // The log has failed.
@@ -145,39 +153,57 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     } else {
       partition.opened(log);
       log.reconfigure(partition.status().config());
+      ActorRef<PartitionCommand> self = getContext().getSelf();
+      log.integrity().onChange(() -> self.tell(PartitionCommand.IntegrityChanged.MESSAGE));
+      manifests.opened(log, /* wasSuspect= */ assigned != null);
     }
+  }
+
+  ManifestReports manifests() {
+    return manifests;
+  }
+
+  LogTasks tasks() {
+    return tasks;
   }
 
   // Roles.
 
-  private Behavior<PartitionCommand> onLead(PartitionCommand.Lead lead) {
+  private Behavior<PartitionCommand> onRole(PartitionCommand.RoleCommand next) {
+    assigned = next;
+    takeRole();
+    parts.parent().tell(new PartitionReplica.RoleSettled());
+    return settled();
+  }
+
+  /** The log is open again after a repair, and no other role has come meanwhile. */
+  Behavior<PartitionCommand> resumeRole() {
+    if (assigned == null) {
+      return this;
+    }
+    takeRole();
+    return settled();
+  }
+
+  private void takeRole() {
     Log open = log;
-    if (open != null) {
+    if (open == null) {
+      return;
+    }
+    if (assigned instanceof PartitionCommand.Lead lead) {
       try {
-        role.lead(open, lead.committed());
+        role.lead(open, lead.committed(), lead.recovery());
       } catch (RuntimeException | Error fault) {
         fail("the leader's role cannot be taken", fault);
       }
-    }
-    return settled();
-  }
-
-  private Behavior<PartitionCommand> onFollow(PartitionCommand.Follow follow) {
-    if (log != null) {
-      role.follow(log, follow.leaderEpoch(), follow.leader());
-    }
-    return settled();
-  }
-
-  private Behavior<PartitionCommand> onStandDown(PartitionCommand.StandDown standDown) {
-    if (log != null) {
+    } else if (assigned instanceof PartitionCommand.Follow follow) {
+      role.follow(open, follow.leaderEpoch(), follow.leader(), follow.recovery());
+    } else if (assigned instanceof PartitionCommand.StandDown standDown) {
       role.standDown(standDown.leaderEpoch());
     }
-    return settled();
   }
 
   private Behavior<PartitionCommand> settled() {
-    parts.parent().tell(new PartitionReplica.RoleSettled());
     starting = false;
     // Processes the requests that waited for the role.
     return stash.isEmpty() || partition.isAboutToLead() ? this : stash.unstashAll(this);
@@ -227,8 +253,15 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
   private void deleteRecords(LeaderReplica leader, PartitionCommand.DeleteRecords request) {
     try {
       long logStartOffset = leader.deleteRecordsBefore(request.beforeOffset());
-      // The parent answers when the new start is journaled.
-      parts.parent().tell(new PartitionReplica.LogStartMoved(logStartOffset, request.reply()));
+      leader.awaitDeletion(
+          logStartOffset,
+          error ->
+              request
+                  .reply()
+                  .complete(
+                      error == ErrorCode.NONE
+                          ? DeleteRecordsResult.deleted(logStartOffset)
+                          : DeleteRecordsResult.failed(error, null)));
       maintain(Maintenance.RETENTION);
     } catch (WireException refused) {
       request.reply().complete(DeleteRecordsResult.failed(refused.error(), refused.getMessage()));
@@ -256,6 +289,17 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
   }
 
   private Behavior<PartitionCommand> onFollowerCommand(PartitionCommand.FollowerCommand command) {
+    applyToFollower(command);
+    Runnable truncation = role.takeTruncation();
+    if (truncation == null && log != null) {
+      manifests.sendIfSealedOrTrimmed(log);
+    }
+    return truncation == null || log == null
+        ? this
+        : new PartitionTruncating(getContext(), parts, tasks, this, log).begin(truncation);
+  }
+
+  void applyToFollower(PartitionCommand.FollowerCommand command) {
     try {
       if (command.role() == role.role()) {
         command.apply();
@@ -264,10 +308,6 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     } finally {
       command.release();
     }
-    Runnable truncation = role.takeTruncation();
-    return truncation == null || log == null
-        ? this
-        : new PartitionTruncating(getContext(), parts, tasks, this, log).begin(truncation);
   }
 
   /** The log is as the follower wanted it, and other work may change it again. */
@@ -299,6 +339,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
         case RETENTION -> {
           // Only renames expired files, which is fast; another task deletes them.
           open.applyRetention();
+          manifests.sendIfChanged(open);
           open.closeIdleFiles();
           partition.waiters().fireNews();
           if (open.hasDamagedIndexes()) {
@@ -328,6 +369,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     try {
       if (log != null) {
         request.applyTo(log);
+        manifests.sendIfChanged(log);
       }
     } catch (RuntimeException | Error fault) {
       fail(request.what() + " failed", fault);
@@ -347,9 +389,58 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
       maintain(Maintenance.RETENTION);
     }
     if (log != null) {
+      manifests.sendIfSealedOrTrimmed(log);
       tasks.doNext(log);
     }
     return this;
+  }
+
+  // The manifest, and repairs.
+
+  private Behavior<PartitionCommand> onJournaled(PartitionCommand.Journaled journaled) {
+    Log open = log;
+    if (open == null) {
+      return this;
+    }
+    boolean releases =
+        journaled.manifest().localStartOffset() > open.integrity().journaled().localStartOffset();
+    open.integrity().journaled(journaled.manifest());
+    try {
+      role.flushed();
+      if (releases) {
+        open.applyRetention();
+        manifests.sendIfChanged(open);
+        partition.waiters().fireNews();
+      }
+    } catch (RuntimeException | Error fault) {
+      fail("removing old segments failed", fault);
+    }
+    return this;
+  }
+
+  private Behavior<PartitionCommand> onIntegrityChanged() {
+    if (log != null) {
+      manifests.send(log, PartitionReplica.AfterJournal.NOTHING);
+    }
+    return this;
+  }
+
+  private Behavior<PartitionCommand> onRepair(PartitionCommand.Repair request) {
+    Log damaged = log;
+    boolean isPossible =
+        damaged != null
+            && request.repair().isCurrent(damaged)
+            && (request.repair() instanceof LogRepair.Patch
+                || role.role() instanceof FollowerReplica);
+    request.started().complete(isPossible);
+    if (damaged == null || !isPossible) {
+      return this;
+    }
+    role.standDown(partition.status().leaderEpoch());
+    log = null;
+    starting = true;
+    tasks.repairSoon(request.repair(), damaged);
+    return new PartitionOpening(getContext(), stash, parts, this, damaged);
   }
 
   // The end.
@@ -398,7 +489,8 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
   private Behavior<PartitionCommand> end(
       Task last, @Nullable Log closing, ErrorCode reason, @Nullable ActorRef<Closed> replyTo) {
     goOffline(reason, "The partition was closed");
-    return new PartitionClosing(getContext(), parts, tasks, closing, replyTo).begin(last);
+    return new PartitionClosing(getContext(), parts, tasks, manifests, closing, replyTo)
+        .begin(last);
   }
 
   /** Ends all service after a fault; the log is not touched again. */

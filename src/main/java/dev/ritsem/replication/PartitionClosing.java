@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class PartitionClosing extends AbstractBehavior<PartitionCommand> {
   private final PartitionActor.Parts parts;
   private final LogTasks tasks;
+  private final ManifestReports manifests;
 
   /** Null if it has failed: then there is nothing left to do. */
   private final @Nullable Log log;
@@ -31,11 +32,13 @@ final class PartitionClosing extends AbstractBehavior<PartitionCommand> {
       ActorContext<PartitionCommand> context,
       PartitionActor.Parts parts,
       LogTasks tasks,
+      ManifestReports manifests,
       @Nullable Log log,
       @Nullable ActorRef<PartitionActor.Closed> replyTo) {
     super(context);
     this.parts = parts;
     this.tasks = tasks;
+    this.manifests = manifests;
     this.log = log;
     this.replyTo = replyTo;
   }
@@ -63,9 +66,9 @@ final class PartitionClosing extends AbstractBehavior<PartitionCommand> {
       failed = true;
       parts.parent().tell(new PartitionReplica.LogFailed(done.task() + " failed", done.fault()));
     }
-    if (log != null && done.task() == Task.TRUNCATION) {
-      // The log may be opened again before the node restarts.
-      parts.parent().tell(new PartitionReplica.LogTruncated(log.view().logEndOffset()));
+    if (log != null && !failed && (done.task() == Task.TRUNCATION || done.task() == Task.CLOSE)) {
+      // The parent stops after it has journaled this.
+      manifests.sendIfChanged(log);
     }
     if (log == null || done.task() == Task.CLOSE || done.task() == Task.DELETE) {
       return stop(log != null && !failed);

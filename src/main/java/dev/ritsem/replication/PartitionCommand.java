@@ -3,10 +3,13 @@ package dev.ritsem.replication;
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
 import dev.ritsem.log.Log;
+import dev.ritsem.log.LogManifest;
+import dev.ritsem.log.LogRepair;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
 import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.metadata.topic.PartitionRecovery;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
@@ -31,15 +34,16 @@ import org.jspecify.annotations.Nullable;
 public sealed interface PartitionCommand {
   // From the parent, PartitionReplica.
 
-  /** Once: the log is being opened. Requests wait for it. */
+  /** At the start and after a repair: the log is being opened. Requests wait for it. */
   record Open(CompletionStage<Log> opening) implements PartitionCommand {}
 
   /** Answered with {@link PartitionReplica.RoleSettled}. */
   sealed interface RoleCommand extends PartitionCommand {}
 
-  record Lead(LeaderAndIsr committed) implements RoleCommand {}
+  record Lead(LeaderAndIsr committed, PartitionRecovery recovery) implements RoleCommand {}
 
-  record Follow(LeaderEpoch leaderEpoch, BrokerId leader) implements RoleCommand {}
+  record Follow(LeaderEpoch leaderEpoch, BrokerId leader, PartitionRecovery recovery)
+      implements RoleCommand {}
 
   /** The partition has no leader, or this replica no role. */
   record StandDown(LeaderEpoch leaderEpoch) implements RoleCommand {}
@@ -54,7 +58,10 @@ public sealed interface PartitionCommand {
     }
   }
 
-  /** The answer to {@link PartitionReplica.LogTruncated}. */
+  /** The answer to {@link PartitionReplica.LogChanged}. */
+  record Journaled(LogManifest manifest) implements PartitionCommand, DeadLetterSuppression {}
+
+  /** The manifest of a truncated log is journaled. */
   enum TruncationJournaled implements PartitionCommand {
     MESSAGE
   }
@@ -114,6 +121,14 @@ public sealed interface PartitionCommand {
     }
   }
 
+  /**
+   * Closes the log, changes its files and opens it again; the replica then continues in its role.
+   *
+   * @param started completed with false if the log is not the one that the repair was prepared for
+   */
+  record Repair(LogRepair repair, CompletableFuture<Boolean> started)
+      implements PartitionCommand, DeadLetterSuppression {}
+
   // To the leader's role; without effect on a replica that does not lead.
 
   sealed interface LeaderCommand extends PartitionCommand {
@@ -121,10 +136,13 @@ public sealed interface PartitionCommand {
   }
 
   /** A follower has everything before the offset. */
-  record FollowerFetched(FollowerId follower, int leaderEpoch, long fetchOffset)
+  record FollowerFetched(
+      FollowerId follower, int leaderEpoch, long fetchOffset, long logStartOffset)
       implements LeaderCommand {
     @Override
     public void applyTo(LeaderReplica leader) {
+      leader.followerStartsAt(
+          follower.id(), follower.brokerEpoch(), new LeaderEpoch(leaderEpoch), logStartOffset);
       leader.followerFetched(
           follower.id(), follower.brokerEpoch(), new LeaderEpoch(leaderEpoch), fetchOffset);
     }
@@ -246,6 +264,11 @@ public sealed interface PartitionCommand {
 
   /** The last message that the owner of an idle replica's log receives. */
   enum Idle implements PartitionCommand {
+    MESSAGE
+  }
+
+  /** From the log, on any thread. */
+  enum IntegrityChanged implements PartitionCommand, DeadLetterSuppression {
     MESSAGE
   }
 

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.Log;
+import dev.ritsem.log.LogRepair;
 import dev.ritsem.log.LogTiering;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteLog;
@@ -55,7 +56,7 @@ public final class PartitionHandle implements Partition {
   /** See {@link #lag}. */
   private volatile long lag;
 
-  /** Set by the cleaner, until the node restarts. */
+  /** Set by the cleaner, until the log is opened again. */
   private volatile boolean uncleanable;
 
   /** The newest leader epoch in which this replica leads, according to the metadata image. */
@@ -348,6 +349,15 @@ public final class PartitionHandle implements Partition {
     return reply;
   }
 
+  /**
+   * Has the log's owner repair the log and open it again; the result is whether it has begun to.
+   */
+  public CompletionStage<Boolean> repair(LogRepair repair) {
+    CompletableFuture<Boolean> started = new CompletableFuture<>();
+    askOwner(new PartitionCommand.Repair(repair, started));
+    return started;
+  }
+
   /** Sends a request that is answered in any case. */
   private void askOwner(PartitionCommand message) {
     if (!reachesOwner(message)) {
@@ -452,6 +462,7 @@ public final class PartitionHandle implements Partition {
   void opened(Log opened) {
     log = opened;
     opened.serveRemote(remote);
+    uncleanable = false;
   }
 
   @Override

@@ -6,18 +6,25 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.StashBuffer;
+import dev.ritsem.log.Log;
 import dev.ritsem.replication.PartitionCommand.EndCommand;
 import dev.ritsem.replication.PartitionCommand.RoleCommand;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The first state of a {@link PartitionActor}: the log is being opened, which takes long after a
- * crash. Requests wait for the role; of the parent's commands the last role and the last end count.
+ * crash. It returns here for a repair. Requests wait for the role; of the parent's commands the
+ * last role and the last end count.
  */
 final class PartitionOpening extends AbstractBehavior<PartitionCommand> {
   private final PartitionActor.Parts parts;
   private final StashBuffer<PartitionCommand> stash;
   private final PartitionActor next;
+
+  /** The log that is being closed and repaired; null at the start. */
+  private final @Nullable Log damaged;
+
   private @Nullable RoleCommand role;
   private @Nullable EndCommand end;
 
@@ -25,11 +32,13 @@ final class PartitionOpening extends AbstractBehavior<PartitionCommand> {
       ActorContext<PartitionCommand> context,
       StashBuffer<PartitionCommand> stash,
       PartitionActor.Parts parts,
-      PartitionActor next) {
+      PartitionActor next,
+      @Nullable Log damaged) {
     super(context);
     this.stash = stash;
     this.parts = parts;
     this.next = next;
+    this.damaged = damaged;
   }
 
   @Override
@@ -37,6 +46,7 @@ final class PartitionOpening extends AbstractBehavior<PartitionCommand> {
     return newReceiveBuilder()
         .onMessage(PartitionCommand.Open.class, this::onOpen)
         .onMessage(PartitionCommand.Opened.class, this::onOpened)
+        .onMessage(PartitionCommand.TaskDone.class, this::onTaskDone)
         .onMessage(RoleCommand.class, this::onRole)
         .onMessage(EndCommand.class, this::onEnd)
         .onMessage(PartitionCommand.Reconfigure.class, this::onReconfigure)
@@ -47,6 +57,19 @@ final class PartitionOpening extends AbstractBehavior<PartitionCommand> {
 
   private Behavior<PartitionCommand> onOpen(PartitionCommand.Open open) {
     getContext().pipeToSelf(open.opening(), PartitionCommand.Opened::new);
+    return this;
+  }
+
+  private Behavior<PartitionCommand> onTaskDone(PartitionCommand.TaskDone done) throws Exception {
+    Log log = Objects.requireNonNull(damaged);
+    next.tasks().ended();
+    if (done.fault() != null) {
+      return onOpened(new PartitionCommand.Opened(null, done.fault()));
+    }
+    if (done.task() == LogTasks.Task.REPAIR) {
+      next.manifests().send(log, PartitionReplica.AfterJournal.REOPEN);
+    }
+    next.tasks().doNext(log);
     return this;
   }
 
@@ -91,6 +114,9 @@ final class PartitionOpening extends AbstractBehavior<PartitionCommand> {
   private Behavior<PartitionCommand> onOpened(PartitionCommand.Opened opened) throws Exception {
     next.opened(opened);
     Behavior<PartitionCommand> after = end == null ? next : next.receive(getContext(), end);
-    return role == null || after != next ? after : next.receive(getContext(), role);
+    if (after != next) {
+      return after;
+    }
+    return role == null ? next.resumeRole() : next.receive(getContext(), role);
   }
 }

@@ -17,7 +17,9 @@ import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
+import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.metadata.topic.PartitionRecovery;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
@@ -30,7 +32,6 @@ import dev.ritsem.replication.journal.LocalSnapshots;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.LeaderReplica;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -38,8 +39,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The persistent actor of one replica. Journals its roles and supervises {@link PartitionActor},
- * the owner of its log. They are two actors so that a write to the journal delays no append.
+ * The persistent actor of one replica. Journals its roles and the {@linkplain LogManifest manifest}
+ * of its log, and supervises {@link PartitionActor}, the owner of its log. They are two actors so
+ * that a write to the journal delays no append.
  *
  * <p>On start it replays the journal, opens the log with that state, and then takes the role of the
  * metadata image. It does not continue in the journaled role, because the controller may have
@@ -93,12 +95,20 @@ public final class PartitionReplica
   /** From the log's owner: it is offline until the node starts again. */
   record LogFailed(String what, @Nullable Throwable fault) implements Command {}
 
-  /** From the log's owner: the start has been moved; answer when that is journaled. */
-  record LogStartMoved(long logStartOffset, CompletableFuture<DeleteRecordsResult> reply)
-      implements Command {}
+  /**
+   * From the log's owner: journal this manifest.
+   *
+   * @param suspect whether the log is suspect
+   * @param then what the owner waits for
+   */
+  record LogChanged(LogManifest manifest, boolean suspect, AfterJournal then) implements Command {}
 
-  /** From the log's owner: the log was truncated; answer when that is journaled. */
-  record LogTruncated(long endOffset) implements Command {}
+  /** What follows when a manifest is journaled, beside {@link PartitionCommand.Journaled}. */
+  enum AfterJournal {
+    NOTHING,
+    CONFIRM_TRUNCATION,
+    REOPEN
+  }
 
   private record OwnerStopped() implements Command {}
 
@@ -134,6 +144,10 @@ public final class PartitionReplica
   private LogConfig config;
 
   private boolean ownerFailed;
+  private boolean suspect;
+
+  /** A later replica of the partition on this broker has the same journal, and must begin empty. */
+  private boolean deleted;
 
   private PartitionReplica(ActorContext<Command> context, Parts parts) {
     super(persistenceId(parts));
@@ -229,8 +243,7 @@ public final class PartitionReplica
         .onCommand(Leave.class, command -> onLeave())
         .onCommand(Assign.class, this::onAssign)
         .onCommand(StayOut.class, (state, command) -> onStayOut(state))
-        .onCommand(LogStartMoved.class, this::onLogStartMoved)
-        .onCommand(LogTruncated.class, this::onLogTruncated)
+        .onCommand(LogChanged.class, this::onLogChanged)
         .onCommand(RoleSettled.class, command -> onRoleSettled())
         .onCommand(LogFailed.class, this::onLogFailed)
         .onCommand(BecomeIdle.class, command -> onBecomeIdle())
@@ -294,29 +307,36 @@ public final class PartitionReplica
     }
     owner.tell(
         state.role() instanceof Follower follower
-            ? new PartitionCommand.Follow(follower.leaderEpoch(), follower.leader())
+            ? new PartitionCommand.Follow(
+                follower.leaderEpoch(),
+                follower.leader(),
+                core.isOfRole(state, assignment) ? assignment.recovery() : PartitionRecovery.NONE)
             // An image from before the node's start may be older than the journal: then no role.
             : state.role() instanceof Leader && core.isOfRole(state, assignment)
-                ? new PartitionCommand.Lead(assignment.leaderAndIsr())
+                ? new PartitionCommand.Lead(assignment.leaderAndIsr(), assignment.recovery())
                 : new PartitionCommand.StandDown(state.leaderEpoch()));
   }
 
-  private Effect<ReplicaEvent, ReplicaState> onLogStartMoved(
-      ReplicaState state, LogStartMoved moved) {
-    DeleteRecordsResult result = DeleteRecordsResult.deleted(moved.logStartOffset());
-    return core.logStartMoved(state, moved.logStartOffset())
-        .<Effect<ReplicaEvent, ReplicaState>>map(
-            event -> Effect().persist(event).thenRun(next -> moved.reply().complete(result)))
-        .orElseGet(() -> Effect().none().thenRun(next -> moved.reply().complete(result)));
+  private Effect<ReplicaEvent, ReplicaState> onLogChanged(ReplicaState state, LogChanged changed) {
+    if (suspect || changed.suspect()) {
+      parts.node().listener().integrityChanged(partition);
+    }
+    suspect = changed.suspect();
+    Optional<ReplicaEvent> event =
+        deleted ? Optional.empty() : core.logChanged(state, changed.manifest());
+    return event
+        .map(Effect()::persist)
+        .orElseGet(Effect()::none)
+        .thenRun(next -> journaled(next, changed));
   }
 
-  private Effect<ReplicaEvent, ReplicaState> onLogTruncated(
-      ReplicaState state, LogTruncated truncated) {
-    PartitionCommand answer = PartitionCommand.TruncationJournaled.MESSAGE;
-    return core.truncated(state, truncated.endOffset())
-        .<Effect<ReplicaEvent, ReplicaState>>map(
-            event -> Effect().persist(event).thenRun(next -> owner.tell(answer)))
-        .orElseGet(() -> Effect().none().thenRun(next -> owner.tell(answer)));
+  private void journaled(ReplicaState state, LogChanged changed) {
+    owner.tell(new PartitionCommand.Journaled(changed.manifest()));
+    switch (changed.then()) {
+      case CONFIRM_TRUNCATION -> owner.tell(PartitionCommand.TruncationJournaled.MESSAGE);
+      case REOPEN -> onRecoveryCompleted(state);
+      case NOTHING -> {}
+    }
   }
 
   private Effect<ReplicaEvent, ReplicaState> onRoleSettled() {
@@ -349,6 +369,7 @@ public final class PartitionReplica
   }
 
   private Effect<ReplicaEvent, ReplicaState> onDelete(Delete delete) {
+    deleted = true;
     if (ownerFailed) {
       // The files are cleared away when the node starts again.
       return Effect().persist(new ReplicaEvent.Deleted()).thenStop();

@@ -23,6 +23,7 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
   private final PartitionActor actor;
   private final Log log;
   private @Nullable RoleCommand nextRole;
+  private boolean integrityChanged;
 
   PartitionTruncating(
       ActorContext<PartitionCommand> context,
@@ -51,6 +52,9 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
         .onMessage(EndCommand.class, this::onEnd)
         .onMessage(
             PartitionCommand.Maintain.class, message -> this) // The next time is soon enough.
+        .onMessage(PartitionCommand.IntegrityChanged.class, this::onIntegrityChanged)
+        .onMessage(PartitionCommand.Journaled.class, this::onManifestJournaled)
+        .onMessage(PartitionCommand.Repair.class, this::refuse)
         .onMessage(PartitionCommand.InTurn.class, this::refuse)
         .onMessage(PartitionCommand.ListProducers.class, this::refuse)
         .onMessage(PartitionCommand.BecomeIdle.class, this::refuse)
@@ -65,15 +69,31 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
     }
     if (done.task() != Task.TRUNCATION) {
       // A flush, which the truncation had to wait for.
-      return onOther(done);
+      tasks.ended();
+      tasks.doNext(log);
+      return this;
     }
     tasks.ended();
-    parts.parent().tell(new PartitionReplica.LogTruncated(log.view().logEndOffset()));
+    integrityChanged = false;
+    actor.manifests().send(log, PartitionReplica.AfterJournal.CONFIRM_TRUNCATION);
     tasks.doNext(log);
     return this;
   }
 
+  private Behavior<PartitionCommand> onIntegrityChanged(PartitionCommand.IntegrityChanged message) {
+    integrityChanged = true;
+    return this;
+  }
+
+  private Behavior<PartitionCommand> onManifestJournaled(PartitionCommand.Journaled journaled) {
+    log.integrity().journaled(journaled.manifest());
+    return this;
+  }
+
   private Behavior<PartitionCommand> onJournaled() throws Exception {
+    if (integrityChanged) {
+      actor.manifests().send(log, PartitionReplica.AfterJournal.NOTHING);
+    }
     // The next role may be the same one.
     actor.truncated();
     return nextRole == null ? actor : actor.receive(getContext(), nextRole);
@@ -98,6 +118,10 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
 
   /** The actor does not change the log for it. */
   private Behavior<PartitionCommand> onOther(PartitionCommand message) throws Exception {
+    if (message instanceof PartitionCommand.FollowerCommand command) {
+      actor.applyToFollower(command);
+      return this;
+    }
     Behavior<PartitionCommand> unused = actor.receive(getContext(), message);
     return this;
   }

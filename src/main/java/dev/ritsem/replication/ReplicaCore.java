@@ -1,5 +1,7 @@
 package dev.ritsem.replication;
 
+import dev.ritsem.log.LogManifest;
+import dev.ritsem.log.SealedSegment;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.replication.ReplicaEvent.BecameFollower;
 import dev.ritsem.replication.ReplicaEvent.BecameLeader;
@@ -11,8 +13,13 @@ import dev.ritsem.replication.ReplicaState.Follower;
 import dev.ritsem.replication.ReplicaState.Leader;
 import dev.ritsem.replication.ReplicaState.Offline;
 import dev.ritsem.replication.ReplicaState.RoleState;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,43 +68,49 @@ final class ReplicaCore {
         && assignment.partitionEpoch() >= state.partitionEpoch();
   }
 
-  /**
-   * The event for a new log start offset; empty if it is known.
-   *
-   * @throws IllegalArgumentException if the offset is negative
-   */
-  Optional<ReplicaEvent> logStartMoved(ReplicaState state, long logStartOffset) {
-    if (logStartOffset < 0) {
-      throw new IllegalArgumentException("log start offset " + logStartOffset + " is negative");
+  /** The event for a manifest; empty if it is the journaled one. */
+  Optional<ReplicaEvent> logChanged(ReplicaState state, LogManifest manifest) {
+    if (manifest.equals(state.log())) {
+      return Optional.empty();
     }
-    return logStartOffset > state.logStartOffset()
-        ? Optional.of(new LogStartMoved(logStartOffset))
-        : Optional.empty();
+    Set<SealedSegment> known = new HashSet<>(state.log().segments());
+    Set<Long> kept = new HashSet<>();
+    manifest.segments().forEach(segment -> kept.add(segment.baseOffset()));
+    return Optional.of(
+        new ReplicaEvent.LogChanged(
+            manifest.withSegments(
+                manifest.segments().stream().filter(segment -> !known.contains(segment)).toList()),
+            state.log().segments().stream()
+                .map(SealedSegment::baseOffset)
+                .filter(base -> !kept.contains(base))
+                .toList()));
   }
 
-  /** The event for a truncated log; empty if it still contains the log start offset. */
-  Optional<ReplicaEvent> truncated(ReplicaState state, long endOffset) {
-    return endOffset < state.logStartOffset()
-        ? Optional.of(new Truncated(endOffset))
-        : Optional.empty();
+  private static LogManifest changed(LogManifest before, ReplicaEvent.LogChanged event) {
+    Map<Long, SealedSegment> segments = new TreeMap<>();
+    before.segments().forEach(segment -> segments.put(segment.baseOffset(), segment));
+    event.removedSegments().forEach(segments::remove);
+    event.changes().segments().forEach(segment -> segments.put(segment.baseOffset(), segment));
+    return event.changes().withSegments(List.copyOf(segments.values()));
   }
 
   ReplicaState replay(ReplicaState state, ReplicaEvent event) {
     if (event instanceof BecameLeader leader) {
       return new ReplicaState(
-          new Leader(leader.leaderEpoch(), leader.isr()),
-          leader.partitionEpoch(),
-          state.logStartOffset());
+          new Leader(leader.leaderEpoch(), leader.isr()), leader.partitionEpoch(), state.log());
     }
     if (event instanceof BecameFollower follower) {
       return new ReplicaState(
           new Follower(follower.leaderEpoch(), follower.leader()),
           follower.partitionEpoch(),
-          state.logStartOffset());
+          state.log());
     }
     if (event instanceof BecameOffline offline) {
       return new ReplicaState(
-          new Offline(offline.leaderEpoch()), offline.partitionEpoch(), state.logStartOffset());
+          new Offline(offline.leaderEpoch()), offline.partitionEpoch(), state.log());
+    }
+    if (event instanceof ReplicaEvent.LogChanged change) {
+      return new ReplicaState(state.role(), state.partitionEpoch(), changed(state.log(), change));
     }
     if (event instanceof LogStartMoved moved) {
       return new ReplicaState(state.role(), state.partitionEpoch(), moved.logStartOffset());

@@ -1,5 +1,6 @@
 package dev.ritsem.replication;
 
+import dev.ritsem.log.LogManifest;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeaderEpoch;
 import java.util.List;
@@ -24,10 +25,22 @@ sealed interface ReplicaEvent {
   /** The partition has no leader since this epoch. */
   record BecameOffline(LeaderEpoch leaderEpoch, int partitionEpoch) implements ReplicaEvent {}
 
-  /** The records before the offset were deleted, by a request or by retention. */
+  /**
+   * The manifest of the log has changed.
+   *
+   * @param changes the new manifest, with only the segments that are new or different
+   * @param removedSegments the base offsets of those that it no longer has
+   */
+  record LogChanged(LogManifest changes, List<Long> removedSegments) implements ReplicaEvent {
+    public LogChanged {
+      removedSegments = List.copyOf(removedSegments);
+    }
+  }
+
+  /** From earlier versions: the records before the offset were deleted. */
   record LogStartMoved(long logStartOffset) implements ReplicaEvent {}
 
-  /** The log was cut back to agree with its leader: the offset is where it ended then. */
+  /** From earlier versions: the log was truncated, and ended at the offset. */
   record Truncated(long endOffset) implements ReplicaEvent {}
 
   /** The topic, and with it this replica, was deleted. The last event. */

@@ -8,8 +8,11 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import dev.ritsem.log.LogManifest;
+import dev.ritsem.log.SealedSegment;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.replication.ReplicaEvent.BecameFollower;
 import dev.ritsem.replication.ReplicaEvent.BecameLeader;
 import dev.ritsem.replication.ReplicaEvent.BecameOffline;
@@ -26,6 +29,8 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /**
  * The bytes of a replica's decisions in the journal, and of its state in snapshots. Each type is a
@@ -41,6 +46,11 @@ import java.util.Map;
  *  deleted-1          []
  *  state-1            [partition epoch, log start offset, leader epoch, role, …]
  *                     role: 0 offline; 1 follower, leader; 2 leader, [ISR member, …]
+ *  state-2            [as state-1 …, manifest]; for a manifest that requires records
+ *  log-changed-1      [manifest, [removed base offset, …]]
+ *  manifest:          log start offset, local start offset, flushed offset, required end, replay from,
+ *                     [epoch, first offset, …], [base offset, end offset, bytes, checksum, …],
+ *                     [base offset of a damaged segment, …]
  * </pre>
  */
 public final class ReplicaEventSerializer extends SerializerWithStringManifest {
@@ -54,6 +64,10 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
   private static final String TRUNCATED = "truncated-1";
   private static final String DELETED = "deleted-1";
   private static final String STATE = "state-1";
+  private static final String STATE_WITH_LOG = "state-2";
+  private static final String LOG_CHANGED = "log-changed-1";
+  private static final int EPOCH_FIELDS = 2;
+  private static final int SEGMENT_FIELDS = 4;
 
   private static final int ROLE_OFFLINE = 0;
   private static final int ROLE_FOLLOWER = 1;
@@ -98,8 +112,10 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
       return TRUNCATED;
     } else if (object instanceof Deleted) {
       return DELETED;
-    } else if (object instanceof ReplicaState) {
-      return STATE;
+    } else if (object instanceof ReplicaEvent.LogChanged) {
+      return LOG_CHANGED;
+    } else if (object instanceof ReplicaState state) {
+      return requiresRecords(state) ? STATE_WITH_LOG : STATE;
     }
     throw new IllegalArgumentException("not a replica's event or state: " + object.getClass());
   }
@@ -151,7 +167,80 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
       out.writeNumber(event.endOffset());
     } else if (object instanceof ReplicaState state) {
       writeState(state, out);
+      if (requiresRecords(state)) {
+        writeManifest(state.log(), out);
+      }
+    } else if (object instanceof ReplicaEvent.LogChanged event) {
+      writeManifest(event.changes(), out);
+      writeLongs(event.removedSegments().stream().mapToLong(Long::longValue), out);
     }
+  }
+
+  private static boolean requiresRecords(ReplicaState state) {
+    return !state.log().equals(LogManifest.startingAt(state.logStartOffset()));
+  }
+
+  private static void writeManifest(LogManifest manifest, JsonGenerator out) throws IOException {
+    out.writeNumber(manifest.logStartOffset());
+    out.writeNumber(manifest.localStartOffset());
+    out.writeNumber(manifest.flushedOffset());
+    out.writeNumber(manifest.requiredEnd());
+    out.writeNumber(manifest.replayFrom());
+    writeLongs(
+        manifest.epochs().stream()
+            .flatMapToLong(one -> LongStream.of(one.leaderEpoch(), one.offset())),
+        out);
+    writeLongs(
+        manifest.segments().stream()
+            .flatMapToLong(
+                one ->
+                    LongStream.of(
+                        one.baseOffset(), one.endOffset(), one.sizeInBytes(), one.checksum())),
+        out);
+    writeLongs(manifest.damagedSegments().stream().mapToLong(Long::longValue), out);
+  }
+
+  private static LogManifest readManifest(JsonParser in) throws IOException {
+    long logStartOffset = readLong(in);
+    long localStartOffset = readLong(in);
+    long flushedOffset = readLong(in);
+    long requiredEnd = readLong(in);
+    long replayFrom = readLong(in);
+    return new LogManifest(
+        logStartOffset,
+        localStartOffset,
+        flushedOffset,
+        requiredEnd,
+        readRows(in, EPOCH_FIELDS, row -> new OffsetAndEpoch(row[1], (int) row[0])),
+        readRows(
+            in, SEGMENT_FIELDS, row -> new SealedSegment(row[0], row[1], (int) row[2], row[3])),
+        readRows(in, 1, row -> row[0]),
+        replayFrom);
+  }
+
+  private static void writeLongs(LongStream values, JsonGenerator out) throws IOException {
+    out.writeStartArray();
+    for (long value : values.toArray()) {
+      out.writeNumber(value);
+    }
+    out.writeEndArray();
+  }
+
+  /** Reads an array of numbers, of which each element has so many. */
+  private static <T> List<T> readRows(JsonParser in, int fields, Function<long[], T> element)
+      throws IOException {
+    expect(in.nextToken(), JsonToken.START_ARRAY);
+    List<T> rows = new ArrayList<>();
+    while (in.nextToken() == JsonToken.VALUE_NUMBER_INT) {
+      long[] row = new long[fields];
+      row[0] = in.getLongValue();
+      for (int i = 1; i < fields; i++) {
+        row[i] = readLong(in);
+      }
+      rows.add(element.apply(row));
+    }
+    expect(in.currentToken(), JsonToken.END_ARRAY);
+    return rows;
   }
 
   private static void writeState(ReplicaState state, JsonGenerator out) throws IOException {
@@ -178,6 +267,12 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
       case TRUNCATED -> new Truncated(readLong(in));
       case DELETED -> new Deleted();
       case STATE -> readState(in);
+      case STATE_WITH_LOG -> {
+        ReplicaState state = readState(in);
+        yield new ReplicaState(state.role(), state.partitionEpoch(), readManifest(in));
+      }
+      case LOG_CHANGED ->
+          new ReplicaEvent.LogChanged(readManifest(in), readRows(in, 1, row -> row[0]));
       default -> throw new NotSerializableException("unknown manifest " + manifest);
     };
   }

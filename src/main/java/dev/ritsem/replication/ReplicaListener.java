@@ -18,6 +18,9 @@ public interface ReplicaListener {
    */
   void failed(PartitionHandle partition, String what, @Nullable Throwable fault);
 
+  /** The log has become suspect, has other defects now, or has ceased to be suspect. */
+  void integrityChanged(PartitionHandle partition);
+
   /** A request needs the log of an {@link IdleReplica}. */
   void needed(PartitionHandle partition);
 

@@ -1,5 +1,7 @@
 package dev.ritsem.replication;
 
+import dev.ritsem.log.LogManifest;
+import dev.ritsem.metadata.topic.PartitionRecovery;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeaderEpoch;
@@ -8,21 +10,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journaled state of a replica: its role, and its log start offset. Each role is a type with
- * the fields that it needs. Immutable; changes only by {@link ReplicaCore#replay}.
+ * The journaled state of a replica: its role, and what its log must contain. Each role is a type
+ * with the fields that it needs. Immutable; changes only by {@link ReplicaCore#replay}.
  *
  * @param role the current role
  * @param partitionEpoch the version of the controller's registration with which the role began; -1
  *     before the first one; never decreases
- * @param logStartOffset the highest journaled log start offset; decreases only if a truncation
- *     removes all records and the log begins at another offset
+ * @param log the manifest of the log
  */
-public record ReplicaState(RoleState role, int partitionEpoch, long logStartOffset) {
+public record ReplicaState(RoleState role, int partitionEpoch, LogManifest log) {
   public static final ReplicaState INITIAL =
       new ReplicaState(new Offline(LeaderEpoch.NONE), /* partitionEpoch= */ -1, 0L);
 
-  LeaderEpoch leaderEpoch() {
+  /** The state of a replica whose log must contain no records. */
+  public ReplicaState(RoleState role, int partitionEpoch, long logStartOffset) {
+    this(role, partitionEpoch, LogManifest.startingAt(logStartOffset));
+  }
+
+  public LeaderEpoch leaderEpoch() {
     return role.leaderEpoch();
+  }
+
+  public long logStartOffset() {
+    return log.logStartOffset();
+  }
+
+  /** Whether the replica has ever been given a role on this broker. */
+  public boolean hadRole() {
+    return partitionEpoch >= 0;
   }
 
   /** One of {@link Offline}, {@link Follower}, {@link Leader}. */
@@ -60,7 +75,8 @@ public record ReplicaState(RoleState role, int partitionEpoch, long logStartOffs
       int partitionEpoch,
       List<BrokerId> replicas,
       List<BrokerId> isr,
-      boolean hasEligibleLeaders) {
+      boolean hasEligibleLeaders,
+      PartitionRecovery recovery) {
     public Assignment {
       replicas = List.copyOf(replicas);
       isr = List.copyOf(isr);
@@ -73,7 +89,8 @@ public record ReplicaState(RoleState role, int partitionEpoch, long logStartOffs
           registration.partitionEpoch(),
           registration.replicas(),
           registration.isr(),
-          !registration.eligibleLeaders().isEmpty());
+          !registration.eligibleLeaders().isEmpty(),
+          registration.recovery());
     }
 
     /** The same for a leader. */

@@ -53,6 +53,8 @@ public final class UndeliveredRequests {
               new WireException(refusal.error(), Objects.toString(refusal.message(), "")));
     } else if (message instanceof PartitionCommand.BecomeIdle request) {
       request.refuse();
+    } else if (message instanceof PartitionCommand.Repair request) {
+      request.started().complete(false);
     } else if (message instanceof PartitionCommand.InTurn<?> request) {
       request.refuse();
     }

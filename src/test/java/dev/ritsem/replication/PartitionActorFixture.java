@@ -2,10 +2,14 @@ package dev.ritsem.replication;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.log.Log;
+import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.metadata.topic.PartitionRecovery;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.LeadershipLease;
@@ -55,6 +59,10 @@ abstract class PartitionActorFixture {
   final CompletableFuture<Log> opening = new CompletableFuture<>();
   final Map<PartitionHandle, ActorRef<PartitionCommand>> owners = new HashMap<>();
   TestProbe<PartitionReplica.Command> parent;
+
+  /** Gets the manifests for which the actor does not wait, in place of the parent. */
+  TestProbe<PartitionReplica.LogChanged> manifests;
+
   TestProbe<IsrProposals.Command> isrProposals;
   Path directory;
   PeerLinks links = PeerLinks.NONE;
@@ -64,6 +72,7 @@ abstract class PartitionActorFixture {
   void listen() {
     directory = temporary.resolve("topic-0");
     parent = actors.probe(PartitionReplica.Command.class);
+    manifests = actors.probe(PartitionReplica.LogChanged.class);
     isrProposals = actors.probe(IsrProposals.Command.class);
     UndeliveredRequests.listen(actors.system());
   }
@@ -89,7 +98,8 @@ abstract class PartitionActorFixture {
   /** Each one is a newer version than the one before. */
   PartitionCommand.Lead lead(LeaderEpoch epoch, BrokerId... isr) {
     return new PartitionCommand.Lead(
-        new LeaderAndIsr(epoch, partitionEpoch++, List.of(SELF, OTHER), List.of(isr)));
+        new LeaderAndIsr(epoch, partitionEpoch++, List.of(SELF, OTHER), List.of(isr)),
+        PartitionRecovery.NONE);
   }
 
   ActorRef<PartitionCommand> owner(PartitionHandle partition) {
@@ -107,7 +117,10 @@ abstract class PartitionActorFixture {
                     links,
                     1_000_000,
                     blockingIo,
-                    parent.ref())),
+                    actors.spawn(
+                        Behaviors.receiveMessage(this::toProbe),
+                        "parent-" + owners.size(),
+                        ActorDispatchers.eventLoop(0)))),
             "log-" + owners.size(),
             ActorDispatchers.eventLoop(0));
     partition.attach(owner);
@@ -115,7 +128,19 @@ abstract class PartitionActorFixture {
     return owner;
   }
 
+  private Behavior<PartitionReplica.Command> toProbe(PartitionReplica.Command message) {
+    if (message instanceof PartitionReplica.LogChanged changed
+        && changed.then() == PartitionReplica.AfterJournal.NOTHING) {
+      manifests.ref().tell(changed);
+    } else {
+      parent.ref().tell(message);
+    }
+    return Behaviors.same();
+  }
+
   Log openLog(LogConfig config) {
-    return Log.open(faulty.disk(), directory, ID, config, clock, OpenState.UNKNOWN);
+    Log log = Log.open(faulty.disk(), directory, ID, config, clock, OpenState.UNKNOWN);
+    log.integrity().journaled(LogManifest.EMPTY);
+    return log;
   }
 }

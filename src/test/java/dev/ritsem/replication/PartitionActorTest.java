@@ -10,12 +10,14 @@ import dev.ritsem.log.CleanableLog;
 import dev.ritsem.log.CleanerLimits;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogCompaction;
+import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
 import dev.ritsem.metadata.topic.IsrMember;
 import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.metadata.topic.PartitionRecovery;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.WireException;
@@ -80,7 +82,7 @@ class PartitionActorTest extends PartitionActorFixture {
   @Test
   void aFollowerRefusesAppendsAndReads() {
     PartitionHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
-    owner(partition).tell(new PartitionCommand.Follow(EPOCH.next(), OTHER));
+    owner(partition).tell(new PartitionCommand.Follow(EPOCH.next(), OTHER, PartitionRecovery.NONE));
     partition.append(Batches.leaderOnly("a"), answers);
     assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     assertError(partition, -1, ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -166,7 +168,7 @@ class PartitionActorTest extends PartitionActorFixture {
   void theEndOfALeadershipAnswersAllWaitingRequests() {
     PartitionHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF, OTHER);
     partition.append(Batches.allReplicas("a"), answers);
-    owner(partition).tell(new PartitionCommand.Follow(EPOCH.next(), OTHER));
+    owner(partition).tell(new PartitionCommand.Follow(EPOCH.next(), OTHER, PartitionRecovery.NONE));
     assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
@@ -226,7 +228,7 @@ class PartitionActorTest extends PartitionActorFixture {
     owner.tell(
         new PartitionCommand.Open(
             CompletableFuture.completedFuture(openLog(LogConfig.defaults()))));
-    owner.tell(new PartitionCommand.Lead(committed));
+    owner.tell(new PartitionCommand.Lead(committed, PartitionRecovery.NONE));
     parent.expectMessageClass(PartitionReplica.RoleSettled.class);
   }
 
@@ -326,12 +328,14 @@ class PartitionActorTest extends PartitionActorFixture {
 
     LeaderEpoch third = EPOCH.next().next();
     partition.assignedToLead(third);
-    owner(partition).tell(new PartitionCommand.Follow(third, OTHER));
+    owner(partition).tell(new PartitionCommand.Follow(third, OTHER, PartitionRecovery.NONE));
     owner(partition).tell(lead(third, SELF));
     parent.expectMessageClass(PartitionReplica.RoleSettled.class); // the one that was replaced
     partition.append(Batches.leaderOnly("b"), answers);
     run(disk);
-    assertThat(parent.expectMessageClass(PartitionReplica.LogTruncated.class).endOffset()).isZero();
+    assertThat(
+            parent.expectMessageClass(PartitionReplica.LogChanged.class).manifest().flushedOffset())
+        .isZero();
     parent.expectNoMessage(Duration.ZERO);
     owner(partition).tell(PartitionCommand.TruncationJournaled.MESSAGE);
     parent.expectMessageClass(PartitionReplica.RoleSettled.class);
@@ -346,9 +350,9 @@ class PartitionActorTest extends PartitionActorFixture {
     PartitionHandle partition = followingWithOneRecord(LogConfig.defaults(), disk);
     truncateToNothing(partition, disk);
     Objects.requireNonNull(fromLeader.peek()).linkUp();
-    owner(partition).tell(new PartitionCommand.Follow(EPOCH.next(), OTHER));
+    owner(partition).tell(new PartitionCommand.Follow(EPOCH.next(), OTHER, PartitionRecovery.NONE));
     run(disk);
-    parent.expectMessageClass(PartitionReplica.LogTruncated.class);
+    parent.expectMessageClass(PartitionReplica.LogChanged.class);
     assertThat(toLeader.take()).as("it is not journaled").isNull();
     owner(partition).tell(PartitionCommand.TruncationJournaled.MESSAGE);
     parent.expectMessageClass(PartitionReplica.RoleSettled.class);
@@ -381,8 +385,8 @@ class PartitionActorTest extends PartitionActorFixture {
     owner(partition)
         .tell(new PartitionCommand.Close(ErrorCode.NOT_LEADER_OR_FOLLOWER, closed.ref()));
     run(disk);
-    assertThat(parent.expectMessageClass(PartitionReplica.LogTruncated.class).endOffset()).isZero();
     run(disk);
+    assertThat(Objects.requireNonNull(partition.log()).view().logEndOffset()).isZero();
     assertThat(closed.receiveMessage().clean()).isTrue();
   }
 
@@ -409,13 +413,13 @@ class PartitionActorTest extends PartitionActorFixture {
               fromLeader.add(listener);
               return toLeader;
             };
-    PartitionHandle partition = leading(config, disk::add, SELF);
+    PartitionHandle partition = leading(config, disk::add, SELF, OTHER);
     partition.append(Batches.leaderOnly("a"), answers);
     if (config.flushMessages() < Long.MAX_VALUE) {
       run(disk);
     }
     answers.next();
-    owner(partition).tell(new PartitionCommand.Follow(EPOCH.next(), OTHER));
+    owner(partition).tell(new PartitionCommand.Follow(EPOCH.next(), OTHER, PartitionRecovery.NONE));
     parent.expectMessageClass(PartitionReplica.RoleSettled.class);
     return partition;
   }
@@ -475,17 +479,18 @@ class PartitionActorTest extends PartitionActorFixture {
   }
 
   @Test
-  void deletingRecordsMovesTheStartAndIsAnsweredByTheParent() throws Exception {
+  void deletingRecordsMovesTheStartAndIsAnsweredWhenThatIsJournaled() throws Exception {
     PartitionHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
     partition.append(Batches.leaderOnly("a", "b", "c"), answers);
     answers.next();
     CompletableFuture<DeleteRecordsResult> result =
         partition.deleteRecords(2).toCompletableFuture();
-    PartitionReplica.LogStartMoved moved =
-        parent.expectMessageClass(PartitionReplica.LogStartMoved.class);
+    LogManifest moved = manifests.receiveMessage().manifest();
     assertThat(moved.logStartOffset()).isEqualTo(2);
     assertThat(result).as("not before it is journaled").isNotDone();
     assertThat(partition.view().leaderLog(-1).logStartOffset()).isEqualTo(2);
+    owner(partition).tell(new PartitionCommand.Journaled(moved));
+    assertThat(result.get(60, TimeUnit.SECONDS).lowWatermark()).isEqualTo(2);
     assertThat(partition.deleteRecords(4).toCompletableFuture().get(60, TimeUnit.SECONDS).error())
         .isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
   }

@@ -3,6 +3,9 @@ package dev.ritsem.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.ritsem.log.LogManifest;
+import dev.ritsem.log.SealedSegment;
+import dev.ritsem.metadata.topic.PartitionRecovery;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.replication.ReplicaEvent.BecameFollower;
@@ -96,12 +99,30 @@ class ReplicaCoreTest {
   }
 
   @Test
-  void theLogStartOffsetDecreasesOnlyByATruncation() {
+  void aManifestIsJournaledAsTheDifferenceToTheLastOne() {
+    SealedSegment first = new SealedSegment(0, 10, 700, 1);
+    SealedSegment second = new SealedSegment(10, 20, 700, 3);
+    SealedSegment third = new SealedSegment(20, 30, 700, 5);
+    LogManifest before = LogManifest.EMPTY.withSegments(List.of(first, second));
+    LogManifest after = LogManifest.startingAt(10).withSegments(List.of(second, third));
+    ReplicaState state =
+        core.replay(
+            ReplicaState.INITIAL, core.logChanged(ReplicaState.INITIAL, before).orElseThrow());
+
+    ReplicaEvent event = core.logChanged(state, after).orElseThrow();
+
+    assertThat(event)
+        .isEqualTo(new ReplicaEvent.LogChanged(after.withSegments(List.of(third)), List.of(0L)));
+    assertThat(core.replay(state, event).log()).isEqualTo(after);
+    assertThat(core.logChanged(state, before)).isEmpty();
+    assertThat(core.replay(state, new ReplicaEvent.Deleted()).log()).isEqualTo(LogManifest.EMPTY);
+  }
+
+  @Test
+  void eventsOfEarlierVersionsSetTheLogStartOffset() {
     ReplicaState moved = core.replay(ReplicaState.INITIAL, new LogStartMoved(100));
     assertThat(moved.logStartOffset()).isEqualTo(100);
-    assertThat(core.logStartMoved(moved, 100)).isEmpty();
-    assertThat(core.logStartMoved(moved, 99)).isEmpty();
-    assertThat(core.logStartMoved(moved, 101)).contains(new LogStartMoved(101));
+
     assertThat(core.replay(moved, new Truncated(120)).logStartOffset()).isEqualTo(100);
     assertThat(core.replay(moved, new Truncated(40)).logStartOffset()).isEqualTo(40);
   }
@@ -154,7 +175,8 @@ class ReplicaCoreTest {
           partitionEpoch,
           List.of(SELF, OTHER, THIRD),
           List.of(SELF, OTHER, THIRD),
-          false);
+          false,
+          PartitionRecovery.NONE);
     }
   }
 
@@ -187,7 +209,8 @@ class ReplicaCoreTest {
         partitionEpoch,
         List.of(SELF, OTHER, THIRD),
         List.of(SELF, OTHER),
-        false);
+        false,
+        PartitionRecovery.NONE);
   }
 
   private static Class<? extends RoleState> typeOf(String role) {

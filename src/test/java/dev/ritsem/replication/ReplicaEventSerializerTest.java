@@ -3,8 +3,11 @@ package dev.ritsem.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.LogManifest;
+import dev.ritsem.log.SealedSegment;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.replication.ReplicaEvent.BecameFollower;
 import dev.ritsem.replication.ReplicaEvent.BecameLeader;
 import dev.ritsem.replication.ReplicaEvent.BecameOffline;
@@ -28,6 +31,19 @@ class ReplicaEventSerializerTest {
   private static final List<BrokerId> ISR = List.of(new BrokerId(1), new BrokerId(1000));
   private static final LeaderEpoch EPOCH = new LeaderEpoch(7);
 
+  private static final LogManifest MANIFEST =
+      new LogManifest(
+          1,
+          2,
+          20,
+          0,
+          List.of(new OffsetAndEpoch(1, 7)),
+          List.of(new SealedSegment(2, 10, 500, 3)),
+          List.of(2L),
+          2);
+  private static final String MANIFEST_HEX =
+      "0102140002" + "9f0701ff" + "9f020a1901f403ff" + "9f02ff";
+
   private final ReplicaEventSerializer serializer = new ReplicaEventSerializer();
 
   static Stream<Arguments> golden() {
@@ -38,6 +54,14 @@ class ReplicaEventSerializerTest {
         Arguments.of(new BecameOffline(EPOCH, 9), "became-offline-1", "9f0709ff"),
         Arguments.of(new LogStartMoved(1L << 40), "log-start-moved-1", "9f1b0000010000000000ff"),
         Arguments.of(new Truncated(500), "truncated-1", "9f1901f4ff"),
+        Arguments.of(
+            new ReplicaEvent.LogChanged(MANIFEST, List.of(4L)),
+            "log-changed-1",
+            "9f" + MANIFEST_HEX + "9f04ffff"),
+        Arguments.of(
+            new ReplicaState(new Offline(EPOCH), 9, MANIFEST),
+            "state-2",
+            "9f09010700" + MANIFEST_HEX + "ff"),
         Arguments.of(new Deleted(), "deleted-1", "9fff"),
         Arguments.of(ReplicaState.INITIAL, "state-1", "9f20002000ff"),
         Arguments.of(new ReplicaState(new Offline(EPOCH), 9, 3), "state-1", "9f0903" + "0700ff"),

@@ -2,6 +2,7 @@ package dev.ritsem.replication;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogCompaction;
+import dev.ritsem.log.LogRepair;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -41,6 +42,12 @@ public record TestHome(@Nullable CompletionStage<Log> log) implements LogHome {
   @Override
   public FlushRounds flushes() {
     return new FlushRounds();
+  }
+
+  @Override
+  public CompletionStage<Void> repair(Log damaged, LogRepair repair) {
+    repair.run(damaged);
+    return CompletableFuture.completedStage(null);
   }
 
   @Override

@@ -122,12 +122,20 @@ final class LocalReplicaChanges {
     }
   }
 
-  /** Whether the change affects the local replica. Only the leader needs changes of the ISR. */
+  /**
+   * Whether the change affects the local replica. Only the leader and a replica with a report need
+   * changes of the ISR.
+   */
   private boolean concerns(@Nullable PartitionRegistration before, PartitionRegistration now) {
     return before == null
         || before.leaderEpoch() != now.leaderEpoch()
         || before.hasReplica(self) != now.hasReplica(self)
-        || (now.isLedBy(self) && !now.equals(before));
+        || before.recovery().comparing() != now.recovery().comparing()
+        || ((now.isLedBy(self) || hasReport(before) || hasReport(now)) && !now.equals(before));
+  }
+
+  private boolean hasReport(PartitionRegistration registration) {
+    return registration.recovery().reportOf(self) != null;
   }
 
   private LogConfig configOf(TopicImage topic) {

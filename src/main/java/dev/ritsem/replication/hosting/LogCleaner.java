@@ -44,8 +44,7 @@ import org.slf4j.LoggerFactory;
  * Compacts the logs of compacted topics, of leaders and followers: periodically selects the most
  * urgent ones, up to {@code log.cleaner.threads} at once. A {@link LogWorker} runs each.
  *
- * <p>A damaged log is skipped until the node restarts. After a disk error the cleaner retries
- * later.
+ * <p>A damaged log is skipped until it is repaired. After a disk error the cleaner retries later.
  */
 final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private static final Logger logger = LoggerFactory.getLogger(LogCleaner.class);
@@ -161,6 +160,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
       if (log != null
           && log.config().compacts()
           && !partition.isUncleanable()
+          && !log.integrity().isSuspect()
           && !underWay.contains(partition.id().topicPartition())) {
         examine(partition, log).ifPresent(found::add);
       }
@@ -296,7 +296,9 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     } else {
       run.found().partition().markUncleanable();
       logger.error(
-          "{}: compaction failed; not compacted again before the node restarts", run.name(), cause);
+          "{}: compaction failed; not compacted again before a repair or a restart of the node",
+          run.name(),
+          cause);
     }
   }
 

@@ -36,6 +36,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   private final DirectoryChanges directoryChanges;
   private final Reopenings reopenings;
   private final IdleReplicas idle;
+  private final SelfHealing healing;
   private final LocalReplicaChanges changes;
   private ClusterImage image = ClusterImage.EMPTY;
 
@@ -58,7 +59,9 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       SettlingReplicas settling,
       OfflineReplicas offline,
       DirectoryChanges directoryChanges,
-      Reopenings reopenings) {
+      Reopenings reopenings,
+      SelfHealing healing) {
+    this.healing = healing;
     this.parts = parts;
     this.replicas = replicas;
     this.idle = idle;
@@ -140,6 +143,10 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   public void changed(TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
     if (registration.hasReplica(parts.self())) {
       assign(id, registration, config);
+      if (registration.recovery().comparing()
+          || registration.recovery().reportOf(parts.self()) != null) {
+        healing.check(id);
+      }
     } else if (straysSetAside) {
       deleted(id);
     } else {
@@ -235,6 +242,9 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
       // The journal lies in the first directory.
       boolean isJournalNew = parts.placement().directories().get(0).wasAdded();
       home.hasOnlyCopy(id, isJournalNew && registration.leaderEpoch() > 0);
+    }
+    if (registration.replicas().size() == 1) {
+      home.hasOnlyReplica(id);
     }
     PartitionHandle rested = idle.take(id);
     return replicas.start(rested == null ? newHandle(id, config) : rested);

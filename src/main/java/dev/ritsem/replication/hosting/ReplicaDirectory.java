@@ -5,6 +5,7 @@ import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogCompaction;
 import dev.ritsem.log.LogMove;
+import dev.ritsem.log.LogRepair;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.StoredTopicId.Checksum;
@@ -16,6 +17,7 @@ import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.IndependentOperations;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
@@ -30,6 +32,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -81,6 +84,9 @@ final class ReplicaDirectory implements LogHome {
    * role that the journal lacks.
    */
   private final Map<TopicIdPartition, Boolean> onlyHere = new ConcurrentHashMap<>();
+
+  /** Replicas of partitions that have no other, until they are open. */
+  private final Set<TopicIdPartition> onlyReplicas = ConcurrentHashMap.newKeySet();
 
   /** Replicas with files in another directory as well, and the path of those. */
   private final Map<TopicIdPartition, Path> duplicates = new ConcurrentHashMap<>();
@@ -192,7 +198,9 @@ final class ReplicaDirectory implements LogHome {
       ClosedLog closed = directory.takeClosed(id);
       return isOnItsWay(id.topicPartition()) || duplicates.containsKey(id) ? null : closed;
     }
-    return added.isEmpty() && !found.containsKey(id.topicPartition())
+    return added.isEmpty()
+            && !found.containsKey(id.topicPartition())
+            && !directory.hasLost(id.topicPartition())
         ? ClosedLog.unwritten(id)
         : null;
   }
@@ -217,7 +225,17 @@ final class ReplicaDirectory implements LogHome {
   @Override
   public CompletionStage<Log> open(PartitionHandle partition, ReplicaState decided) {
     return CompletableFuture.supplyAsync(
-        () -> openNow(partition.id(), partition.status().config(), decided), openers);
+            () -> openNow(partition.id(), partition.status().config(), decided), openers)
+        .thenCompose(this::lowerCheckpointsIfShort);
+  }
+
+  /** They must not vouch for the records that get the lost offsets. */
+  private CompletionStage<Log> lowerCheckpointsIfShort(Log log) {
+    return log.integrity().isShort()
+        ? CompletableFuture.supplyAsync(() -> truncations.write(log), openers)
+            .thenCompose(written -> written)
+            .thenApply(lowered -> log)
+        : CompletableFuture.completedStage(log);
   }
 
   /**
@@ -246,6 +264,11 @@ final class ReplicaDirectory implements LogHome {
     }
   }
 
+  /** Must be called before the only replica of a partition is opened. */
+  void hasOnlyReplica(TopicIdPartition id) {
+    onlyReplicas.add(id);
+  }
+
   /** The state of a log after a fault. Its files are let go of. */
   private OpenState stateAfterFault(PartitionHandle failed) {
     Log log = failed.log();
@@ -265,7 +288,7 @@ final class ReplicaDirectory implements LogHome {
     }
     LogMove.keepOne(disk, id, directory, others, !othersOffline);
     requireOnlyLog(id);
-    boolean hadRole = !decided.equals(ReplicaState.INITIAL);
+    boolean hadRole = decided.hadRole();
     PartitionDirectory before = found.get(id.topicPartition());
     // Without a role a replica never had records, so files that name no topic are not its own.
     if (before != null
@@ -277,7 +300,10 @@ final class ReplicaDirectory implements LogHome {
     }
     PartitionHandle failed = failedBefore.remove(id);
     OpenState closed = reopening.remove(id);
-    if (closed != null && !isThere(directory.pathOf(id.topicPartition()))) {
+    boolean isOnlyReplica = onlyReplicas.remove(id);
+    if (closed != null
+        && (isOnlyReplica || !directory.isPresent())
+        && !isThere(directory.pathOf(id.topicPartition()))) {
       // An empty log in its place would give the offsets of acknowledged records again.
       throw new LogIoException(
           "find the log of",
@@ -314,12 +340,7 @@ final class ReplicaDirectory implements LogHome {
         failed != null
             ? stateAfterFault(failed)
             : closed == null ? directory.stateOf(id.topicPartition()) : closed;
-    OpenState known =
-        new OpenState(
-            state.cleanShutdown(),
-            state.recoveryPoint(),
-            Math.max(state.logStartOffset(), decided.logStartOffset()),
-            state.highWatermark());
+    OpenState known = state.with(decided.log(), decided.leaderEpoch().value());
     Log log;
     try {
       log = Log.open(disk, directory.pathOf(id.topicPartition()), id, config, clock, known);
@@ -327,8 +348,12 @@ final class ReplicaDirectory implements LogHome {
       noteLeftFiles(id.topicPartition(), e);
       throw e;
     }
-    if (closed != null) {
-      checkEnd(log, closed.recoveryPoint());
+    log.integrity().journaled(decided.log());
+    if (log.integrity().isShort()) {
+      logger.error(
+          "{}: the log has lost offsets {}; it neither leads nor counts as in sync until it is compared with the other replicas",
+          id.topicPartition(),
+          new OffsetRange(log.view().logEndOffset(), log.integrity().requiredEnd()));
     }
     noteOwner(id);
     if (decided.role() instanceof Leader leader) {
@@ -352,23 +377,6 @@ final class ReplicaDirectory implements LogHome {
                   .formatted(duplicate)));
     }
     duplicates.remove(id);
-  }
-
-  /**
-   * An idle replica may be in the ISR, or lead, for the records that its log had when it was
-   * closed. With fewer, it would have the other replicas remove theirs.
-   */
-  private static void checkEnd(Log log, long endWhenClosed) {
-    long end = log.view().logEndOffset();
-    if (end < endWhenClosed) {
-      log.abandon();
-      throw new LogIoException(
-          "find all records of",
-          log.directory(),
-          new IOException(
-              "the log ended at offset %d when it was closed, and now at %d. After a restart of the node it copies the rest from other replicas, if there are some"
-                  .formatted(endWhenClosed, end)));
-    }
   }
 
   /** Partitions that were on their way to this directory when the node stopped. */
@@ -477,7 +485,20 @@ final class ReplicaDirectory implements LogHome {
 
   @Override
   public CompletionStage<Void> checkpointTruncation(Log log) {
+    Path aside = log.integrity().takeAsideDirectory();
+    if (aside != null) {
+      directory.adoptStray(aside);
+    }
     return truncations.write(log);
+  }
+
+  @Override
+  public CompletionStage<Void> repair(Log log, LogRepair repair) {
+    repair.run(log);
+    reopening.put(
+        log.id(),
+        new OpenState(true, log.recoveryPoint(), log.logStartOffset(), log.highWatermark()));
+    return checkpointTruncation(log);
   }
 
   @Override

@@ -76,6 +76,9 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   record ReplicaFailed(PartitionHandle partition, String what, @Nullable Throwable fault)
       implements Command {}
 
+  /** From a replica: its log has become suspect, or has ceased to be. */
+  record IntegrityChanged(PartitionHandle partition) implements Command {}
+
   /** From {@link Reopenings}: replicas that lacked file handles or memory can be tried again. */
   record ReopeningDue() implements Command {}
 
@@ -153,6 +156,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private final DirectoryChanges directoryChanges;
   private final Reopenings reopenings;
   private final ReplicaAssigner assigner;
+  private final SelfHealing healing;
   private final Set<PartitionHandle> closedCleanly = new HashSet<>();
   private final ActorRef<LogDirectoryMaintenance.Command> directoryMaintenance;
   private final AtomicReference<ClusterImage> image = new AtomicReference<>(ClusterImage.EMPTY);
@@ -180,6 +184,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         settings.get(LogSettings.PRODUCER_ID_EXPIRATION_CHECK_INTERVAL_MS),
         new MaintenanceDue(PartitionCommand.Maintenance.PRODUCER_EXPIRATION));
     PartitionReplica.Node node = parts.replicas().apply(new SupervisorReports(context.getSelf()));
+    this.healing = new SelfHealing(context, parts, node, image::get);
     this.directoryMaintenance =
         context.spawn(
             LogDirectoryMaintenance.create(
@@ -219,7 +224,8 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
             node.leading().clock(),
             node.listener()::needed);
     this.assigner =
-        new ReplicaAssigner(parts, replicas, idle, settling, offline, directoryChanges, reopenings);
+        new ReplicaAssigner(
+            parts, replicas, idle, settling, offline, directoryChanges, reopenings, healing);
     parts
         .host()
         .begin(
@@ -251,6 +257,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         .onMessage(ReplicaStarted.class, this::onReplicaStarted)
         .onMessage(ReplicaSettled.class, this::onReplicaSettled)
         .onMessage(ReplicaFailed.class, this::onReplicaFailed)
+        .onMessage(IntegrityChanged.class, this::onIntegrityChanged)
         .onMessage(ReopeningDue.class, message -> onReopeningDue())
         .onMessage(ReplicaNeeded.class, this::onReplicaNeeded)
         .onMessage(ReplicaStaysInUse.class, this::onReplicaStaysInUse)
@@ -336,6 +343,11 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     if (!reopenings.add(failed)) {
       offline.explain(failed.partition(), failed.what(), failed.fault());
     }
+    return this;
+  }
+
+  private Behavior<Command> onIntegrityChanged(IntegrityChanged changed) {
+    healing.check(changed.partition().id());
     return this;
   }
 
@@ -527,6 +539,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     }
     shutdown = request.done();
     settling.abandon();
+    healing.stop();
     timers.cancelAll();
     ActorRef<PartitionActor.Closed> closed =
         getContext().messageAdapter(PartitionActor.Closed.class, ReplicaClosed::new);

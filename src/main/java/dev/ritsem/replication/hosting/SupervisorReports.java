@@ -25,6 +25,11 @@ record SupervisorReports(ActorRef<ReplicaSupervisor.Command> supervisor)
   }
 
   @Override
+  public void integrityChanged(PartitionHandle partition) {
+    supervisor.tell(new ReplicaSupervisor.IntegrityChanged(partition));
+  }
+
+  @Override
   public void needed(PartitionHandle partition) {
     supervisor.tell(new ReplicaSupervisor.ReplicaNeeded(partition));
   }

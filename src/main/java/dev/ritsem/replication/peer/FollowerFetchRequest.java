@@ -1,6 +1,7 @@
 package dev.ritsem.replication.peer;
 
 import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicIdPartition;
 
 /**
  * A follower's request for the records after its log end offset, like Kafka's Fetch request of a
@@ -14,6 +15,8 @@ import dev.ritsem.model.TopicId;
  * @param seenHighWatermark the high watermark that the follower knows; -1 if it knows none
  * @param maxBytes the maximum size of the records in a response; a larger first batch is sent
  *     anyway
+ * @param logStartOffset the log start offset that the follower has journaled; {@link #UNREPORTED}
+ *     from a broker of an earlier version
  */
 public record FollowerFetchRequest(
     TopicId topicId,
@@ -22,7 +25,29 @@ public record FollowerFetchRequest(
     long fetchOffset,
     int lastFetchedEpoch,
     long seenHighWatermark,
-    int maxBytes) {
+    int maxBytes,
+    long logStartOffset,
+    Purpose purpose) {
+
+  /**
+   * In place of a log start offset: the leader does not wait for this follower to delete records.
+   */
+  public static final long UNREPORTED = Long.MAX_VALUE;
+
+  /** Why a replica fetches. */
+  public enum Purpose {
+    REPLICATE,
+    /**
+     * The last response had a wrong checksum: the leader verifies its segment, then responds as
+     * usual.
+     */
+    REFETCH,
+    /**
+     * For a damaged range, from any replica. Confirms nothing, and the leader epochs are ignored.
+     */
+    REPAIR
+  }
+
   /** The value for "the log has no record". */
   public static final int NO_EPOCH = -1;
 
@@ -35,6 +60,9 @@ public record FollowerFetchRequest(
           "partition %d, leader epoch %d, fetch offset %d, %d bytes"
               .formatted(partition, leaderEpoch, fetchOffset, maxBytes));
     }
+    if (logStartOffset < 0) {
+      throw new IllegalArgumentException("log start offset " + logStartOffset);
+    }
     if (lastFetchedEpoch < NO_EPOCH || seenHighWatermark < NO_OFFSET) {
       throw new IllegalArgumentException(
           "last fetched epoch %d, high watermark %d"
@@ -42,8 +70,63 @@ public record FollowerFetchRequest(
     }
   }
 
+  /** A request as version 1 of the protocol has it. */
+  public FollowerFetchRequest(
+      TopicId topicId,
+      int partition,
+      int leaderEpoch,
+      long fetchOffset,
+      int lastFetchedEpoch,
+      long seenHighWatermark,
+      int maxBytes) {
+    this(
+        topicId,
+        partition,
+        leaderEpoch,
+        fetchOffset,
+        lastFetchedEpoch,
+        seenHighWatermark,
+        maxBytes,
+        UNREPORTED,
+        Purpose.REPLICATE);
+  }
+
+  /** A request for the records of a damaged range. */
+  public static FollowerFetchRequest forRepair(TopicIdPartition id, long offset, int maxBytes) {
+    return new FollowerFetchRequest(
+        id.topicId(),
+        id.partition(),
+        0,
+        offset,
+        NO_EPOCH,
+        NO_OFFSET,
+        maxBytes,
+        UNREPORTED,
+        Purpose.REPAIR);
+  }
+
+  /** This request without the fields of version 2. */
+  public FollowerFetchRequest inVersion1() {
+    return new FollowerFetchRequest(
+        topicId,
+        partition,
+        leaderEpoch,
+        fetchOffset,
+        lastFetchedEpoch,
+        seenHighWatermark,
+        maxBytes);
+  }
+
   FollowerFetchRequest withMaxBytes(int bytes) {
     return new FollowerFetchRequest(
-        topicId, partition, leaderEpoch, fetchOffset, lastFetchedEpoch, seenHighWatermark, bytes);
+        topicId,
+        partition,
+        leaderEpoch,
+        fetchOffset,
+        lastFetchedEpoch,
+        seenHighWatermark,
+        bytes,
+        logStartOffset,
+        purpose);
   }
 }

@@ -53,6 +53,19 @@ public sealed interface FollowerFetchResponse {
   }
 
   /**
+   * There are no new records, but the leader's log starts later than the follower has reported. The
+   * follower deletes the records before that offset, and confirms it with its next request.
+   */
+  record StartMoved(
+      TopicId topicId, int partition, int leaderEpoch, long highWatermark, long logStartOffset)
+      implements FollowerFetchResponse {
+    @Override
+    public boolean endsFetch() {
+      return true;
+    }
+  }
+
+  /**
    * The records at the fetch offset are in the remote storage: the follower removes its log, and
    * begins where that of the leader goes on.
    */

@@ -141,7 +141,11 @@ public final class FollowerFetchSession {
   // Fetch requests.
 
   private void onFetch(long fetchId, FollowerFetchRequest fetch) {
-    PendingFollowerFetch.Key key = new PendingFollowerFetch.Key(fetch.topicId(), fetch.partition());
+    PendingFollowerFetch.Key key =
+        new PendingFollowerFetch.Key(
+            fetch.topicId(),
+            fetch.partition(),
+            fetch.purpose() == FollowerFetchRequest.Purpose.REPAIR);
     PendingFollowerFetch pending = fetches.get(key);
     if (pending == null) {
       if (ready.size() >= READY_MAX && source.find(key.topicId(), key.partition()) == null) {
@@ -170,7 +174,9 @@ public final class FollowerFetchSession {
 
   private void onForget(PeerFrame.Forget forget) {
     PendingFollowerFetch pending =
-        fetches.get(new PendingFollowerFetch.Key(forget.topicId(), forget.partition()));
+        fetches.get(
+            new PendingFollowerFetch.Key(
+                forget.topicId(), forget.partition(), /* repair= */ false));
     if (pending != null && pending.fetchId == forget.fetchId()) {
       fetches.remove(pending.key);
       giveUp(pending);
@@ -188,7 +194,8 @@ public final class FollowerFetchSession {
 
   private @Nullable FollowerFetchTarget partition(PendingFollowerFetch pending) {
     if (pending.partition == null) {
-      pending.partition = source.find(pending.key.topicId(), pending.key.partition());
+      FollowerFetchTarget found = source.find(pending.key.topicId(), pending.key.partition());
+      pending.partition = found != null && pending.key.repair() ? found.forRepair() : found;
     }
     return pending.partition;
   }
@@ -290,7 +297,8 @@ public final class FollowerFetchSession {
         keepaliveTimer.cancel();
         scheduleKeepalive();
       }
-    } else if (answer instanceof FollowerFetchResponse.Refused) {
+    }
+    if (answer instanceof FollowerFetchResponse.Refused || pending.key.repair()) {
       // The next fetch may find another replica of the same partition, or none.
       fetches.remove(pending.key);
     }

@@ -56,4 +56,11 @@ public interface FollowerFetchTarget {
    * through a new connection of the same follower.
    */
   void linkLost(FollowerId follower);
+
+  /**
+   * The replica as it serves one connection's requests for damaged ranges; null if it serves none.
+   */
+  default @Nullable FollowerFetchTarget forRepair() {
+    return null;
+  }
 }

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
  *  to the leader    1 fetch       fetch id i64 | topic id 16 bytes | partition i32 | leader epoch i32
  *                                | fetch offset i64 | last fetched epoch i32 | high watermark i64
  *                                | max bytes i32
+ *                                | since version 2, optional: log start offset i64 | purpose u8
  *                   2 forget     fetch id i64 | topic id 16 bytes | partition i32
  *  to the follower 16 records    fetch id i64 | leader epoch i32 | high watermark i64
  *                                | log start offset i64 | batches, at least one byte
@@ -24,6 +25,7 @@ import java.nio.ByteBuffer;
  *                  19 refused    fetch id i64 | leader epoch i32 | error i16
  *                  20 restart    fetch id i64 | leader epoch i32 | log start offset i64
  *                                | start offset i64 | state of the records before it
+ *                  21 start      as progress, but it ends the fetch; since version 2
  *  both ways       32 ping
  * </pre>
  *
@@ -42,10 +44,12 @@ public sealed interface PeerFrame {
   /** Only for tiered topics, which all brokers of a cluster must know. */
   byte RESTART = 20;
 
+  byte START_MOVED = 21;
   byte PING = 32;
 
   int LENGTH_BYTES = 4;
   int FETCH_BYTES = 1 + 8 + 16 + 4 + 4 + 8 + 4 + 8 + 4;
+  int LONG_FETCH_BYTES = FETCH_BYTES + 8 + 1;
   int FORGET_BYTES = 1 + 8 + 16 + 4;
   int PROGRESS_BYTES = 1 + 8 + 4 + 8 + 8;
   int DIVERGING_BYTES = 1 + 8 + 4 + 4 + 8;
@@ -56,7 +60,7 @@ public sealed interface PeerFrame {
   int RESTART_BYTES = PROGRESS_BYTES;
 
   /** The longest frame that a follower sends. */
-  int TO_LEADER_BYTES_MAX = FETCH_BYTES;
+  int TO_LEADER_BYTES_MAX = LONG_FETCH_BYTES;
 
   /** The longest frame that a leader sends, without records. */
   int TO_FOLLOWER_BYTES_MAX = PROGRESS_BYTES;
@@ -82,6 +86,24 @@ public sealed interface PeerFrame {
     public FollowerFetchResponse toAnswer(TopicId topicId, int partition) {
       return new FollowerFetchResponse.Records(
           topicId, partition, leaderEpoch, highWatermark, logStartOffset, records);
+    }
+  }
+
+  /** {@link FollowerFetchResponse.StartMoved}. */
+  record StartMoved(Records offsets) implements Answer {
+    @Override
+    public long fetchId() {
+      return offsets.fetchId();
+    }
+
+    @Override
+    public FollowerFetchResponse toAnswer(TopicId topicId, int partition) {
+      return new FollowerFetchResponse.StartMoved(
+          topicId,
+          partition,
+          offsets.leaderEpoch(),
+          offsets.highWatermark(),
+          offsets.logStartOffset());
     }
   }
 
@@ -122,7 +144,9 @@ public sealed interface PeerFrame {
   static PeerFrame readAtLeader(ByteBuffer frame) {
     byte type = type(frame);
     return switch (type) {
-      case FETCH -> readFetch(exactly(frame, FETCH_BYTES));
+      case FETCH ->
+          readFetch(
+              frame.remaining() + 1 == LONG_FETCH_BYTES ? frame : exactly(frame, FETCH_BYTES));
       case FORGET -> readForget(exactly(frame, FORGET_BYTES));
       case PING -> readPing(frame);
       default -> throw unknownType(type);
@@ -139,6 +163,7 @@ public sealed interface PeerFrame {
     return switch (type) {
       case RECORDS -> readRecords(atLeast(frame, PROGRESS_BYTES + 1));
       case PROGRESS -> readRecords(exactly(frame, PROGRESS_BYTES));
+      case START_MOVED -> new StartMoved(readRecords(exactly(frame, PROGRESS_BYTES)));
       case DIVERGING -> readDiverging(exactly(frame, DIVERGING_BYTES));
       case REFUSED -> readRefused(exactly(frame, REFUSED_BYTES));
       case RESTART -> readRestart(atLeast(frame, RESTART_BYTES + 1));
@@ -160,10 +185,23 @@ public sealed interface PeerFrame {
               frame.getLong(),
               frame.getInt(),
               frame.getLong(),
-              frame.getInt()));
+              frame.getInt(),
+              frame.hasRemaining() ? frame.getLong() : FollowerFetchRequest.UNREPORTED,
+              frame.hasRemaining()
+                  ? purpose(frame.get())
+                  : FollowerFetchRequest.Purpose.REPLICATE));
     } catch (IllegalArgumentException e) {
       throw new PeerProtocolException("a fetch is not allowed: " + e.getMessage());
     }
+  }
+
+  private static FollowerFetchRequest.Purpose purpose(byte code) {
+    return switch (code) {
+      case 0 -> FollowerFetchRequest.Purpose.REPLICATE;
+      case 1 -> FollowerFetchRequest.Purpose.REFETCH;
+      case 2 -> FollowerFetchRequest.Purpose.REPAIR;
+      default -> throw new IllegalArgumentException("purpose " + code);
+    };
   }
 
   private static PeerFrame readForget(ByteBuffer frame) {
@@ -171,7 +209,7 @@ public sealed interface PeerFrame {
         frame.getLong(), new TopicId(frame.getLong(), frame.getLong()), frame.getInt());
   }
 
-  private static PeerFrame readRecords(ByteBuffer frame) {
+  private static Records readRecords(ByteBuffer frame) {
     long fetchId = frame.getLong();
     int leaderEpoch = notNegative("leader epoch", frame.getInt());
     long highWatermark = notNegative("high watermark", frame.getLong());
@@ -211,15 +249,32 @@ public sealed interface PeerFrame {
     return Ping.INSTANCE;
   }
 
-  /** Writes a fetch with its length, {@link #FETCH_BYTES} + {@link #LENGTH_BYTES} bytes. */
+  /** The size of a fetch without its length. */
+  static int bytesOf(FollowerFetchRequest fetch) {
+    boolean isShort =
+        fetch.logStartOffset() == FollowerFetchRequest.UNREPORTED
+            && fetch.purpose() == FollowerFetchRequest.Purpose.REPLICATE;
+    return isShort ? FETCH_BYTES : LONG_FETCH_BYTES;
+  }
+
+  /** Writes a fetch with its length, {@link #bytesOf} + {@link #LENGTH_BYTES} bytes. */
   static void writeFetch(ByteBuffer to, long fetchId, FollowerFetchRequest fetch) {
-    writeTopic(to.putInt(FETCH_BYTES).put(FETCH).putLong(fetchId), fetch.topicId())
+    writeTopic(to.putInt(bytesOf(fetch)).put(FETCH).putLong(fetchId), fetch.topicId())
         .putInt(fetch.partition())
         .putInt(fetch.leaderEpoch())
         .putLong(fetch.fetchOffset())
         .putInt(fetch.lastFetchedEpoch())
         .putLong(fetch.seenHighWatermark())
         .putInt(fetch.maxBytes());
+    if (bytesOf(fetch) == LONG_FETCH_BYTES) {
+      to.putLong(fetch.logStartOffset())
+          .put(
+              switch (fetch.purpose()) {
+                case REPLICATE -> (byte) 0;
+                case REFETCH -> (byte) 1;
+                case REPAIR -> (byte) 2;
+              });
+    }
   }
 
   static void writeForget(ByteBuffer to, long fetchId, TopicId topicId, int partition) {
@@ -240,6 +295,13 @@ public sealed interface PeerFrame {
           .putInt(records.leaderEpoch())
           .putLong(records.highWatermark())
           .putLong(records.logStartOffset());
+    } else if (answer instanceof FollowerFetchResponse.StartMoved moved) {
+      to.putInt(PROGRESS_BYTES)
+          .put(START_MOVED)
+          .putLong(fetchId)
+          .putInt(moved.leaderEpoch())
+          .putLong(moved.highWatermark())
+          .putLong(moved.logStartOffset());
     } else if (answer instanceof FollowerFetchResponse.Restart restart) {
       to.putInt(Math.addExact(RESTART_BYTES, restart.start().state().remaining()))
           .put(RESTART)

@@ -33,7 +33,7 @@ public final class PeerHandshake {
   /** The versions of the frames that this node speaks. */
   public static final short LOWEST_VERSION = 1;
 
-  public static final short HIGHEST_VERSION = 1;
+  public static final short HIGHEST_VERSION = 2;
 
   /** How many connections one broker may have to another. */
   public static final int CONNECTIONS_MAX = 64;

@@ -24,8 +24,10 @@ final class PendingFollowerFetch {
     PARKED
   }
 
-  /** Identifies a partition of a session. */
-  record Key(TopicId topicId, int partition) {}
+  /**
+   * Identifies a partition of a session. A repair does not replace the request that replicates it.
+   */
+  record Key(TopicId topicId, int partition, boolean repair) {}
 
   final Key key;
 

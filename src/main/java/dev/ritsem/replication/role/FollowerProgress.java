@@ -22,6 +22,9 @@ final class FollowerProgress {
 
   private boolean linked;
 
+  /** The log start offset that it has journaled, if it reports one. */
+  private long logStart = Long.MAX_VALUE;
+
   /** Whether it is in the committed ISR, as {@link LeaderCore} knows it. */
   private boolean member;
 
@@ -43,6 +46,15 @@ final class FollowerProgress {
 
   long end() {
     return end;
+  }
+
+  void startsAt(long offset) {
+    logStart = offset;
+  }
+
+  /** The offset before which it is known to have deleted all records. */
+  long logStart() {
+    return isKnown() ? logStart : 0;
   }
 
   boolean isMember() {
@@ -94,9 +106,14 @@ final class FollowerProgress {
     linked = false;
   }
 
+  /** Whether it has all records and all deletions. */
+  boolean hasAll(long leaderStart, long leaderEnd) {
+    return end >= leaderEnd && logStart() >= leaderStart;
+  }
+
   /** Whether it has lagged for longer than the rules allow. */
-  boolean isOutOfSync(long leaderEnd, IsrRules rules, long nowMs) {
-    if (end >= leaderEnd) {
+  boolean isOutOfSync(long leaderStart, long leaderEnd, IsrRules rules, long nowMs) {
+    if (hasAll(leaderStart, leaderEnd)) {
       return false;
     }
     if (nowMs - caughtUpMs > rules.lagMaxMs()) {

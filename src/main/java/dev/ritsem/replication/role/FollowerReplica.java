@@ -4,8 +4,11 @@ import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.metadata.topic.LogReport;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.replication.peer.FollowedPartition;
@@ -16,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +31,10 @@ import org.slf4j.LoggerFactory;
  * <p>A fetch request confirms that the follower has all records before the fetch offset. So the
  * follower sends none while a required flush or a truncation is pending, and has at most one
  * request in flight.
+ *
+ * <p>It never truncates below its high watermark, because it may have the last copy of those
+ * records, unless the election was unclean or an operator has accepted the loss. Even then it sets
+ * them aside.
  */
 public final class FollowerReplica implements ReplicaRole {
   private static final Logger logger = LoggerFactory.getLogger(FollowerReplica.class);
@@ -65,6 +73,18 @@ public final class FollowerReplica implements ReplicaRole {
   /** Whether the appended records must be flushed before the next request. */
   private boolean awaitsFlush;
 
+  /** The log start offset that must be journaled before the next request. */
+  private long awaitedLogStart;
+
+  /** Whether the last records had a wrong checksum. */
+  private boolean refetches;
+
+  /** That of the leader's last response; {@code Long.MAX_VALUE} before the first. */
+  private long leaderHighWatermark = Long.MAX_VALUE;
+
+  private int uncleanEpoch;
+  private @Nullable LogReport reported;
+
   /**
    * @param bytesMax how much to fetch at once (replica.fetch.max.bytes)
    * @param follow subscribes to the partition at the leader; its events must be passed to this
@@ -90,6 +110,32 @@ public final class FollowerReplica implements ReplicaRole {
     return leaderEpoch;
   }
 
+  /**
+   * Sets what the partition's registration says about losses.
+   *
+   * @param newUncleanEpoch see {@link PartitionRecovery#uncleanEpoch}
+   * @param report this replica's, made since its broker registered; null if there is none
+   */
+  public void assigned(int newUncleanEpoch, @Nullable LogReport report) {
+    uncleanEpoch = newUncleanEpoch;
+    reported = report;
+    acceptEndIfCaughtUp();
+  }
+
+  /**
+   * The leader may have less than a short log once had. The controller must know of the loss first.
+   */
+  private void acceptEndIfCaughtUp() {
+    long end = log.view().logEndOffset();
+    if (log.integrity().isShort()
+        && !truncating
+        && end >= leaderHighWatermark
+        && reported != null
+        && reported.covers(reported.brokerEpoch(), end)) {
+      log.integrity().acceptEnd();
+    }
+  }
+
   /** The connection to the leader was opened, or was lost with the request in flight. */
   public void connectionChanged(boolean nowConnected) {
     connected = nowConnected;
@@ -102,7 +148,13 @@ public final class FollowerReplica implements ReplicaRole {
     if (awaitsFlush || log.flushDue()) {
       owner.flushSoon();
     }
-    if (!connected || fetching || pausing || truncating || awaitsFlush) {
+    long logStartOffset = log.integrity().durableLogStartOffset();
+    if (!connected
+        || fetching
+        || pausing
+        || truncating
+        || awaitsFlush
+        || logStartOffset < awaitedLogStart) {
       return;
     }
     fetching = true;
@@ -115,7 +167,12 @@ public final class FollowerReplica implements ReplicaRole {
             Math.max(view.logEndOffset(), fetchOffsetMin),
             view.latestEpoch(),
             view.highWatermark(),
-            bytesMax));
+            bytesMax,
+            logStartOffset,
+            refetches
+                ? FollowerFetchRequest.Purpose.REFETCH
+                : FollowerFetchRequest.Purpose.REPLICATE));
+    refetches = false;
   }
 
   /** The leader's response; its records are the caller's to release, after this. */
@@ -139,6 +196,7 @@ public final class FollowerReplica implements ReplicaRole {
               "{}: the leader sent damaged records; fetching them again",
               log.id().topicPartition(),
               fault);
+          refetches = true;
           pause();
         } else {
           owner.fail("the leader's response cannot be applied to the log", fault);
@@ -160,6 +218,9 @@ public final class FollowerReplica implements ReplicaRole {
     if (response instanceof FollowerFetchResponse.Records records) {
       append(records);
       retryDelayMs = RETRY_DELAY_MIN_MS;
+    } else if (response instanceof FollowerFetchResponse.StartMoved moved) {
+      followOffsets(moved.highWatermark(), moved.logStartOffset());
+      awaitedLogStart = log.view().logStartOffset();
     } else if (response instanceof FollowerFetchResponse.Restart restart) {
       beginAfterCopied(restart.start());
     } else {
@@ -175,16 +236,40 @@ public final class FollowerReplica implements ReplicaRole {
         if (beginWithWholeBatch(batches, response.logStartOffset())) {
           return;
         }
+        requireEpochsUpTo(leaderEpoch, batches);
         log.appendAsFollower(batches);
       } catch (IOException e) {
         throw new UncheckedIOException("the records of a fetch response cannot be read", e);
       }
     }
-    log.advanceHighWatermark(response.highWatermark());
-    LogView view = log.view();
-    if (response.logStartOffset() > view.logStartOffset()) {
-      log.deleteRecordsBefore(Math.min(response.logStartOffset(), view.highWatermark()));
+    followOffsets(response.highWatermark(), response.logStartOffset());
+  }
+
+  /**
+   * A batch's checksum leaves out its epoch, and one that is too high would hide all later epochs.
+   */
+  private static void requireEpochsUpTo(LeaderEpoch newest, ByteBuffer batches) {
+    for (int at = batches.position(); RecordBatch.fits(batches, at); ) {
+      RecordBatch batch = RecordBatch.at(batches, at);
+      if (batch.partitionLeaderEpoch() > newest.value()) {
+        throw new WireException(
+            ErrorCode.CORRUPT_MESSAGE,
+            "The batch at offset %d has leader epoch %d"
+                .formatted(batch.baseOffset(), batch.partitionLeaderEpoch()));
+      }
+      at += batch.sizeInBytes();
     }
+  }
+
+  private void followOffsets(long highWatermark, long logStartOffset) {
+    log.advanceHighWatermark(highWatermark);
+    LogView view = log.view();
+    if (logStartOffset > view.logStartOffset()) {
+      log.deleteRecordsBefore(Math.min(logStartOffset, view.highWatermark()));
+    }
+    leaderHighWatermark = highWatermark;
+    log.integrity().setDiverged(null);
+    acceptEndIfCaughtUp();
   }
 
   /**
@@ -228,38 +313,55 @@ public final class FollowerReplica implements ReplicaRole {
           start.offset());
       truncate(() -> log.truncateFullyAndStartAt(start.offset()));
     } else if (repair instanceof Repair.TruncateTo truncate) {
-      report(before, truncate.offset(), response);
-      truncate(() -> log.truncateTo(truncate.offset()));
+      truncateTo(truncate.offset(), before);
     }
+  }
+
+  private void truncateTo(long offset, LogView before) {
+    if (offset >= before.highWatermark() || before.highWatermark() == before.logStartOffset()) {
+      if (offset < before.logEndOffset()) {
+        logger.info(
+            "{}: truncating from offset {} to {}, where the log diverges from the leader of epoch {}",
+            log.id().topicPartition(),
+            before.logEndOffset(),
+            offset,
+            leaderEpoch);
+      }
+      truncate(() -> log.truncateTo(offset));
+      return;
+    }
+    OffsetRange committed = new OffsetRange(offset, before.highWatermark());
+    if (mayLose(committed, before)) {
+      logger.error(
+          "{}: the leader of epoch {} lacks the committed offsets {} after an unclean election; moving them to a directory whose name ends in -stray",
+          log.id().topicPartition(),
+          leaderEpoch,
+          committed);
+      truncate(() -> log.setAsideFrom(offset));
+      return;
+    }
+    if (log.integrity().diverged() == null) {
+      logger.error(
+          "{}: the leader of epoch {} lacks the committed offsets {}. This replica keeps them and stays out of sync; to give them up, run 'ritsem elect --accept-data-loss'",
+          log.id().topicPartition(),
+          leaderEpoch,
+          committed);
+    }
+    log.integrity().setDiverged(committed);
+    pause();
+  }
+
+  private boolean mayLose(OffsetRange committed, LogView view) {
+    return (uncleanEpoch > 0 && view.epochAt(committed.to() - 1) < uncleanEpoch)
+        || config.value(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE)
+        || (reported != null && reported.lossAccepted() && reported.diverged() != null);
   }
 
   private void truncate(Runnable truncation) {
     truncating = true;
     fetchOffsetMin = 0;
+    awaitedLogStart = 0;
     owner.truncate(truncation);
-  }
-
-  private void report(LogView before, long offset, FollowerFetchResponse.Diverging response) {
-    if (offset < before.highWatermark()) {
-      logger.error(
-          "{}: COMMITTED RECORDS ARE REMOVED: the leader of epoch {} has epoch {} only up to offset"
-              + " {}; truncating from {} to {}, below the high watermark {}. This happens after an"
-              + " unclean leader election, or when disks have lost what was written",
-          log.id().topicPartition(),
-          leaderEpoch,
-          response.epoch(),
-          response.endOffset(),
-          before.logEndOffset(),
-          offset,
-          before.highWatermark());
-    } else if (offset < before.logEndOffset()) {
-      logger.info(
-          "{}: truncated from offset {} to {}, as the leader of epoch {} has it",
-          log.id().topicPartition(),
-          before.logEndOffset(),
-          offset,
-          leaderEpoch);
-    }
   }
 
   /** The truncation is durable: the follower can append again. */
@@ -290,6 +392,7 @@ public final class FollowerReplica implements ReplicaRole {
   @Override
   public void end(ErrorCode reason, String message) {
     link.cancel();
+    log.integrity().setDiverged(null);
   }
 
   private boolean tooManyUnflushed() {

@@ -71,6 +71,12 @@ final class LeaderCore<T> {
   /** Those of {@link #followers} that are in the maximal ISR: derived from the above. */
   private FollowerProgress[] counted = {};
 
+  /**
+   * The log start offset that members of the ISR must have: deleted records must not return with
+   * them.
+   */
+  private long logStart;
+
   /** Where the log ends. */
   private long logEnd;
 
@@ -266,6 +272,31 @@ final class LeaderCore<T> {
     }
   }
 
+  /** Sets the log start offset that a follower reports with its next fetch request. */
+  void followerStartsAt(BrokerId broker, long brokerEpoch, long offset) {
+    FollowerProgress follower = followers.get(broker);
+    if (follower != null && brokerEpoch >= follower.brokerEpoch()) {
+      follower.startsAt(offset);
+    }
+  }
+
+  /** The leader has deleted the records before an offset. */
+  void deletedBefore(long offset, long nowMs) {
+    for (FollowerProgress follower : counted) {
+      follower.leaderAppends(logEnd, nowMs);
+    }
+    logStart = Math.max(logStart, offset);
+  }
+
+  /** The offset before which no other replica that can be elected has records. */
+  long deletedEverywhereBefore() {
+    long smallest = hasEligibleLeaders ? 0 : Long.MAX_VALUE;
+    for (FollowerProgress follower : counted) {
+      smallest = Math.min(smallest, follower.logStart());
+    }
+    return smallest;
+  }
+
   /** A connection of a follower has ended. */
   void linkLost(BrokerId broker, long brokerEpoch) {
     FollowerProgress follower = followers.get(broker);
@@ -284,7 +315,7 @@ final class LeaderCore<T> {
       return true;
     }
     for (FollowerProgress follower : all) {
-      if (follower.isMember() ? follower.end() < logEnd : isCaughtUp(follower)) {
+      if (follower.isMember() ? !follower.hasAll(logStart, logEnd) : isCaughtUp(follower)) {
         return true;
       }
     }
@@ -343,7 +374,7 @@ final class LeaderCore<T> {
 
   private boolean shouldBeMember(FollowerProgress follower, IsrCandidates candidates, long nowMs) {
     return follower.isMember()
-        ? !follower.isOutOfSync(logEnd, rules, nowMs)
+        ? !follower.isOutOfSync(logStart, logEnd, rules, nowMs)
         : isCaughtUp(follower) && candidates.mayJoin(follower.id(), follower.brokerEpoch());
   }
 
@@ -360,7 +391,7 @@ final class LeaderCore<T> {
    * had at the start of its epoch.
    */
   private boolean isCaughtUp(FollowerProgress follower) {
-    return follower.isLinked() && follower.end() >= Math.max(highWatermark, epochStart);
+    return follower.isLinked() && follower.hasAll(logStart, Math.max(highWatermark, epochStart));
   }
 
   /**

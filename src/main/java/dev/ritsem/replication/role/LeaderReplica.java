@@ -43,6 +43,11 @@ public final class LeaderReplica implements ReplicaRole {
   private final Owner owner;
   private final LeaderCore<Waiting> core;
   private final VerificationGuards guards;
+
+  /** Deletions that wait for the journal and for the followers, by their log start offset. */
+  private final WaitingAppends<Consumer<ErrorCode>> deletions =
+      new WaitingAppends<>(LeaderCore.WAITING_MAX);
+
   private LogConfig config;
 
   /**
@@ -134,6 +139,7 @@ public final class LeaderReplica implements ReplicaRole {
             config.minInsyncReplicas(),
             node.isrRules(),
             nowMs());
+    core.deletedBefore(log.view().logStartOffset(), nowMs());
     log.startEpoch(core.leaderEpoch().value());
     log.advanceHighWatermark(core.highWatermark());
   }
@@ -309,7 +315,35 @@ public final class LeaderReplica implements ReplicaRole {
           ErrorCode.POLICY_VIOLATION,
           "The cleanup policy of the topic is " + config.cleanupPolicy());
     }
-    return log.deleteRecordsBefore(beforeOffset);
+    long logStartOffset = log.deleteRecordsBefore(beforeOffset);
+    core.deletedBefore(logStartOffset, nowMs());
+    return logStartOffset;
+  }
+
+  /**
+   * Waits until all replicas that can be elected have journaled a log start offset (KIP-107).
+   *
+   * @param listener runs once: with NONE, with REQUEST_TIMED_OUT if too many wait, or with the
+   *     reason why the role has ended
+   */
+  public void awaitDeletion(long logStartOffset, Consumer<ErrorCode> listener) {
+    if (deletions.isFull()) {
+      listener.accept(ErrorCode.REQUEST_TIMED_OUT);
+    } else {
+      deletions.add(logStartOffset, WaitingAppends.NO_DEADLINE, listener);
+    }
+    afterChange();
+  }
+
+  /**
+   * Sets the log start offset that a follower reports with the request that {@link
+   * #followerFetched} gets next.
+   */
+  public void followerStartsAt(
+      BrokerId follower, long brokerEpoch, LeaderEpoch underEpoch, long offset) {
+    if (underEpoch.equals(core.leaderEpoch())) {
+      core.followerStartsAt(follower, brokerEpoch, offset);
+    }
   }
 
   // Followers and the ISR.
@@ -384,7 +418,10 @@ public final class LeaderReplica implements ReplicaRole {
 
   /** Whether the ISR is that of this version of the registration, and nothing changes it now. */
   public boolean isSettledAt(int partitionEpoch) {
-    return core.partitionEpoch() == partitionEpoch && !core.proposes() && !core.isUnsettled();
+    return core.partitionEpoch() == partitionEpoch
+        && !core.proposes()
+        && !core.isUnsettled()
+        && deletions.isEmpty();
   }
 
   private void propose() {
@@ -499,6 +536,7 @@ public final class LeaderReplica implements ReplicaRole {
   }
 
   private void giveUp(ErrorCode error, String message) {
+    deletions.drain().forEach(listener -> listener.accept(error));
     for (Waiting waiting : core.giveUpWaiting()) {
       refused.add(waiting.producerId(), waiting.producerEpoch(), waiting.baseSequence(), error);
       answer(waiting.listener(), failed(error, message));
@@ -539,6 +577,12 @@ public final class LeaderReplica implements ReplicaRole {
 
   /** Starts the flush, timer, wake-ups and checks that are due after a change. */
   private void afterChange() {
+    if (!deletions.isEmpty()) {
+      deletions
+          .released(
+              Math.min(log.integrity().durableLogStartOffset(), core.deletedEverywhereBefore()))
+          .forEach(listener -> listener.accept(ErrorCode.NONE));
+    }
     if (awaitsFlush || log.flushDue()) {
       owner.flushSoon();
     }

@@ -31,6 +31,15 @@ public final class LeaderResponse {
     if (parted != null) {
       return parted;
     }
+    if (request.logStartOffset() < view.logStartOffset()
+        && request.fetchOffset() == view.logEndOffset()) {
+      return new FollowerFetchResponse.StartMoved(
+          request.topicId(),
+          request.partition(),
+          request.leaderEpoch(),
+          view.highWatermark(),
+          view.logStartOffset());
+    }
     RecordsSlice found =
         maxBytes <= 0
             ? RecordsSlice.EMPTY

@@ -12,7 +12,10 @@ import dev.ritsem.model.ErrorCode;
 public sealed interface ReplicaRole permits LeaderReplica, FollowerReplica {
   void reconfigure(LogConfig config);
 
-  /** The log was flushed up to {@link Log#recoveryPoint}. */
+  /**
+   * More is durable: the log was flushed up to {@link Log#recoveryPoint}, or its manifest
+   * journaled.
+   */
   void flushed();
 
   /** The time that the role requested with {@link Owner#wakeAfter}. */

@@ -89,7 +89,13 @@ final class DialledLink implements LinkTransport {
 
   @Override
   public void sendFetch(long fetchId, FollowerFetchRequest fetch) {
-    send(PeerFrame.FETCH_BYTES, to -> PeerFrame.writeFetch(to, fetchId, fetch));
+    boolean isOld = connection != null && connection.version == 1;
+    if (isOld && fetch.purpose() == FollowerFetchRequest.Purpose.REPAIR) {
+      // The repair times out, and asks the next replica.
+      return;
+    }
+    FollowerFetchRequest sent = isOld ? fetch.inVersion1() : fetch;
+    send(PeerFrame.bytesOf(sent), to -> PeerFrame.writeFetch(to, fetchId, sent));
   }
 
   @Override
@@ -155,6 +161,8 @@ final class DialledLink implements LinkTransport {
     /** Whether the leader has accepted the handshake. */
     private boolean accepted;
 
+    private short version;
+
     void begin() {
       BrokerAddress address = parts.addresses().find(leader);
       if (brokerEpoch < 0) {
@@ -217,6 +225,7 @@ final class DialledLink implements LinkTransport {
         return;
       }
       accepted = true;
+      version = response.version();
       if (lastFailure.isEmpty()) {
         log.debug("Fetching from broker {} (connection {})", leader, number);
       } else {

@@ -84,6 +84,7 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
     private @Nullable FollowerFetchRequest fetch;
     private long toldHighWatermark = -1;
     private long toldLogStartOffset;
+    private @Nullable FollowerFetchTarget repair;
     private boolean ended;
 
     Direct(BrokerId leader, TopicId topicId, int number, FollowerFetchListener listener) {
@@ -118,6 +119,7 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
           () -> {
             if (source != null && !ended) {
               fetch = next;
+              repair = null;
               toldHighWatermark = next.seenHighWatermark();
               serve(next);
             }
@@ -130,6 +132,10 @@ final class DirectLinks implements PeerLinks, AutoCloseable {
         return;
       }
       FollowerFetchTarget partition = from.find(topicId, number);
+      if (partition != null && served.purpose() == FollowerFetchRequest.Purpose.REPAIR) {
+        repair = repair == null ? partition.forRepair() : repair;
+        partition = repair;
+      }
       if (partition == null) {
         fetch = null;
         refuse();

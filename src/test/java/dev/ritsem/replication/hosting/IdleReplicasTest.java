@@ -15,11 +15,14 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.Waiter;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.DeleteRecordsResult;
 import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionRead;
+import dev.ritsem.replication.Role;
 import dev.ritsem.replication.role.AppendOutcomes;
 import dev.ritsem.replication.role.Batches;
 import dev.ritsem.replication.role.Leaders;
@@ -141,25 +144,31 @@ class IdleReplicasTest {
   }
 
   @Test
-  void aLogThatHasLostRecordsMeanwhileIsOfflineUntilTheNextStart() throws Exception {
+  void aLogThatHasLostRecordsDoesNotLeadBeforeTheControllerKnowsIt() throws Exception {
     stopWithRecords();
     try (ReplicationTestNode node = start()) {
       Files.write(home.resolve("data/topic-0/00000000000000000000.log"), new byte[0]);
       node.leader("topic", 0).append(Batches.allReplicas("c"), answers);
-      assertThat(answers.next().error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
-    try (ReplicationTestNode node = start()) {
-      assertThat(log(node.leader("topic", 0)).logEndOffset()).isZero();
-    }
+    assertShortAndWithoutRole();
   }
 
   @Test
   void aLogThatHasLostRecordsDuringAStopDoesNotClaimThem() throws Exception {
     stopWithRecords();
     Files.write(home.resolve("data/topic-0/00000000000000000000.log"), new byte[0]);
+    assertShortAndWithoutRole();
+  }
+
+  private void assertShortAndWithoutRole() {
     try (ReplicationTestNode node = start()) {
-      assertThat(node.leader("topic", 0).isIdle()).isFalse();
-      assertThat(log(node.leader("topic", 0)).logEndOffset()).isZero();
+      node.awaitReady();
+      PartitionHandle partition =
+          (PartitionHandle)
+              Objects.requireNonNull(node.replicas().find(new TopicPartition("topic", 0)));
+      assertThat(partition.view().role()).isEqualTo(Role.OFFLINE);
+      assertThat(Objects.requireNonNull(partition.log()).integrity().requiredEnd()).isEqualTo(2);
     }
   }
 

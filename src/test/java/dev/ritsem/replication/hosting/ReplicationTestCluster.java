@@ -7,6 +7,8 @@ import dev.ritsem.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.metadata.broker.BrokerRequest.UnfenceBroker;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.broker.Endpoint;
+import dev.ritsem.metadata.controller.Controller;
+import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
@@ -14,6 +16,7 @@ import dev.ritsem.metadata.topic.IsrProposal;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.ReplicaAssignment;
+import dev.ritsem.metadata.topic.TopicRequest;
 import dev.ritsem.metadata.topic.TopicRequest.AlterPartitions;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
@@ -27,7 +30,10 @@ import dev.ritsem.replication.peer.FollowerFetchTargets;
 import dev.ritsem.replication.peer.FollowerId;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Patience;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,7 +116,7 @@ final class ReplicationTestCluster implements AutoCloseable {
                 id,
                 settings,
                 itsLinks,
-                TestController.of(proposals -> propose(id, epoch, proposals)),
+                controllerOf(id, epoch),
                 () -> epoch,
                 new Lease(id),
                 ReplicaHost.spawned(),
@@ -120,6 +127,39 @@ final class ReplicationTestCluster implements AutoCloseable {
     nodes.put(id, node);
     node.awaitReady();
     look();
+  }
+
+  private Controller controllerOf(BrokerId id, long epoch) {
+    Controller proposals = TestController.of(proposed -> propose(id, epoch, proposed));
+    return new Controller() {
+      @Override
+      public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
+        return request instanceof TopicRequest.ReportLogs
+            ? decide(request)
+            : proposals.ask(request, timeout);
+      }
+    };
+  }
+
+  synchronized <R> CompletionStage<R> decide(ControllerRequest<R> request) {
+    CompletionStage<R> response = core.ask(request);
+    tellAll();
+    return response;
+  }
+
+  /** The segment files of a broker's replica, oldest first. */
+  List<Path> segments(BrokerId id) throws IOException {
+    try (Stream<Path> files = Files.list(home.resolve("node-" + id + "/data/" + PARTITION))) {
+      return files.filter(file -> file.toString().endsWith(".log")).sorted().toList();
+    }
+  }
+
+  /**
+   * Starts a broker that was stopped, in its old registration: the controller takes it for
+   * complete.
+   */
+  void resume(BrokerId id) {
+    start(id);
   }
 
   private @Nullable FollowerFetchTargets sourceOf(BrokerId follower, BrokerId leader) {

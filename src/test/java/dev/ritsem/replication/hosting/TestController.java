@@ -4,6 +4,7 @@ import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
 import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.metadata.topic.TopicRequest;
 import dev.ritsem.metadata.topic.TopicRequest.AlterPartitions;
 import dev.ritsem.metadata.topic.TopicRequest.ReportOfflineReplicas;
 import dev.ritsem.metadata.topic.TopicRequest.ReportOnlineReplicas;
@@ -31,7 +32,9 @@ public interface TestController {
         if (request instanceof AlterPartitions proposed) {
           return (CompletionStage<R>) answers.alterPartitions(proposed.proposals());
         }
-        if (request instanceof ReportOfflineReplicas || request instanceof ReportOnlineReplicas) {
+        if (request instanceof ReportOfflineReplicas
+            || request instanceof ReportOnlineReplicas
+            || request instanceof TopicRequest.ReportLogs) {
           return new CompletableFuture<>();
         }
         throw new UnsupportedOperationException(request.toString());

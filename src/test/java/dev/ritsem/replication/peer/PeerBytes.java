@@ -9,7 +9,7 @@ public final class PeerBytes {
   private PeerBytes() {}
 
   public static ByteBuffer fetch(long fetchId, FollowerFetchRequest fetch) {
-    ByteBuffer frame = frame(PeerFrame.FETCH_BYTES);
+    ByteBuffer frame = frame(PeerFrame.bytesOf(fetch));
     PeerFrame.writeFetch(frame, fetchId, fetch);
     return withoutLength(frame);
   }

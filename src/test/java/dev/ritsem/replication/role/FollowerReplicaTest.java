@@ -9,6 +9,7 @@ import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.record.MemoryRecordsSlice;
@@ -141,6 +142,39 @@ class FollowerReplicaTest {
     assertThat(link.take()).isNull();
     following.truncated();
     assertThat(Objects.requireNonNull(link.take()).fetchOffset()).isZero();
+  }
+
+  @Test
+  void committedRecordsAreNotTruncatedUnlessTheElectionWasUnclean() {
+    follower.appendAsLeader(Batches.of("x", "y"), 1);
+    follower.advanceHighWatermark(2);
+    link.take();
+    FollowerFetchResponse diverging = new FollowerFetchResponse.Diverging(ID.topicId(), 0, 3, 1, 0);
+
+    following.responded(diverging);
+    assertThat(owner.takeTruncation()).isNull();
+    assertThat(follower.integrity().diverged()).isEqualTo(new OffsetRange(0, 2));
+
+    following.assigned(/* newUncleanEpoch= */ 3, null);
+    following.responded(diverging);
+    truncate();
+    assertThat(follower.view().logEndOffset()).isZero();
+    assertThat(follower.integrity().takeAsideDirectory()).isNotNull();
+  }
+
+  @Test
+  void aBatchWithAnImpossibleLeaderEpochIsFetchedAgainAndVerified() {
+    lead(EPOCH.value() + 64, "a");
+
+    following.responded(
+        new FollowerFetchResponse.Records(
+            ID.topicId(), 0, 3, 0, 0, leader.view().read(0, MUCH, true, 1).records()));
+    link.take();
+    following.timeReached();
+
+    assertThat(follower.view().logEndOffset()).isZero();
+    assertThat(Objects.requireNonNull(link.take()).purpose())
+        .isEqualTo(FollowerFetchRequest.Purpose.REFETCH);
   }
 
   @Test

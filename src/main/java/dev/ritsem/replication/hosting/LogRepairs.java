@@ -1,0 +1,175 @@
+package dev.ritsem.replication.hosting;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.log.Log;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.replication.PartitionHandle;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Schedules the work on suspect logs, a few at a time: first the verification of segments in which
+ * a reader has met damage, then a {@link ReplicaRepair}. A repair that finds no intact copy is
+ * retried with growing pauses, and at once when the partition's registration changes.
+ */
+final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
+  private static final Logger logger = LoggerFactory.getLogger(LogRepairs.class);
+
+  private static final int RUNNING_MAX = 4;
+  private static final Duration RETRY_DELAY_MIN = Duration.ofMillis(250);
+  private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(15);
+
+  sealed interface Command {}
+
+  /** A log may need work. */
+  record Check(TopicIdPartition id) implements Command {}
+
+  private record Ended(TopicIdPartition id, @Nullable Throwable fault) implements Command {}
+
+  /**
+   * A log with damage.
+   *
+   * @param logged the ranges that the last log line named
+   */
+  private record Damaged(List<OffsetRange> logged, long sinceNanos, Duration retryDelay) {}
+
+  private final SelfHealing.Parts parts;
+  private final TimerScheduler<Command> timers;
+  private final LogWorkers verifications;
+  private final Set<TopicIdPartition> waiting = new LinkedHashSet<>();
+  private final Set<TopicIdPartition> running = new HashSet<>();
+  private final Map<TopicIdPartition, Damaged> damaged = new HashMap<>();
+
+  private LogRepairs(
+      ActorContext<Command> context, TimerScheduler<Command> timers, SelfHealing.Parts parts) {
+    super(context);
+    this.timers = timers;
+    this.parts = parts;
+    this.verifications =
+        new LogWorkers(context, parts.blockingIo(), parts.clock(), () -> Double.MAX_VALUE);
+  }
+
+  /** An exception in this actor is a broken invariant, so it is not restarted. */
+  static Behavior<Command> create(SelfHealing.Parts parts) {
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new LogRepairs(context, timers, parts)));
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Check.class, this::onCheck)
+        .onMessage(Ended.class, this::onEnded)
+        .build();
+  }
+
+  private Behavior<Command> onCheck(Check check) {
+    waiting.add(check.id());
+    return startWaiting();
+  }
+
+  private Behavior<Command> startWaiting() {
+    for (Iterator<TopicIdPartition> ids = waiting.iterator();
+        ids.hasNext() && running.size() < RUNNING_MAX; ) {
+      TopicIdPartition id = ids.next();
+      if (!running.contains(id)) {
+        ids.remove();
+        start(id);
+      }
+    }
+    return this;
+  }
+
+  private void start(TopicIdPartition id) {
+    PartitionHandle replica = parts.replica(id);
+    Log log = replica == null ? null : replica.log();
+    if (replica == null
+        || log == null
+        || replica.status().offlineReason() == ErrorCode.KAFKA_STORAGE_ERROR) {
+      damaged.remove(id);
+    } else if (!log.isOpen()) {
+      // The replica reports its log when it has opened it again.
+      return;
+    } else if (log.integrity().needsVerification()) {
+      await(
+          id,
+          verifications
+              .start(
+                  replica,
+                  CompletableFuture.completedStage(
+                      Optional.of(log.integrity().verification(/* suspectOnly= */ true))))
+              .end());
+    } else if (noteDamage(id, log.integrity().damage())) {
+      CompletableFuture<Void> ended = new CompletableFuture<>();
+      getContext().spawnAnonymous(ReplicaRepair.create(parts, replica, log, ended));
+      await(id, ended);
+    }
+  }
+
+  private void await(TopicIdPartition id, CompletionStage<?> work) {
+    running.add(id);
+    getContext().pipeToSelf(work, (result, fault) -> new Ended(id, fault));
+  }
+
+  /** Logs each change of the damage; returns whether there is any. */
+  private boolean noteDamage(TopicIdPartition id, List<OffsetRange> damage) {
+    Damaged before = damaged.get(id);
+    long now = parts.clock().nanoTime();
+    if (damage.isEmpty() && before != null) {
+      damaged.remove(id);
+      logger.info(
+          "{}: no damaged offsets are left, {} ms after they were found",
+          id.topicPartition(),
+          Duration.ofNanos(now - before.sinceNanos()).toMillis());
+    } else if (!damage.isEmpty() && (before == null || !before.logged().equals(damage))) {
+      damaged.put(
+          id, new Damaged(damage, before == null ? now : before.sinceNanos(), RETRY_DELAY_MIN));
+      logger.error(
+          "{}: offsets {} are damaged on this broker; looking for an intact copy. Check the disk",
+          id.topicPartition(),
+          damage);
+    }
+    return !damage.isEmpty();
+  }
+
+  private Behavior<Command> onEnded(Ended ended) {
+    TopicIdPartition id = ended.id();
+    running.remove(id);
+    if (ended.fault() != null) {
+      logger.warn(
+          "{}: the verification or repair failed; retrying", id.topicPartition(), ended.fault());
+    }
+    Damaged known = damaged.get(id);
+    Duration delay = known == null ? RETRY_DELAY_MIN : known.retryDelay();
+    if (known != null) {
+      Duration doubled = delay.multipliedBy(2);
+      damaged.put(
+          id,
+          new Damaged(
+              known.logged(),
+              known.sinceNanos(),
+              doubled.compareTo(RETRY_DELAY_MAX) < 0 ? doubled : RETRY_DELAY_MAX));
+    }
+    timers.startSingleTimer(id, new Check(id), ended.fault() == null ? delay : RETRY_DELAY_MAX);
+    return startWaiting();
+  }
+}

@@ -1,0 +1,120 @@
+package dev.ritsem.replication.hosting;
+
+import dev.ritsem.log.RemoteLog;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.record.RecordsSlice;
+import dev.ritsem.replication.peer.FollowedPartition;
+import dev.ritsem.replication.peer.FollowerFetchListener;
+import dev.ritsem.replication.peer.FollowerFetchRequest;
+import dev.ritsem.replication.peer.FollowerFetchResponse;
+import dev.ritsem.replication.peer.PeerLinks;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+
+/** A place that may have an intact copy of damaged records. */
+sealed interface RepairSource {
+  int READ_BYTES = 1 << 20;
+
+  /**
+   * Reads the batches from an offset on. The result has no bytes if the source does not have them.
+   * A caller that stops waiting completes it.
+   */
+  CompletableFuture<ByteBuffer> read(long offset);
+
+  static ByteBuffer nothing() {
+    return ByteBuffer.allocate(0);
+  }
+
+  /** Copies batches to the heap, so that their memory can be released. */
+  private static ByteBuffer copyOf(RecordsSlice records) {
+    try {
+      return ByteBuffer.allocate(records.sizeInBytes())
+          .put(records.toByteBuffer().duplicate())
+          .flip();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The replica on another broker. */
+  record Replica(BrokerId broker, PeerLinks links, TopicIdPartition id) implements RepairSource {
+    @Override
+    public CompletableFuture<ByteBuffer> read(long offset) {
+      CompletableFuture<ByteBuffer> batches = new CompletableFuture<>();
+      CompletableFuture<Void> connected = new CompletableFuture<>();
+      FollowedPartition link =
+          links.link(broker).follow(id.topicId(), id.partition(), new Listener(connected, batches));
+      CompletableFuture<Void> unusedFetch =
+          connected.thenRun(
+              () -> link.fetch(FollowerFetchRequest.forRepair(id, offset, READ_BYTES)));
+      CompletableFuture<Void> unusedEnd = batches.thenRun(link::cancel);
+      return batches;
+    }
+
+    @Override
+    public String toString() {
+      return "broker " + broker;
+    }
+
+    private record Listener(
+        CompletableFuture<Void> connected, CompletableFuture<ByteBuffer> batches)
+        implements FollowerFetchListener {
+      @Override
+      public void linkUp() {
+        connected.complete(null);
+      }
+
+      @Override
+      public void linkDown() {
+        batches.complete(nothing());
+      }
+
+      @Override
+      public void answered(FollowerFetchResponse response, Runnable release) {
+        try {
+          if (response.endsFetch()) {
+            batches.complete(
+                response instanceof FollowerFetchResponse.Records found
+                    ? copyOf(found.records())
+                    : nothing());
+          }
+        } finally {
+          release.run();
+        }
+      }
+    }
+  }
+
+  /** The copy in tiered storage. */
+  record Tier(RemoteLog remote) implements RepairSource {
+    @Override
+    public CompletableFuture<ByteBuffer> read(long offset) {
+      if (offset >= remote.endOffset()) {
+        return CompletableFuture.completedFuture(nothing());
+      }
+      // The tier reports its own failures.
+      return remote
+          .fetch(offset, READ_BYTES)
+          .thenApply(fetched -> downloaded(offset))
+          .exceptionally(failure -> nothing())
+          .toCompletableFuture();
+    }
+
+    private ByteBuffer downloaded(long offset) {
+      RecordsSlice records = remote.read(offset, READ_BYTES, true, remote.endOffset()).records();
+      try {
+        return copyOf(records);
+      } finally {
+        records.release();
+      }
+    }
+
+    @Override
+    public String toString() {
+      return "tiered storage";
+    }
+  }
+}

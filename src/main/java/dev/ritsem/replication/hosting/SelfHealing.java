@@ -1,0 +1,100 @@
+package dev.ritsem.replication.hosting;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import dev.ritsem.config.Settings;
+import dev.ritsem.metadata.controller.Controller;
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.Clock;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.PartitionReplica;
+import dev.ritsem.replication.peer.PeerLinks;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The actors that find damage in this broker's logs, report it to the controller and repair it:
+ * {@link LogScrubber}, {@link LogReporter} and {@link LogRepairs}. Used on the supervisor's thread
+ * only.
+ */
+final class SelfHealing {
+  /**
+   * What the three actors need.
+   *
+   * @param image the one whose roles the replicas have
+   */
+  record Parts(
+      BrokerId self,
+      LongSupplier brokerEpoch,
+      Supplier<Settings> settings,
+      Supplier<ClusterImage> image,
+      ReplicaRegistry registry,
+      PeerLinks links,
+      Controller controller,
+      Clock clock,
+      Executor blockingIo) {
+
+    @Nullable PartitionHandle replica(TopicIdPartition id) {
+      return registry.find(id.topicId(), id.partition());
+    }
+
+    /** Null unless the image has a replica of the partition on this broker. */
+    static @Nullable PartitionRegistration registration(
+        ClusterImage image, TopicIdPartition id, BrokerId self) {
+      TopicImage topic = TopicsImage.of(image).find(id.topicId());
+      PartitionRegistration partition = topic == null ? null : topic.partition(id.partition());
+      return partition != null && partition.hasReplica(self) ? partition : null;
+    }
+  }
+
+  private final ActorContext<?> supervisor;
+  private final ActorRef<LogScrubber.Command> scrubber;
+  private final ActorRef<LogReporter.Command> reporter;
+  private final ActorRef<LogRepairs.Command> repairs;
+  private boolean stopped;
+
+  SelfHealing(
+      ActorContext<?> supervisor,
+      ReplicaSupervisor.Parts host,
+      PartitionReplica.Node node,
+      Supplier<ClusterImage> image) {
+    Parts parts =
+        new Parts(
+            host.self(),
+            host.brokerEpoch(),
+            host.settings(),
+            image,
+            host.registry(),
+            node.links(),
+            host.controller(),
+            node.leading().clock(),
+            host.blockingIo());
+    this.supervisor = supervisor;
+    this.scrubber = supervisor.spawn(LogScrubber.create(parts), "scrubber");
+    this.reporter = supervisor.spawn(LogReporter.create(parts), "log-reports");
+    this.repairs = supervisor.spawn(LogRepairs.create(parts), "repairs");
+  }
+
+  /** A log, or what the controller knows about it, has changed. */
+  void check(TopicIdPartition id) {
+    if (!stopped) {
+      reporter.tell(new LogReporter.Check(id));
+      repairs.tell(new LogRepairs.Check(id));
+    }
+  }
+
+  /** The next start finds the damage again, and removes the files of unfinished repairs. */
+  void stop() {
+    stopped = true;
+    supervisor.stop(scrubber);
+    supervisor.stop(reporter);
+    supervisor.stop(repairs);
+  }
+}

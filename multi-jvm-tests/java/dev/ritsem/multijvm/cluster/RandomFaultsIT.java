@@ -25,8 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 @Timeout(3_600)
 class RandomFaultsIT {
-  private static final int FAULTS = Integer.getInteger("ritsem.cluster.faults", 12);
+  private static final int FAULTS = Integer.getInteger("ritsem.cluster.faults", 16);
   private static final int LONGEST_MS = 6_000;
+  private static final String TOPIC = "random-faults";
 
   @RegisterExtension final RealCluster cluster = RealCluster.of(3).behindProxies();
 
@@ -40,7 +41,11 @@ class RandomFaultsIT {
     UNHEARD,
     DEAF,
     LOSE_ONE_PEER,
-    SLOW
+    SLOW,
+    /** A file of the running node is damaged. */
+    DAMAGE,
+    KILL_AND_DAMAGE,
+    STOP_AND_DAMAGE
   }
 
   @Test
@@ -49,13 +54,17 @@ class RandomFaultsIT {
     System.out.println("RandomFaultsIT: " + FAULTS + " faults, " + Seed.replay(getClass(), seed));
     Random random = new Random(seed);
     cluster.start(directory);
-    try (AuditedTopic topic = AuditedTopic.start(cluster, "random-faults")) {
+    try (AuditedTopic topic = AuditedTopic.start(cluster, TOPIC)) {
       for (int i = 1; i <= FAULTS; i++) {
         RealNode victim = cluster.node(1 + random.nextInt(3));
         Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
         Duration lasting = Duration.ofMillis(random.nextInt(LONGEST_MS));
         boolean isCalmAfterwards = random.nextInt(3) == 0;
         System.out.printf("RandomFaultsIT: %d %s %s for %s%n", i, fault, victim, lasting);
+        if (fault.name().endsWith("DAMAGE")) {
+          // The other replicas must have a copy of what this one is about to lose.
+          AuditedTopic.awaitAllInSync(cluster, topic.name());
+        }
         Stopwatch since = Stopwatch.start();
         begin(fault, victim, random);
         since.holdUntil(lasting);
@@ -77,6 +86,15 @@ class RandomFaultsIT {
       case KILL -> victim.kill();
       case STOP -> victim.stop();
       case PAUSE -> victim.pause();
+      case DAMAGE -> SegmentDamage.overwrite(victim, TOPIC, random);
+      case KILL_AND_DAMAGE -> {
+        victim.kill();
+        SegmentDamage.any(victim, TOPIC, random);
+      }
+      case STOP_AND_DAMAGE -> {
+        victim.stop();
+        SegmentDamage.any(victim, TOPIC, random);
+      }
       case ISOLATE -> cluster.network().isolate(node, cluster.parties());
       case CUT_FROM_PEERS -> cluster.network().cutFromPeers(node, cluster.parties());
       case UNHEARD -> peers.forEach(peer -> cluster.network().drop(node, peer));

@@ -92,10 +92,13 @@ public final class LogIntegrity {
     }
   }
 
-  /** The log end offset and each leader epoch with records, from one view of the log. */
+  /** The offsets and each leader epoch with records, from one view of the log. */
   public LogPosition position() {
     PublishedView view = log.published();
-    return new LogPosition(view.logEndOffset(), view.epochs().startsBefore(view.logEndOffset()));
+    return new LogPosition(
+        view.logStartOffset(),
+        view.logEndOffset(),
+        view.epochs().startsBefore(view.logEndOffset()));
   }
 
   /** The committed offsets that the leader does not have; null if there are none. */

@@ -53,12 +53,28 @@ final class ManifestCheck {
     if (found.isEmpty()) {
       return found;
     }
+    if (isUnjournaledRestart(manifest, found)) {
+      found.get(0).deleteFiles();
+      return List.of();
+    }
     ManifestCheck check = new ManifestCheck(disk, directory, manifest, found);
     check.addMissing();
     for (Segment closed : check.segments.headMap(check.segments.lastKey()).values()) {
       check.compare(closed, check.segments.higherKey(closed.baseOffset()));
     }
     return List.copyOf(check.segments.values());
+  }
+
+  /**
+   * Whether a follower may have replaced its log by an empty one at a later offset just before a
+   * crash. Without that segment the log is short, and its leader tells it again where to begin.
+   */
+  private static boolean isUnjournaledRestart(LogManifest manifest, List<Segment> found) {
+    Segment first = found.get(0);
+    return found.size() == 1
+        && first.sizeInBytes() == 0
+        && first.baseOffset() > manifest.flushedOffset()
+        && manifest.flushedOffset() > manifest.localStartOffset();
   }
 
   private void addMissing() throws IOException {
@@ -77,8 +93,12 @@ final class ManifestCheck {
         && !segments.containsKey(baseOffset)
         && !isInEarlierFile(baseOffset)) {
       disk.open(LogFileNames.file(directory, baseOffset, LogFileNames.LOG)).close();
-      segments.put(baseOffset, Segment.existing(disk, directory, baseOffset, sizeInBytes, false));
+      Segment missing = Segment.existing(disk, directory, baseOffset, sizeInBytes, false);
+      segments.put(baseOffset, missing);
       doubtful.add(baseOffset);
+      if (!sealed.containsKey(baseOffset)) {
+        missing.sizeIsUnknown();
+      }
     }
   }
 
@@ -91,11 +111,8 @@ final class ManifestCheck {
       return false;
     }
     Segment segment = earlier.getValue();
-    if (!sealed.containsKey(segment.baseOffset())) {
-      // It lies before the local start, or contains it and was never sealed.
-      return sealed.isEmpty() || endOfBatches(segment) > offset;
-    }
-    return !hasSealedSize(segment) && endOfBatches(segment) > offset;
+    return (sealed.isEmpty() && !doubtful.contains(segment.baseOffset()))
+        || endOfBatches(segment) > offset;
   }
 
   private boolean hasSealedSize(Segment segment) {
@@ -111,6 +128,9 @@ final class ManifestCheck {
     } else if (known != null && endOfBatches(segment) != endOffset) {
       boolean isCut = segment.sizeInBytes() < known.sizeInBytes();
       segment.setSizeInBytes(isCut ? known.sizeInBytes() : segment.sizeInBytes() + UNKNOWN_BYTES);
+      if (!isCut) {
+        segment.sizeIsUnknown();
+      }
       doubtful.add(segment.baseOffset());
     }
     if (doubtful.contains(segment.baseOffset())) {

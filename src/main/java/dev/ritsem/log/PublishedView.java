@@ -44,8 +44,11 @@ record PublishedView(
   /** Bytes before the log end that are assumed to be in the page cache. */
   private static final int RECENT_BYTES = 16 << 20;
 
-  /** Minimum bytes of a prefetch. */
-  private static final int READ_AHEAD_BYTES = 8 << 20;
+  /** A prefetch serves several reads, but a small read must not cost much. */
+  private static final int READS_PER_PREFETCH = 8;
+
+  private static final int PREFETCH_BYTES_MIN = 64 << 10;
+  private static final int PREFETCH_BYTES_MAX = 8 << 20;
 
   /** The state that all views of a log share. */
   record Source(
@@ -264,13 +267,22 @@ record PublishedView(
     if (offset < localLogStartOffset() || offset >= logEndOffset) {
       return;
     }
+    long wanted =
+        Math.min(
+            PREFETCH_BYTES_MAX, Math.max(PREFETCH_BYTES_MIN, (long) READS_PER_PREFETCH * maxBytes));
     int index = floor(offset);
     try {
-      source
-          .readAheads()
-          .add(
-              offset,
-              new VerifiedPrefetch(this, index).from(offset, Math.max(READ_AHEAD_BYTES, maxBytes)));
+      long end = offset;
+      // Apache Kafka's compaction leaves segments that are empty, or end before the next one
+      // begins.
+      for (boolean found = false; !found; ) {
+        VerifiedPrefetch prefetch = new VerifiedPrefetch(this, index);
+        end = prefetch.from(end, (int) Math.max(wanted, maxBytes));
+        found =
+            prefetch.hasFoundBatch() || end < endOffsetOf(index) || index == segments.size() - 1;
+        index += found ? 0 : 1;
+      }
+      source.readAheads().add(offset, end);
     } catch (IOException e) {
       throw new LogIoException("read ahead", segments.get(index).file().path(), e);
     }

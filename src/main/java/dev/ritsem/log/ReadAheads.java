@@ -1,7 +1,8 @@
 package dev.ritsem.log;
 
 import dev.ritsem.model.Clock;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * pages; then a reader waits for the disk. Thread-safe.
  */
 final class ReadAheads {
-  /** Maximum number of ranges; a new one replaces another. */
-  private static final int KEPT_MAX = 16;
+  /** Maximum number of ranges; a new one replaces the oldest. */
+  private static final int KEPT_MAX = 64;
 
   /** How long pages are assumed to stay in the page cache. */
   private static final long KEPT_NANOS = 30_000_000_000L;
@@ -33,13 +34,11 @@ final class ReadAheads {
   private record Period(long firstOffset, long beginNanos, long freshOffset) {}
 
   private final Clock clock;
-  private final Range[] kept = new Range[KEPT_MAX];
-  private int eldest;
+  private final List<Range> kept = new ArrayList<>(0);
   private volatile @Nullable Period period;
 
   ReadAheads(Clock clock) {
     this.clock = clock;
-    Arrays.fill(kept, new Range(0, 0, clock.nanoTime()));
   }
 
   /** For the log's writer, after each append. */
@@ -67,7 +66,7 @@ final class ReadAheads {
   /** The offsets may get other records. */
   synchronized void truncated() {
     period = null;
-    Arrays.fill(kept, new Range(0, 0, clock.nanoTime()));
+    kept.clear();
   }
 
   /** The end of the verified records from an offset on; the offset itself if there are none. */
@@ -81,7 +80,11 @@ final class ReadAheads {
   }
 
   synchronized void add(long fromOffset, long toOffset) {
-    kept[eldest] = new Range(fromOffset, toOffset, clock.nanoTime());
-    eldest = (eldest + 1) % KEPT_MAX;
+    long now = clock.nanoTime();
+    kept.removeIf(range -> !range.covers(range.fromOffset(), now));
+    if (kept.size() == KEPT_MAX) {
+      kept.remove(0);
+    }
+    kept.add(new Range(fromOffset, toOffset, now));
   }
 }

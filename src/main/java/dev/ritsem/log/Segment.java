@@ -44,6 +44,7 @@ final class Segment {
   private long offsetOfMaxTimestamp = -1;
   private long firstTimestamp = RecordBatch.NO_TIMESTAMP;
   private long createdMs;
+  private boolean sizeKnown = true;
 
   private volatile boolean indexDamaged;
 
@@ -168,6 +169,15 @@ final class Segment {
    */
   BatchScanner scanner(DiskFile open, int start, int end, ByteBuffer buffer) {
     return new BatchScanner(open, start, end, buffer).skipping(health.damage());
+  }
+
+  /** The file lacks batches at its end, and the manifest does not say how many bytes. */
+  void sizeIsUnknown() {
+    sizeKnown = false;
+  }
+
+  boolean isSizeKnown() {
+    return sizeKnown;
   }
 
   long checksum() {

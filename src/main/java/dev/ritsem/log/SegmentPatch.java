@@ -68,8 +68,11 @@ public final class SegmentPatch {
    * compacted further or less far than their neighbours, deleted values could return.
    */
   public boolean fits() {
-    return bytes == damage.endPosition() - damage.position()
-        || !(log.config().compacts() || hasGaps);
+    int damagedBytes = damage.endPosition() - damage.position();
+    // A larger patch shows that this log was compacted once, whatever the topic's policy is now.
+    boolean isUncompacted =
+        !log.config().compacts() && !hasGaps && (bytes < damagedBytes || !segment.isSizeKnown());
+    return bytes == damagedBytes || isUncompacted;
   }
 
   /**

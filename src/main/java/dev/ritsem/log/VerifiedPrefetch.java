@@ -12,6 +12,7 @@ final class VerifiedPrefetch {
   private final PublishedView view;
   private final int index;
   private final Segment segment;
+  private boolean foundBatch;
 
   VerifiedPrefetch(PublishedView view, int index) {
     this.view = view;
@@ -32,6 +33,11 @@ final class VerifiedPrefetch {
       end = verifyWindow(offset, bytes);
     }
     return Math.max(offset, end);
+  }
+
+  /** Whether the segment has a batch at or after the offset. */
+  boolean hasFoundBatch() {
+    return foundBatch;
   }
 
   /** Readers that meet the same damage wait for the first one. */
@@ -77,6 +83,7 @@ final class VerifiedPrefetch {
       throws IOException {
     int limit = view.bytesOf(index);
     int found = SegmentLookup.positionOf(segment, file, offset, limit);
+    foundBatch = found != SegmentLookup.NOT_FOUND;
     int start = 0;
     long firstOffset = segment.baseOffset();
     OffsetIndex.Entries entries = segment.offsetEntries();

@@ -90,6 +90,11 @@ final class CurrentRole implements ReplicaRole.Owner {
       standDown(committed.leaderEpoch());
       return;
     }
+    if (recovery.deletedBefore() > log.logStartOffset() && leader() == null) {
+      long startOffset = Math.min(recovery.deletedBefore(), log.view().logEndOffset());
+      log.advanceHighWatermark(startOffset);
+      log.deleteRecordsBefore(startOffset);
+    }
     ReplicaStatus before = partition.status();
     assignedPartitionEpoch = committed.partitionEpoch();
     boolean sameEpoch = before.leaderEpoch().equals(committed.leaderEpoch());

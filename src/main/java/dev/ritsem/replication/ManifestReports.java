@@ -6,14 +6,20 @@ import dev.ritsem.log.LogManifest;
 import dev.ritsem.replication.PartitionReplica.AfterJournal;
 
 /**
- * Sends the manifest of a log to the persistent actor of its replica. For the thread of the log's
- * owner.
+ * Sends the manifest of a log to the persistent actor of its replica. Changes that happen while one
+ * is being journaled share the next, so that clients cannot fill that actor's stash. For the thread
+ * of the log's owner.
  */
 final class ManifestReports {
   private final ActorRef<PartitionReplica.Command> parent;
 
   private LogManifest sent = LogManifest.EMPTY;
   private long sealedUpTo;
+  private int inFlight;
+
+  // What waits for the manifests in flight.
+  private boolean mayHaveChanged;
+  private boolean integrityChanged;
 
   ManifestReports(ActorRef<PartitionReplica.Command> parent) {
     this.parent = parent;
@@ -22,6 +28,7 @@ final class ManifestReports {
   /** Begins with a log that was just opened; an existing one gets its first manifest here. */
   void opened(Log log, boolean wasSuspect) {
     sent = log.integrity().journaled();
+    inFlight = 0;
     if (wasSuspect || log.integrity().isSuspect()) {
       send(log, AfterJournal.NOTHING);
     } else {
@@ -38,13 +45,39 @@ final class ManifestReports {
   }
 
   void sendIfChanged(Log log) {
+    mayHaveChanged = true;
+    sendIfDue(log);
+  }
+
+  /** Also if the manifest is the same: the supervisor must learn whether the log is suspect. */
+  void sendSoon(Log log) {
+    integrityChanged = true;
+    sendIfDue(log);
+  }
+
+  /** The journal has the oldest manifest in flight. */
+  void confirmed() {
+    inFlight = Math.max(0, inFlight - 1);
+  }
+
+  void sendIfDue(Log log) {
+    if (inFlight == 0 && (mayHaveChanged || integrityChanged)) {
+      sendLast(log);
+    }
+  }
+
+  /** Without waiting for those in flight, because the actor stops. */
+  void sendLast(Log log) {
+    mayHaveChanged = false;
     sealedUpTo = log.integrity().sealedUpTo();
-    if (!log.integrity().manifest().equals(sent)) {
+    if (integrityChanged || !log.integrity().manifest().equals(sent)) {
       send(log, AfterJournal.NOTHING);
     }
   }
 
   void send(Log log, AfterJournal then) {
+    integrityChanged = false;
+    inFlight++;
     sent = log.integrity().manifest();
     parent.tell(new PartitionReplica.LogChanged(sent, log.integrity().isSuspect(), then));
   }

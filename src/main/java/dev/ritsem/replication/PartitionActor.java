@@ -193,6 +193,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     if (assigned instanceof PartitionCommand.Lead lead) {
       try {
         role.lead(open, lead.committed(), lead.recovery());
+        manifests.sendIfSealedOrTrimmed(open);
       } catch (RuntimeException | Error fault) {
         fail("the leader's role cannot be taken", fault);
       }
@@ -406,6 +407,8 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
         journaled.manifest().localStartOffset() > open.integrity().journaled().localStartOffset();
     open.integrity().journaled(journaled.manifest());
     try {
+      manifests.confirmed();
+      manifests.sendIfDue(open);
       role.flushed();
       if (releases) {
         open.applyRetention();
@@ -420,7 +423,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
 
   private Behavior<PartitionCommand> onIntegrityChanged() {
     if (log != null) {
-      manifests.send(log, PartitionReplica.AfterJournal.NOTHING);
+      manifests.sendSoon(log);
     }
     return this;
   }

@@ -68,7 +68,7 @@ final class PartitionClosing extends AbstractBehavior<PartitionCommand> {
     }
     if (log != null && !failed && (done.task() == Task.TRUNCATION || done.task() == Task.CLOSE)) {
       // The parent stops after it has journaled this.
-      manifests.sendIfChanged(log);
+      manifests.sendLast(log);
     }
     if (log == null || done.task() == Task.CLOSE || done.task() == Task.DELETE) {
       return stop(log != null && !failed);

@@ -67,7 +67,7 @@ final class PartitionIdling extends AbstractBehavior<PartitionCommand> {
     if (done.fault() != null) {
       return actor.receive(getContext(), done);
     }
-    actor.manifests().sendIfChanged(log);
+    actor.manifests().sendLast(log);
     ClosedLog closed = log.closed();
     if (closed == null) {
       // Its state cannot be read: the supervisor has the log opened again.

@@ -87,12 +87,13 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
 
   private Behavior<PartitionCommand> onManifestJournaled(PartitionCommand.Journaled journaled) {
     log.integrity().journaled(journaled.manifest());
+    actor.manifests().confirmed();
     return this;
   }
 
   private Behavior<PartitionCommand> onJournaled() throws Exception {
     if (integrityChanged) {
-      actor.manifests().send(log, PartitionReplica.AfterJournal.NOTHING);
+      actor.manifests().sendSoon(log);
     }
     // The next role may be the same one.
     actor.truncated();

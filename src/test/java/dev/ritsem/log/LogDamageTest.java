@@ -140,6 +140,33 @@ class LogDamageTest extends LogFixture {
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 1));
   }
 
+  /** Apache Kafka's compaction leaves such segments. */
+  @Test
+  void aPrefetchedReadPassesOverAnEmptySegmentThatTheLogWasTakenOverWith() {
+    long endOffset = log.published().endOffsetOf(0);
+    log.close();
+    disk.put(segments().get(0), new byte[0]);
+    log = open(new OpenState(true, RECORDS, 0, RECORDS));
+
+    log.view().readAhead(0, 300);
+
+    assertThat(records(log.view().read(0, 300, true, RECORDS).records()).get(0).offset())
+        .isEqualTo(endOffset);
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void aLogThatWasReplacedBeforeItsManifestWasJournaledIsShortAndNotDamaged() {
+    LogManifest manifest = log.integrity().manifest();
+    log.truncateFullyAndStartAt(1_000);
+    disk.killProcess();
+
+    log = open(OpenState.UNKNOWN.with(manifest, 2));
+
+    assertThat(log.integrity().damage()).isEmpty();
+    assertThat(log.integrity().requiredEnd()).isEqualTo(RECORDS);
+  }
+
   @Test
   void theScrubberFindsDamageThatNoReaderHasMet() throws IOException {
     disk.corrupt(segments().get(1), RecordBatch.HEADER_BYTES + 3);

@@ -31,9 +31,17 @@ final class LogComparison {
    * @param reports of equal logs the first one wins
    */
   static Optional<LogReport> best(List<LogReport> reports, List<BrokerId> candidates) {
+    // Whatever ends before a log start offset lacks records that were committed and then deleted.
+    List<LogReport> usable =
+        reports.stream().filter(report -> report.endOffset() >= startOffset(reports)).toList();
     Optional<LogReport> base =
-        longest(reports.stream().filter(report -> candidates.contains(report.broker())));
-    return longest(reports.stream().filter(report -> base.map(report::continues).orElse(true)));
+        longest(usable.stream().filter(report -> candidates.contains(report.broker())));
+    return longest(usable.stream().filter(report -> base.map(report::continues).orElse(true)));
+  }
+
+  /** The offset before which any of the replicas has deleted the records. */
+  static long startOffset(List<LogReport> reports) {
+    return reports.stream().mapToLong(LogReport::startOffset).max().orElse(0);
   }
 
   /** The offsets that a replica is known to have had and the best log lacks; null if none. */

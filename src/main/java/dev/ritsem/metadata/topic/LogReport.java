@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param brokerEpoch the broker's registration that made the report
  * @param leaderEpoch the partition's leader epoch when the log was in this state
+ * @param startOffset the log start offset
  * @param endOffset the log end offset
  * @param epochs the newest leader epochs that have records, each with its first offset, oldest
  *     first
@@ -28,6 +29,7 @@ public record LogReport(
     @Stored("b") BrokerId broker,
     @Stored("i") long brokerEpoch,
     @Stored("l") int leaderEpoch,
+    @Stored(value = "s", omittedIfEmpty = true) long startOffset,
     @Stored("n") long endOffset,
     @Stored(value = "e", omittedIfEmpty = true) List<OffsetAndEpoch> epochs,
     @Stored(value = "r", omittedIfEmpty = true) long requiredEnd,
@@ -38,7 +40,7 @@ public record LogReport(
   /** The maximum number of leader epochs, and of damaged ranges, in a report. */
   public static final int ENTRIES_MAX = 8;
 
-  private static final int STORED_BYTES_MAX = 100;
+  private static final int STORED_BYTES_MAX = 112;
   private static final int ENTRY_BYTES_MAX = 36;
 
   public LogReport {
@@ -99,6 +101,7 @@ public record LogReport(
         broker,
         brokerEpoch,
         leaderEpoch,
+        startOffset,
         endOffset,
         epochs,
         requiredEnd,

@@ -50,6 +50,7 @@ final class NextPartitionRegistration {
   private List<BrokerId> candidates;
   private boolean comparing;
   private List<LogReport> reports;
+  private long deletedBefore;
   private @Nullable OffsetRange lost;
   private boolean electedUncleanly;
 
@@ -75,6 +76,7 @@ final class NextPartitionRegistration {
     this.candidates = before.recovery().candidates();
     this.comparing = before.recovery().comparing();
     this.reports = before.recovery().reports();
+    this.deletedBefore = before.recovery().deletedBefore();
     this.lost = before.recovery().lost();
     this.adding = before.addingReplicas();
     this.removing = before.removingReplicas();
@@ -233,6 +235,7 @@ final class NextPartitionRegistration {
                 report -> replicas.contains(report.broker()) && (comparing || report.isSuspect()))
             .toList(),
         electedUncleanly ? before.leaderEpoch() + 1 : before.recovery().uncleanEpoch(),
+        deletedBefore,
         lost);
   }
 
@@ -259,6 +262,8 @@ final class NextPartitionRegistration {
     if (best != null && silent.isEmpty()) {
       lost = missing == null ? lost : missing;
       choose(best.broker());
+      long startOffset = LogComparison.startOffset(current);
+      deletedBefore = startOffset > best.startOffset() ? startOffset : 0;
     } else if (!needsAll && awaited.equals(isr) && isr.stream().anyMatch(this::mayLead)) {
       // There is no other log to compare with.
       choose(isr.get(0));
@@ -286,6 +291,7 @@ final class NextPartitionRegistration {
   private void choose(BrokerId replica) {
     comparing = false;
     isr = List.of(replica);
+    deletedBefore = 0;
     complete = isr;
   }
 

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param reports at most one per replica
  * @param uncleanEpoch the leader epoch that began with the last unclean election; 0 if there was
  *     none. Followers may truncate committed records of earlier epochs
+ * @param deletedBefore the log start offset of another replica, if the winner of the last
+ *     comparison had a lower one; else 0. A leader deletes the records before it
  * @param lost offsets that a replica once had, and that none had at the last comparison; until an
  *     operator accepts the loss. New records use these offsets again
  */
@@ -26,12 +28,13 @@ public record PartitionRecovery(
     @Stored(value = "w", omittedIfEmpty = true) boolean comparing,
     @Stored(value = "r", omittedIfEmpty = true) List<LogReport> reports,
     @Stored(value = "u", omittedIfEmpty = true) int uncleanEpoch,
+    @Stored(value = "s", omittedIfEmpty = true) long deletedBefore,
     @Stored("l") @Nullable OffsetRange lost) {
 
   public static final PartitionRecovery NONE =
-      new PartitionRecovery(List.of(), false, List.of(), 0, null);
+      new PartitionRecovery(List.of(), false, List.of(), 0, 0, null);
 
-  private static final int STORED_BYTES_MAX = 50;
+  private static final int STORED_BYTES_MAX = 62;
 
   public PartitionRecovery {
     candidates = List.copyOf(candidates);

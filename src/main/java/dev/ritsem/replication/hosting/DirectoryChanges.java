@@ -112,6 +112,11 @@ final class DirectoryChanges {
       copy.files().abandon();
       return;
     }
+    if (isOutdated(copy)) {
+      copy.files().abandon();
+      moves.tell(new ReplicaMoves.Move(copy.partition(), copy.to()));
+      return;
+    }
     switching.put(id.topicPartition(), copy);
     replica.tell(close);
   }
@@ -134,9 +139,27 @@ final class DirectoryChanges {
     }
     ReplicaDirectory from = (ReplicaDirectory) partition.home();
     supervisor.pipeToSelf(
-        CompletableFuture.supplyAsync(() -> from.completeMove(copy.files(), copy.to()), blockingIo),
+        CompletableFuture.supplyAsync(() -> complete(copy, from), blockingIo),
         (moved, fault) -> new CopyInPlace(copy, Boolean.TRUE.equals(moved), fault));
     return true;
+  }
+
+  /** Whether a repair has changed the files, and opened the log again, since the copy began. */
+  private static boolean isOutdated(CopyReady copy) {
+    return copy.files().log() != copy.partition().log();
+  }
+
+  /** Blocks; returns whether the replica has moved. */
+  private static boolean complete(CopyReady copy, ReplicaDirectory from) {
+    if (isOutdated(copy)) {
+      logger.warn(
+          "{}: repaired just before its move to {} was complete; request the move again",
+          copy.partition().id(),
+          copy.to().path());
+      copy.files().abandon();
+      return false;
+    }
+    return from.completeMove(copy.files(), copy.to());
   }
 
   /** The replica to open again, in its new directory or, after a fault, in the old one; or null. */

@@ -102,6 +102,8 @@ final class IdleReplicas {
         || state == null
         || state.isNeeded()
         || !canBeIdle(id, config)
+        || (assignment != null
+            && assignment.recovery().deletedBefore() > state.log().logStartOffset())
         || state.log().hasExpired(config, clock.nowMs())) {
       return false;
     }

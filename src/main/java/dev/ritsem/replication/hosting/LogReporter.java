@@ -204,6 +204,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
         parts.self(),
         epoch,
         partition.leaderEpoch(),
+        position.startOffset(),
         position.endOffset(),
         epochs.subList(Math.max(0, epochs.size() - LogReport.ENTRIES_MAX), epochs.size()),
         requiredEnd,

@@ -230,6 +230,7 @@ public final class ClusterFixture {
         new BrokerId(id),
         broker(id).epoch(),
         partition.leaderEpoch(),
+        0,
         endOffset,
         endOffset == 0 ? List.of() : List.of(new OffsetAndEpoch(0, 0)),
         0,

@@ -74,6 +74,29 @@ class SuspectLogElectionTest {
   }
 
   @Test
+  void theWinnerDeletesWhatAnotherReplicaHasDeleted() {
+    crashAll();
+    cluster.reportEnds("a", 900, 100);
+    cluster.report(
+        cluster.topic("a"),
+        0,
+        new LogReport(
+            new BrokerId(2),
+            cluster.broker(2).epoch(),
+            partition().leaderEpoch(),
+            400,
+            900,
+            List.of(new OffsetAndEpoch(400, 0)),
+            0,
+            List.of(),
+            null,
+            false));
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(0));
+    assertThat(partition().recovery().deletedBefore()).isEqualTo(400);
+  }
+
+  @Test
   void aShortLeaderGivesWayAndCannotRejoinUntilItWithdrawsItsReport() {
     report(0, 440, 900, List.of());
 
@@ -172,6 +195,7 @@ class SuspectLogElectionTest {
             new BrokerId(id),
             cluster.broker(id).epoch(),
             partition().leaderEpoch(),
+            0,
             end,
             List.of(new OffsetAndEpoch(0, 0)),
             requiredEnd,
@@ -181,7 +205,8 @@ class SuspectLogElectionTest {
   }
 
   private static LogReport logWithEpochs(int id, long end, OffsetAndEpoch... epochs) {
-    return new LogReport(new BrokerId(id), 1, 6, end, List.of(epochs), 0, List.of(), null, false);
+    return new LogReport(
+        new BrokerId(id), 1, 6, 0, end, List.of(epochs), 0, List.of(), null, false);
   }
 
   private PartitionRegistration partition() {

@@ -193,6 +193,9 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   }
 
   private Behavior<Command> onGreeting(Greeting greeting) {
+    if (hasBegunToLeave()) {
+      return this;
+    }
     MembershipView view = view();
     core.votersAre(parts.voters().get());
     FormationCore.Verdict verdict =
@@ -288,6 +291,9 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
   }
 
   private void greet(MembershipView view) {
+    if (hasBegunToLeave()) {
+      return;
+    }
     Greeting greeting =
         new Greeting(
             core.announcement(view, clusterId()),
@@ -390,6 +396,14 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
             .map(other -> member(other, !unreachable.contains(other)))
             .flatMap(Optional::stream)
             .toList());
+  }
+
+  /**
+   * The others drop a leaving member from their views before it knows that. Its announcements would
+   * look like those of a larger cluster, and the last voter would restart to join it.
+   */
+  private boolean hasBegunToLeave() {
+    return cluster.selfMember().status().equals(MemberStatus.leaving());
   }
 
   private static boolean isLeaving(MemberStatus status) {

@@ -397,7 +397,7 @@ public final class SimulatedDisk implements Disk {
         checkOpen();
         int at = Math.toIntExact(position);
         int count = Math.max(0, Math.min(target.remaining(), inode.size - at));
-        target.put(inode.written, at, count);
+        target.put(inode.written, Math.min(at, inode.size), count);
         return count;
       }
     }

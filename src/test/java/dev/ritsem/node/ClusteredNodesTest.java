@@ -1,7 +1,6 @@
 package dev.ritsem.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import dev.ritsem.config.Settings;
@@ -111,8 +110,9 @@ class ClusteredNodesTest {
         future.get(LIMIT_S, TimeUnit.SECONDS);
       }
 
-      assertADamagedJournalIsNamed(2);
+      damageJournal(2);
       start(2);
+      assertThat(data.resolve("node-2/ritsem-metadata/damaged")).isNotEmptyDirectory();
       assertThat(clusterId(2)).isEqualTo(clusterId);
       for (Future<RecordMetadata> future : send(producer, 900, 1_000)) {
         future.get(LIMIT_S, TimeUnit.SECONDS);
@@ -278,20 +278,15 @@ class ClusteredNodesTest {
     return Objects.requireNonNull(running.get(id)).node().clusterId();
   }
 
-  /** The journal is whole again afterwards. */
-  private void assertADamagedJournalIsNamed(int id) throws IOException {
+  private void damageJournal(int id) throws IOException {
     Path segment;
     try (Stream<Path> files = Files.walk(data.resolve("node-" + id).resolve("ritsem-metadata"))) {
       segment =
           files.filter(file -> file.toString().endsWith(".entries")).findFirst().orElseThrow();
     }
-    byte[] whole = Files.readAllBytes(segment);
-    byte[] damaged = whole.clone();
+    byte[] damaged = Files.readAllBytes(segment);
     damaged[20] ^= 1;
     Files.write(segment, damaged);
-    assertThatThrownBy(() -> start(id))
-        .hasMessageContaining("move the directory ritsem-metadata away");
-    Files.write(segment, whole);
   }
 
   private void stop(int id) {

@@ -38,6 +38,10 @@ public final class ImageFile {
     this.temporary = directory.resolve(NAME + ".tmp");
   }
 
+  public boolean exists() throws IOException {
+    return disk.exists(file);
+  }
+
   /**
    * Reads the image, if there is one of this cluster.
    *

@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.quorum;
 
+import dev.ritsem.metadata.quorum.QuorumMessage.StoredIndex;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteResponse;
 import dev.ritsem.model.BrokerId;
 import java.util.Collection;
@@ -18,13 +19,20 @@ import org.jspecify.annotations.Nullable;
  * the last entry) contains every committed entry. That log defines the voter set. If it is empty,
  * all voters must vote before the first voter set is created: a voter that lost its disk also
  * reports an empty log.
+ *
+ * <p>That argument needs voters that remember what they have confirmed. So the vote of a damaged
+ * voter counts only if the newest log is at least as new as the one it had. The vote of a voter on
+ * an old copy counts only if all members have voted: then no newer log exists.
  */
 final class ElectionRound {
-  private static final Comparator<VoteResponse> BY_AGE_OF_LOG =
-      Comparator.comparingInt(VoteResponse::lastEpoch).thenComparingLong(VoteResponse::lastIndex);
 
   private final List<BrokerId> voters;
   private final Map<BrokerId, VoteResponse> votes = new HashMap<>();
+
+  /** The end of each voter's log, including entries that it knows to have lost. */
+  private final Map<BrokerId, LogEnd> flushed = new HashMap<>();
+
+  private final StoredIndexes stored = new StoredIndexes();
 
   /**
    * @param voters the named ones; a candidate that is none of them votes, too
@@ -39,16 +47,33 @@ final class ElectionRound {
    * @param newest the vote of a voter with the newest log, from which the writer reads the rest
    * @param committed the highest commit index that a voter reported
    * @param voterSet the current voter set
+   * @param stored what the voters are known to have stored
    */
   record Outcome(
-      VoteResponse newest, long committed, VoterSet voterSet, Collection<VoteResponse> votes) {}
+      VoteResponse newest,
+      long committed,
+      VoterSet voterSet,
+      Collection<VoteResponse> votes,
+      List<StoredIndex> stored) {}
 
   void add(VoteResponse vote) {
-    votes.put(vote.voter().node(), vote);
+    add(vote, vote.end());
   }
 
-  boolean hasVoted(BrokerId voter) {
-    return votes.containsKey(voter);
+  /** Adds or replaces the vote of a voter whose log had this end. */
+  void add(VoteResponse vote, LogEnd flushedEnd) {
+    votes.put(vote.voter().node(), vote);
+    flushed.put(vote.voter().node(), flushedEnd);
+    stored.addAll(vote.stored());
+  }
+
+  /** The voters that have voted and lack entries that they had confirmed, ordered by id. */
+  List<BrokerId> incompleteVoters() {
+    return votes.values().stream()
+        .filter(vote -> vote.end().isBefore(flushedEnd(vote)) || isOldCopy(vote))
+        .map(vote -> vote.voter().node())
+        .sorted()
+        .toList();
   }
 
   /**
@@ -60,24 +85,36 @@ final class ElectionRound {
     if (votes.isEmpty()) {
       return null;
     }
-    VoteResponse newest = votes.values().stream().max(BY_AGE_OF_LOG).orElseThrow();
+    VoteResponse newest =
+        votes.values().stream().max(Comparator.comparing(VoteResponse::end)).orElseThrow();
     VoterSet voterSet = newest.voterSet();
+    boolean allKnown =
+        haveAllVoted() && flushed.values().stream().noneMatch(newest.end()::isBefore);
     if (newest.lastIndex() == 0) {
-      if (!haveAllVoted()) {
+      if (!allKnown) {
         return null;
       }
       voterSet = firstVoterSet();
     }
-    boolean decided = countedVotes(voterSet) >= voterSet.majority();
+    List<VoteResponse> covered = coveredVotes(voterSet, newest.end());
+    boolean trusted =
+        covered.stream().filter(vote -> !isOldCopy(vote)).count() >= voterSet.majority();
+    boolean decided = trusted || covered.size() == voterSet.members().size();
     // The log of a voter that was removed earlier may be the newest until others have voted.
-    if ((decided || haveAllVoted()) && !voterSet.fits(voters)) {
+    if ((decided || allKnown) && !voterSet.fits(voters)) {
       throw new DifferentVotersException(voterSet.ids(), voters);
     }
     if (!decided) {
       return null;
     }
     long committed = votes.values().stream().mapToLong(VoteResponse::committed).max().orElseThrow();
-    return new Outcome(newest, committed, voterSet, List.copyOf(votes.values()));
+    // If a majority are old copies, they keep their incarnations: nobody could add new ones.
+    return new Outcome(
+        newest,
+        committed,
+        voterSet,
+        List.copyOf(votes.values()),
+        trusted ? stored.toList() : List.of());
   }
 
   private VoterSet firstVoterSet() {
@@ -91,9 +128,18 @@ final class ElectionRound {
     return votes.keySet().containsAll(voters);
   }
 
-  private long countedVotes(VoterSet voterSet) {
+  /** The votes of the members that have never reported a newer log than this one. */
+  private List<VoteResponse> coveredVotes(VoterSet voterSet, LogEnd newest) {
     return votes.values().stream()
-        .filter(p -> voterSet.counts(p.voter().node(), p.voter().incarnation()))
-        .count();
+        .filter(vote -> voterSet.counts(vote.voter()) && !newest.isBefore(flushedEnd(vote)))
+        .toList();
+  }
+
+  private boolean isOldCopy(VoteResponse vote) {
+    return stored.hasForgotten(vote.voter(), Math.max(vote.lastIndex(), flushedEnd(vote).index()));
+  }
+
+  private LogEnd flushedEnd(VoteResponse vote) {
+    return flushed.getOrDefault(vote.voter().node(), vote.end());
   }
 }

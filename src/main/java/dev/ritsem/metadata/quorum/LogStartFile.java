@@ -11,12 +11,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code log-start}, which holds the {@link LogStart}: a checksum (CRC-32C, 4 bytes), a
  * version (1 byte) and the fields, big-endian. Texts and lists are prefixed with their length.
  */
 final class LogStartFile {
+  private static final Logger logger = LoggerFactory.getLogger(LogStartFile.class);
+
   private static final byte VERSION = 1;
   private static final int FIXED_BYTES = 3 * Integer.BYTES + 1 + 2 * Long.BYTES;
 
@@ -25,7 +29,9 @@ final class LogStartFile {
    *
    * @param generation of the segments that belong to the log; older ones are obsolete
    */
-  record Content(int generation, LogStart start) {}
+  record Content(int generation, LogStart start) {
+    static final Content FIRST = new Content(0, LogStart.FIRST);
+  }
 
   private final Disk disk;
   private final Path file;
@@ -35,16 +41,39 @@ final class LogStartFile {
     this.file = directory.resolve("log-start");
   }
 
-  /** Reads the file; a missing one means the start of an empty log. */
+  Path path() {
+    return file;
+  }
+
+  /** Rewrites the file unless it has this content. */
+  void restore(Content content) throws IOException {
+    boolean current;
+    try {
+      current = content.equals(read());
+    } catch (DamagedJournalException e) {
+      logger.warn("Metadata journal: {}; rewriting it", e.getMessage());
+      current = false;
+    }
+    if (!current) {
+      write(content);
+    }
+  }
+
+  /**
+   * Reads the file; a missing one means the start of an empty log.
+   *
+   * @throws DamagedJournalException if its checksum is wrong
+   */
   Content read() throws IOException {
     if (!disk.exists(file)) {
-      return new Content(0, LogStart.FIRST);
+      return Content.FIRST;
     }
     ByteBuffer bytes = AtomicFile.read(disk, file);
-    if (bytes.remaining() < FIXED_BYTES
-        || bytes.getInt() != checksum(bytes.duplicate())
-        || bytes.get() != VERSION) {
-      throw new BrokenLogException(file, "the file is corrupt or has an unknown version", null);
+    if (bytes.remaining() < FIXED_BYTES || bytes.getInt() != checksum(bytes.duplicate())) {
+      throw new DamagedJournalException(file, "its checksum is wrong");
+    }
+    if (bytes.get() != VERSION) {
+      throw new BrokenLogException(file, "the file has an unknown version", null);
     }
     int generation = bytes.getInt();
     long index = bytes.getLong();

@@ -29,10 +29,13 @@ public sealed interface QuorumMessage extends ControlMessage {
   /**
    * The identity of a voter, valid as long as its disk keeps its data.
    *
-   * @param incarnation a new id for each start with an empty disk, like Raft's directory id in
+   * @param incarnation a new id whenever the voter has lost its state, like the directory id in
    *     KIP-853
    */
   record VoterId(BrokerId node, UUID incarnation) {}
+
+  /** The last committed entry that a voter is known to have stored; see {@link StoredIndexes}. */
+  record StoredIndex(VoterId voter, long index) {}
 
   /**
    * Asks whether the voter would vote for this writer; changes no state. It prevents a replaced
@@ -52,6 +55,7 @@ public sealed interface QuorumMessage extends ControlMessage {
    * @param lastEpoch of the entry at {@code lastIndex}; 0 if the log is empty
    * @param committed the voter's commit index
    * @param voterSet the newest voter set in the voter's log, committed or not
+   * @param stored what this voter knows of the other voters
    */
   record VoteResponse(
       VoterId voter,
@@ -60,8 +64,40 @@ public sealed interface QuorumMessage extends ControlMessage {
       long lastIndex,
       int lastEpoch,
       long committed,
-      VoterSet voterSet)
-      implements ToWriter {}
+      VoterSet voterSet,
+      List<StoredIndex> stored)
+      implements ToWriter {
+    LogEnd end() {
+      return new LogEnd(lastEpoch, lastIndex);
+    }
+  }
+
+  /**
+   * The vote of a voter whose log has lost entries. It is a message of its own so that a writer of
+   * an earlier version drops it instead of counting it.
+   *
+   * @param flushed the end that the log had
+   */
+  record IncompleteVoteResponse(VoteResponse vote, LogEnd flushed) implements ToWriter {
+    @Override
+    public VoterId voter() {
+      return vote.voter();
+    }
+  }
+
+  /**
+   * Requests entries for a voter with an incomplete log; sent by a candidate that needs its vote.
+   *
+   * @param end of the damaged voter's log
+   * @param committed the damaged voter's commit index
+   */
+  record RepairRequest(BrokerId damaged, LogEnd end, long committed) implements ToVoter {}
+
+  /**
+   * Entries after the end of an incomplete log, committed or not, up to the size limit of a
+   * message.
+   */
+  record RepairResponse(LogEnd previous, List<QuorumEntry> entries) implements ToVoter {}
 
   /**
    * The rejection of any request, because of a newer epoch or, for a pre-vote, an active writer.
@@ -95,6 +131,7 @@ public sealed interface QuorumMessage extends ControlMessage {
    * @param previousIndex of the entry before the first of {@code entries}
    * @param committed the writer's commit index
    * @param round the newest heartbeat round; its confirmation by a majority allows a read
+   * @param stored what the writer knows of the voters
    */
   record AppendRequest(
       WriterId writer,
@@ -103,7 +140,8 @@ public sealed interface QuorumMessage extends ControlMessage {
       int previousEpoch,
       List<QuorumEntry> entries,
       long committed,
-      long round)
+      long round,
+      List<StoredIndex> stored)
       implements ToVoter {}
 
   /**
@@ -125,7 +163,8 @@ public sealed interface QuorumMessage extends ControlMessage {
       implements ToWriter {}
 
   /** Requests a voter that is far behind to fetch committed entries from another voter. */
-  record CatchUpRequest(WriterId writer, int epoch, BrokerId source, long target)
+  record CatchUpRequest(
+      WriterId writer, int epoch, BrokerId source, long target, List<StoredIndex> stored)
       implements ToVoter {}
 
   /** Requests committed entries from an index on. */

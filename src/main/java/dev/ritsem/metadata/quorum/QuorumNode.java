@@ -10,6 +10,7 @@ import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import dev.ritsem.metadata.quorum.QuorumMessage.ToVoter;
 import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
+import dev.ritsem.metadata.quorum.VoterDirectory.OnDamage;
 import dev.ritsem.metadata.quorum.WriterEpoch.Confirmed;
 import dev.ritsem.model.BrokerId;
 import java.io.IOException;
@@ -195,11 +196,11 @@ public final class QuorumNode implements Extension {
 
   private static final class OpenedVoterLog implements QuorumVoter.Opening {
     private final QuorumSetup setup;
-    private final QuorumMessageSink out;
+    private final MessageSender out;
     private final CompletableFuture<Done> opened;
     private @Nullable VoterLog log;
 
-    OpenedVoterLog(QuorumSetup setup, QuorumMessageSink out, CompletableFuture<Done> opened) {
+    OpenedVoterLog(QuorumSetup setup, MessageSender out, CompletableFuture<Done> opened) {
       this.opened = opened;
       this.setup = setup;
       this.out = out;
@@ -208,7 +209,9 @@ public final class QuorumNode implements Extension {
     @Override
     public VoterCore open() throws IOException {
       try {
-        VoterLog found = VoterLog.open(setup.disk(), setup.directory(), setup.ids(), SEGMENT_BYTES);
+        OnDamage onDamage = hasOtherVoters() ? OnDamage.REPAIR : OnDamage.FAIL;
+        VoterLog found =
+            VoterLog.open(setup.disk(), setup.directory(), setup.ids(), SEGMENT_BYTES, onDamage);
         log = found;
         VoterCore core = new VoterCore(found, setup.self(), out, QuorumLimits.DEFAULT);
         opened.complete(Done.getInstance());
@@ -217,6 +220,11 @@ public final class QuorumNode implements Extension {
         opened.completeExceptionally(e);
         throw e;
       }
+    }
+
+    @Override
+    public boolean hasOtherVoters() {
+      return out.addresses.keySet().stream().anyMatch(voter -> !voter.equals(setup.self()));
     }
 
     @Override

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A message whose write fails is treated as lost; its sender retries. After a failure that
  * leaves the log in an unknown state, the voter logs an error and does not vote until its node
  * restarts.
+ *
+ * <p>It rereads its files in the background, and repairs damage if there are other voters.
  */
 final class QuorumVoter extends AbstractBehavior<VoterCommand> {
   /** The maximum number of reads that wait for entries. */
@@ -29,11 +31,17 @@ final class QuorumVoter extends AbstractBehavior<VoterCommand> {
 
   private static final Duration EXPIRY_CHECK = Duration.ofSeconds(1);
 
+  /** The interval between the checks of two segments. */
+  private static final Duration VERIFY_INTERVAL = Duration.ofMinutes(1);
+
   /** Opens and closes the voter's log on the actor's thread. */
   interface Opening {
     VoterCore open() throws IOException;
 
     void close() throws IOException;
+
+    /** Whether other voters can supply what this one loses. */
+    boolean hasOtherVoters();
   }
 
   /** A read of committed entries. */
@@ -48,13 +56,28 @@ final class QuorumVoter extends AbstractBehavior<VoterCommand> {
    */
   record Read<T>(long index, long untilMs, Reading<T> reading, CompletableFuture<T> done)
       implements VoterCommand {
-    private void complete(VoterCore core) {
+    /** Damage leaves the read pending if it can be repaired. */
+    private void complete(VoterCore core, boolean repairable) {
       try {
         done.complete(reading.read(core));
+      } catch (DamagedJournalException e) {
+        if (repairable) {
+          throw e;
+        }
+        done.completeExceptionally(e);
       } catch (IOException | RuntimeException e) {
         done.completeExceptionally(e);
       }
     }
+  }
+
+  /** Work on the voter's files. */
+  private interface Work {
+    void run(VoterCore core) throws IOException;
+  }
+
+  private enum Verify implements VoterCommand {
+    INSTANCE
   }
 
   private enum CheckExpiry implements VoterCommand {
@@ -85,6 +108,7 @@ final class QuorumVoter extends AbstractBehavior<VoterCommand> {
     this.nowMs = nowMs;
     try {
       core = opening.open();
+      timers.startTimerWithFixedDelay(Verify.INSTANCE, VERIFY_INTERVAL);
     } catch (IOException | RuntimeException e) {
       stopVoting(
           "Metadata journal cannot be opened; this node does not vote until it is restarted", e);
@@ -94,24 +118,26 @@ final class QuorumVoter extends AbstractBehavior<VoterCommand> {
   @Override
   public Receive<VoterCommand> createReceive() {
     return newReceiveBuilder()
-        .onMessage(QuorumMessage.ToVoter.class, this::onMessage)
+        .onMessage(
+            QuorumMessage.ToVoter.class,
+            message -> run(voter -> voter.receive(message, nowMs.getAsLong())))
+        .onMessage(Verify.class, verify -> run(this::verify))
         .onMessage(Read.class, this::onRead)
         .onMessage(CheckExpiry.class, check -> onCheckExpiry())
         .onSignal(PostStop.class, stop -> onPostStop())
         .build();
   }
 
-  private Behavior<VoterCommand> onMessage(QuorumMessage.ToVoter message) {
+  private Behavior<VoterCommand> run(Work work) {
     if (core == null) {
       return this;
     }
     try {
-      core.receive(message, nowMs.getAsLong());
+      runAndRepair(core, work);
       if (diskFailing) {
         diskFailing = false;
         getContext().getLog().info("Metadata journal: writes succeed again");
       }
-      completeWaiting();
     } catch (IOException e) {
       if (!diskFailing) {
         diskFailing = true;
@@ -125,18 +151,50 @@ final class QuorumVoter extends AbstractBehavior<VoterCommand> {
     return this;
   }
 
+  private void runAndRepair(VoterCore voter, Work work) throws IOException {
+    try {
+      work.run(voter);
+      completeWaiting(voter);
+    } catch (DamagedJournalException e) {
+      if (!opening.hasOtherVoters()) {
+        throw e;
+      }
+      voter.repair();
+    }
+  }
+
+  /**
+   * The only voter keeps running: a controller has the metadata in memory and may save a snapshot.
+   */
+  private void verify(VoterCore voter) throws IOException {
+    try {
+      voter.verify();
+    } catch (DamagedJournalException e) {
+      if (opening.hasOtherVoters()) {
+        throw e;
+      }
+      getContext()
+          .getLog()
+          .error(
+              "Metadata journal: {}. No other voter has a copy, and this node may not start again;"
+                  + " have a backup ready",
+              e.getMessage());
+    }
+  }
+
   private Behavior<VoterCommand> onRead(Read<?> read) {
     if (core == null) {
       read.done()
           .completeExceptionally(new IOException("the voter has stopped, see the log", failure));
-    } else if (core.isReadableAt(read.index())) {
-      read.complete(core);
     } else if (waiting.size() >= WAITING_READS_MAX) {
       read.done()
           .completeExceptionally(new IOException("too many pending reads of the metadata journal"));
     } else {
       waiting.add(read);
-      timers.startTimerWithFixedDelay(CheckExpiry.INSTANCE, EXPIRY_CHECK);
+      run(this::completeWaiting);
+      if (!waiting.isEmpty()) {
+        timers.startTimerWithFixedDelay(CheckExpiry.INSTANCE, EXPIRY_CHECK);
+      }
     }
     return this;
   }
@@ -155,15 +213,13 @@ final class QuorumVoter extends AbstractBehavior<VoterCommand> {
     return this;
   }
 
-  private void completeWaiting() {
-    VoterCore present = core;
-    if (present == null || waiting.isEmpty()) {
-      return;
+  private void completeWaiting(VoterCore voter) {
+    for (Read<?> read : List.copyOf(waiting)) {
+      if (voter.isReadableAt(read.index())) {
+        read.complete(voter, opening.hasOtherVoters());
+        waiting.remove(read);
+      }
     }
-    List<Read<?>> readable =
-        waiting.stream().filter(read -> present.isReadableAt(read.index())).toList();
-    waiting.removeAll(readable);
-    readable.forEach(read -> read.complete(present));
   }
 
   private void stopVoting(String what, Exception reason) {

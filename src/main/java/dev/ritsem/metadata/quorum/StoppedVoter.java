@@ -60,6 +60,16 @@ public final class StoppedVoter implements AutoCloseable {
     }
   }
 
+  /**
+   * Records that this node has been in a cluster. If its journal is missing, it then opens as a
+   * damaged one instead of a new one, so that such voters never start a cluster without metadata.
+   */
+  public static void expectJournal(Disk disk, Path directory) throws IOException {
+    if (!disk.exists(new VoterStateFile(disk, directory).path())) {
+      disk.createDirectories(directory.resolve(SetAsideFiles.DIRECTORY_NAME));
+    }
+  }
+
   /** The epoch of the last entry. */
   public int epoch() {
     return log.lastEpoch();
@@ -71,12 +81,13 @@ public final class StoppedVoter implements AutoCloseable {
   }
 
   /**
-   * Whether this voter has lost its disk and does not count again yet. It may lack entries that it
-   * had confirmed, so the newest log of a majority with it may lack them too.
+   * Whether this voter has lost its disk or entries, and has not caught up yet. It may lack entries
+   * that it had confirmed, so the newest log of a majority with it may lack them too.
    */
   public boolean isCatchingUp(BrokerId self) {
     VoterSet voters = log.voterSet();
-    return voters.members().isEmpty()
+    return log.isIncomplete()
+        || voters.members().isEmpty()
         || (voters.has(self) && !voters.counts(self, log.incarnation()));
   }
 

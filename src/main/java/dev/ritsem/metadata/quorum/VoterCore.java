@@ -7,11 +7,15 @@ import dev.ritsem.metadata.quorum.QuorumMessage.AppendResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.CatchUpRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.CommittedEntriesRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.CommittedEntriesResponse;
+import dev.ritsem.metadata.quorum.QuorumMessage.IncompleteVoteResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.LogTailRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.LogTailResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.PreVoteRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.PreVoteResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.Rejection;
+import dev.ritsem.metadata.quorum.QuorumMessage.RepairRequest;
+import dev.ritsem.metadata.quorum.QuorumMessage.RepairResponse;
+import dev.ritsem.metadata.quorum.QuorumMessage.StoredIndex;
 import dev.ritsem.metadata.quorum.QuorumMessage.ToVoter;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteResponse;
@@ -20,8 +24,12 @@ import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
 import dev.ritsem.model.BrokerId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The core of a voter: its votes, its log and its commit index. Each response has the incarnation
@@ -35,10 +43,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>It responds after its state has been flushed to disk.
  *   <li>It deletes committed entries that are no longer needed. A voter that is behind the writer's
  *       cached entries fetches committed ones from another voter.
+ *   <li>After damage it reports the end that its log had, until the log has reached it again. When
+ *       it learns that it runs on an old copy of its files, it becomes a new incarnation.
  * </ul>
  *
- * <p>Not thread-safe. After a disk failure it sends no response, as if the message was lost. Times
- * are in milliseconds of a monotonic clock.
+ * <p>Not thread-safe. After a disk failure it sends no response, as if the message was lost. After
+ * a {@link DamagedJournalException} its owner calls {@link #repair}. Times are in milliseconds of a
+ * monotonic clock.
  */
 final class VoterCore {
   /**
@@ -50,14 +61,22 @@ final class VoterCore {
   /** The retry interval of a request for committed entries. */
   private static final long ENTRIES_RETRY_MS = 500;
 
+  private static final Logger logger = LoggerFactory.getLogger(VoterCore.class);
+
   private final VoterLog log;
-  private final VoterId self;
+  private VoterId self;
   private final QuorumMessageSink out;
   private final QuorumLimits limits;
   private JournalContents contents;
 
   /** The commit index. Entries up to it are applied to the contents. */
   private long committed;
+
+  /** The commit index before the last repair: readers must not see the contents go back. */
+  private long committedBeforeRepair;
+
+  /** Whether the log was incomplete when that was last checked. */
+  private boolean repairing;
 
   private @Nullable WriterId lastWriter;
   private long lastContactMs;
@@ -72,7 +91,38 @@ final class VoterCore {
     this.limits = limits;
     this.contents = new JournalContents(log.start());
     this.committed = log.start().index() - 1;
+    this.repairing = log.isIncomplete();
+    refill(Map.of());
+  }
+
+  /**
+   * Checks a part of the files; repeated calls check all of them.
+   *
+   * @throws DamagedJournalException if entries are damaged
+   */
+  void verify() throws IOException {
+    log.verifyNextSegment();
+  }
+
+  /** Sets damaged files aside and continues with what is intact; other voters supply the rest. */
+  void repair() throws IOException {
+    log.repair();
+    self = new VoterId(self.node(), log.incarnation());
+    committedBeforeRepair = Math.max(committedBeforeRepair, committed);
+    contents = new JournalContents(log.start());
+    committed = log.start().index() - 1;
+    repairing = true;
+    refill(Map.of());
+  }
+
+  /** Flushes the log, after adding what it can of the entries that it has lost. */
+  private void refill(Map<LogEnd, QuorumEntry> offered) throws IOException {
+    log.refill(offered);
     commitTo(log.committedOnDisk());
+    if (repairing && !log.isIncomplete()) {
+      repairing = false;
+      logger.info("Metadata journal repaired: the log ends with {}", log.end());
+    }
   }
 
   VoterId id() {
@@ -84,7 +134,7 @@ final class VoterCore {
    * been fetched from a voter that follows a newer writer.
    */
   int currentEpoch() {
-    return Math.max(log.currentEpoch(), log.lastEpoch());
+    return Math.max(log.currentEpoch(), log.end().max(log.flushedEnd()).epoch());
   }
 
   long committed() {
@@ -93,7 +143,7 @@ final class VoterCore {
 
   /** Whether all entries up to an index are applied and the contents are consistent. */
   boolean isReadableAt(long index) {
-    return committed >= Math.max(index, log.start().asOf());
+    return committed >= Math.max(Math.max(index, committedBeforeRepair), log.start().asOf());
   }
 
   long lastIndex() {
@@ -129,6 +179,10 @@ final class VoterCore {
       onCommittedEntriesRequest(request);
     } else if (message instanceof CommittedEntriesResponse response) {
       onCommittedEntriesResponse(response, nowMs);
+    } else if (message instanceof RepairRequest request) {
+      onRepairRequest(request);
+    } else if (message instanceof RepairResponse response) {
+      onRepairResponse(response);
     }
   }
 
@@ -159,9 +213,8 @@ final class VoterCore {
       noteContact(writer, nowMs);
     }
     // The reported end of the log must survive a crash.
-    log.force();
-    respond(
-        writer,
+    refill(Map.of());
+    VoteResponse vote =
         new VoteResponse(
             self,
             writer,
@@ -169,7 +222,54 @@ final class VoterCore {
             log.lastIndex(),
             log.lastEpoch(),
             committed,
-            log.voterSet()));
+            log.voterSet(),
+            log.others());
+    respond(writer, log.isIncomplete() ? new IncompleteVoteResponse(vote, log.flushedEnd()) : vote);
+  }
+
+  private void onRepairRequest(RepairRequest request) throws IOException {
+    LogEnd end = request.end();
+    if (end.index() < log.start().index() - 1 || !hasPrevious(end.index(), end.epoch())) {
+      onCommittedEntriesRequest(
+          new CommittedEntriesRequest(request.damaged(), request.committed() + 1));
+    } else if (end.index() < log.lastIndex()) {
+      out.send(
+          request.damaged(),
+          new RepairResponse(
+              end, log.read(end.index() + 1, log.lastIndex(), limits.messageBytes())));
+    }
+  }
+
+  private void onRepairResponse(RepairResponse response) throws IOException {
+    Map<LogEnd, QuorumEntry> offered = new HashMap<>();
+    LogEnd previous = response.previous();
+    for (QuorumEntry entry : response.entries()) {
+      offered.put(previous, entry);
+      previous = LogEnd.of(entry);
+    }
+    refill(offered);
+  }
+
+  /**
+   * Keeps what the writer knows of the other voters, and checks what it knows of this one. An old
+   * copy has also forgotten votes, so catching up is not sufficient: it must be added again.
+   */
+  private void compareWith(List<StoredIndex> stored) throws IOException {
+    StoredIndexes known = new StoredIndexes();
+    known.addAll(log.others());
+    known.addAll(stored);
+    if (known.hasForgotten(self, Math.max(log.lastIndex(), log.flushedEnd().index()))) {
+      log.renewIncarnation();
+      self = new VoterId(self.node(), log.incarnation());
+      logger.warn(
+          "Metadata journal: these files are an old copy that ends with {}; this voter counts again when it has caught up",
+          log.end());
+    }
+    known.retain(
+        voter ->
+            !voter.node().equals(self.node())
+                && (log.voterSet().counts(voter) || contents.voterSet().counts(voter)));
+    log.othersAre(known.toList());
   }
 
   private void onLogTailRequest(LogTailRequest read) throws IOException {
@@ -178,7 +278,7 @@ final class VoterCore {
       reject(writer, read.epoch());
       return;
     }
-    if (read.from() < log.start().index() || read.from() > log.lastIndex() + 1) {
+    if (read.from() < log.start().index() || read.from() > log.lastIndex()) {
       return;
     }
     respond(
@@ -196,6 +296,7 @@ final class VoterCore {
     if (!acceptEpoch(append.writer(), append.epoch(), nowMs)) {
       return;
     }
+    compareWith(append.stored());
     boolean accepted = hasPrevious(append.previousIndex(), append.previousEpoch());
     long matched = append.previousIndex() + append.entries().size();
     if (accepted) {
@@ -248,7 +349,7 @@ final class VoterCore {
       log.truncateFrom(index);
       log.append(missing, Math.min(knownCommitted, index - 1));
     }
-    log.force();
+    refill(Map.of());
   }
 
   private boolean has(QuorumEntry entry) {
@@ -259,6 +360,11 @@ final class VoterCore {
 
   private void onCatchUpRequest(CatchUpRequest request, long nowMs) throws IOException {
     if (!acceptEpoch(request.writer(), request.epoch(), nowMs)) {
+      return;
+    }
+    compareWith(request.stored());
+    if (committed >= request.target()) {
+      finishCatchUp(request);
       return;
     }
     boolean requested = catchUp != null && catchUp.source().equals(request.source());
@@ -276,7 +382,7 @@ final class VoterCore {
   private void onCommittedEntriesRequest(CommittedEntriesRequest request) throws IOException {
     LogStart start = request.from() < log.start().index() ? currentStart() : null;
     long from = Math.max(request.from(), log.start().index());
-    if (from > committed) {
+    if (start == null && from > committed) {
       return;
     }
     out.send(
@@ -302,6 +408,7 @@ final class VoterCore {
     LogStart start = response.start();
     if (start != null && start.index() - 1 > committed) {
       restartFrom(start);
+      refill(Map.of());
     }
     List<QuorumEntry> entries = response.entries();
     if (entries.isEmpty() || entries.get(0).index() > committed + 1) {
@@ -320,11 +427,15 @@ final class VoterCore {
     if (committed < request.target()) {
       requestEntries(request, nowMs);
     } else {
-      catchUp = null;
-      respond(
-          request.writer(),
-          new AppendResponse(self, request.writer(), request.epoch(), false, 0, committed, 0));
+      finishCatchUp(request);
     }
+  }
+
+  private void finishCatchUp(CatchUpRequest request) {
+    catchUp = null;
+    respond(
+        request.writer(),
+        new AppendResponse(self, request.writer(), request.epoch(), false, 0, committed, 0));
   }
 
   /** Restarts the log at another voter's start, unless this log contains everything before it. */

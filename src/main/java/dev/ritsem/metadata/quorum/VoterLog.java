@@ -6,7 +6,11 @@ import dev.ritsem.metadata.quorum.JournalCommand.Event;
 import dev.ritsem.metadata.quorum.JournalCommand.WriteEvents;
 import dev.ritsem.metadata.quorum.LogStart.IdState;
 import dev.ritsem.metadata.quorum.QuorumEntry.Kind;
+import dev.ritsem.metadata.quorum.QuorumMessage.StoredIndex;
 import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
+import dev.ritsem.metadata.quorum.VoterDirectory.Intact;
+import dev.ritsem.metadata.quorum.VoterDirectory.OnDamage;
+import dev.ritsem.metadata.quorum.VoterDirectory.Recovered;
 import dev.ritsem.metadata.quorum.VoterSegment.Found;
 import dev.ritsem.metadata.quorum.VoterSegment.Name;
 import dev.ritsem.metadata.quorum.VoterStateFile.VoterState;
@@ -19,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +31,16 @@ import org.jspecify.annotations.Nullable;
  * A voter's state on disk: its vote, and its log in segments. Entries are durable after {@link
  * #force}; other changes on return. Opening the log removes an incomplete last write.
  *
+ * <p>After damage the log is {@linkplain #isIncomplete incomplete}: it is a prefix of what it was,
+ * and knows where it ended.
+ *
  * <p>Not thread-safe. A failed write leaves the log unchanged. After a failed force the content of
  * the disk is unknown, so all further operations fail until the log is opened again.
  */
 final class VoterLog implements AutoCloseable {
   private final Disk disk;
   private final Path directory;
+  private final IdSource ids;
   private final int segmentBytes;
   private final VoterStateFile stateFile;
   private final LogStartFile startFile;
@@ -54,6 +61,12 @@ final class VoterLog implements AutoCloseable {
   /** The highest commit index stored with an entry; the actual one may be higher. */
   private long committedOnDisk;
 
+  /** The intact entries of damaged files; dropped when the log is complete again. */
+  private Map<LogEnd, Found> setAside = Map.of();
+
+  /** The number of calls of {@link #verifyNextSegment}. */
+  private int verified;
+
   private boolean forceDue;
   private @Nullable BrokenLogException broken;
 
@@ -64,45 +77,49 @@ final class VoterLog implements AutoCloseable {
   private VoterLog(
       Disk disk,
       Path directory,
+      IdSource ids,
       int segmentBytes,
-      VoterState state,
-      LogStartFile startFile,
-      LogStartFile.Content content) {
+      VoterStateFile stateFile,
+      Recovered recovered) {
     this.disk = disk;
     this.directory = directory;
+    this.ids = ids;
     this.segmentBytes = segmentBytes;
-    this.stateFile = new VoterStateFile(disk, directory);
-    this.state = state;
-    this.startFile = startFile;
-    this.generation = content.generation();
-    this.start = content.start();
-    this.committedOnDisk = start.index() - 1;
+    this.stateFile = stateFile;
+    this.startFile = new LogStartFile(disk, directory);
+    this.state = recovered.state();
+    this.start = recovered.start().start();
   }
 
   /**
-   * Opens the log in a directory. Without a state file it starts empty, as a new incarnation.
+   * Opens a log that has no other copy.
    *
-   * @param segmentBytes the size at which a new segment is started
-   * @throws BrokenLogException if flushed data is corrupt
+   * @throws DamagedJournalException if flushed data is damaged or missing
    */
   static VoterLog open(Disk disk, Path directory, IdSource ids, int segmentBytes)
+      throws IOException {
+    return open(disk, directory, ids, segmentBytes, OnDamage.FAIL);
+  }
+
+  /**
+   * Opens the log in a directory. In an empty directory it starts as a new incarnation.
+   *
+   * @param segmentBytes the size at which a new segment is started
+   */
+  static VoterLog open(Disk disk, Path directory, IdSource ids, int segmentBytes, OnDamage onDamage)
       throws IOException {
     disk.createDirectories(directory);
     // It has the SCRAM keys of the users.
     disk.closeToOthers(directory);
-    VoterStateFile votes = new VoterStateFile(disk, directory);
-    VoterState state = votes.read();
-    if (state == null) {
-      for (Disk.Entry left : disk.list(directory)) {
-        disk.delete(left.path());
-      }
-      disk.forceDirectory(directory);
-      state = new VoterState(ids.nextUuid(), 0, null);
-      votes.write(state);
+    VoterStateFile stateFile = new VoterStateFile(disk, directory);
+    Recovered recovered = new VoterDirectory(disk, directory, stateFile, onDamage).recover(ids);
+    VoterLog log = new VoterLog(disk, directory, ids, segmentBytes, stateFile, recovered);
+    try {
+      log.load(recovered);
+    } catch (IOException | RuntimeException e) {
+      log.closeSegments();
+      throw e;
     }
-    LogStartFile starts = new LogStartFile(disk, directory);
-    VoterLog log = new VoterLog(disk, directory, segmentBytes, state, starts, starts.read());
-    log.recover();
     return log;
   }
 
@@ -131,6 +148,32 @@ final class VoterLog implements AutoCloseable {
     return epochAt(lastIndex());
   }
 
+  LogEnd end() {
+    return new LogEnd(lastEpoch(), lastIndex());
+  }
+
+  /**
+   * The end that the log had when it was last flushed; after its present end if it is incomplete.
+   */
+  LogEnd flushedEnd() {
+    return state.flushed();
+  }
+
+  /** Whether the log has lost entries that the voter may have confirmed. */
+  boolean isIncomplete() {
+    return end().isBefore(state.flushed());
+  }
+
+  /** What the other voters are known to have stored. */
+  List<StoredIndex> others() {
+    return state.others();
+  }
+
+  /** Durable with the next change of the state, {@link #verifyNextSegment} or {@link #close}. */
+  void othersAre(List<StoredIndex> others) {
+    state = state.withOthers(others);
+  }
+
   /**
    * The epoch of an entry.
    *
@@ -157,10 +200,63 @@ final class VoterLog implements AutoCloseable {
 
   /** Votes for a writer in an epoch; durable on return. */
   void vote(int epoch, WriterId writer) throws IOException {
+    save(state.withVote(epoch, writer));
+  }
+
+  /** Continues as a new incarnation, which does not count until it is added; durable on return. */
+  void renewIncarnation() throws IOException {
+    save(state.withIncarnation(ids.nextUuid()));
+  }
+
+  /**
+   * Checks one segment, each in turn, and rewrites the other files from memory if they differ.
+   *
+   * @throws DamagedJournalException if the segment is damaged
+   */
+  void verifyNextSegment() throws IOException {
+    restoreSmallFiles();
+    segments.get(Math.floorMod(verified++, segments.size())).verify(disk);
+  }
+
+  /** Sets damaged segments aside while the log is open. */
+  void repair() throws IOException {
+    force();
+    restoreSmallFiles();
+    try {
+      closeSegments();
+      load(new VoterDirectory(disk, directory, stateFile, OnDamage.REPAIR).recover(ids));
+    } catch (IOException e) {
+      throw markBroken("damaged files could not be set aside", e);
+    }
+  }
+
+  private void restoreSmallFiles() throws IOException {
     throwIfBroken();
-    VoterState next = new VoterState(state.incarnation(), epoch, writer);
-    stateFile.write(next);
-    state = next;
+    stateFile.restore(state);
+    startFile.restore(new LogStartFile.Content(generation, start));
+  }
+
+  /**
+   * Extends an incomplete log towards its former end, with the intact entries of its damaged files
+   * and with entries of another voter. These need not be committed: an entry is appended only after
+   * the entry that it followed in its writer's log, and the end that the voter reports is
+   * unchanged.
+   *
+   * @param offered by the end of the log that each one continues
+   */
+  void refill(Map<LogEnd, QuorumEntry> offered) throws IOException {
+    while (isIncomplete() && lastIndex() < flushedEnd().index()) {
+      Found own = setAside.get(end());
+      QuorumEntry next = own == null ? offered.get(end()) : own.entry();
+      if (next == null || next.epoch() > flushedEnd().epoch()) {
+        break;
+      }
+      append(List.of(next), own == null ? 0 : own.committed());
+    }
+    force();
+    if (!isIncomplete()) {
+      setAside = Map.of();
+    }
   }
 
   /**
@@ -173,7 +269,7 @@ final class VoterLog implements AutoCloseable {
     int bytes = 0;
     for (long index = from; index <= Math.min(to, lastIndex()) && bytes < bytesMax; index++) {
       Place place = place(index);
-      QuorumEntry entry = place.segment().read(place.position(), place.sizeInBytes());
+      QuorumEntry entry = place.segment().read(index, place.position(), place.sizeInBytes());
       bytes += entry.payloadBytes();
       entries.add(entry);
     }
@@ -256,6 +352,7 @@ final class VoterLog implements AutoCloseable {
     if (index > lastIndex()) {
       return;
     }
+    lowerFlushedEnd(new LogEnd(epochAt(index - 1), index - 1));
     Place first = place(index);
     try {
       // Newest first, before any other write: after a crash the log has no gap.
@@ -273,18 +370,20 @@ final class VoterLog implements AutoCloseable {
     }
   }
 
-  /** Flushes all appended entries to disk. */
+  /** Flushes all appended entries to disk, and then records the end of the log. */
   void force() throws IOException {
     throwIfBroken();
-    if (!forceDue) {
-      return;
+    if (forceDue) {
+      try {
+        last().force();
+      } catch (IOException e) {
+        throw markBroken("a force failed", e);
+      }
+      forceDue = false;
     }
-    try {
-      last().force();
-    } catch (IOException e) {
-      throw markBroken("a force failed", e);
+    if (state.flushed().isBefore(end())) {
+      save(state.withFlushed(end()));
     }
-    forceDue = false;
   }
 
   /** Whether a segment can be deleted. */
@@ -325,6 +424,7 @@ final class VoterLog implements AutoCloseable {
   /** Replaces the log by an empty one with another start; durable on return. */
   void restartAt(LogStart newStart) throws IOException {
     throwIfBroken();
+    lowerFlushedEnd(new LogEnd(newStart.previousEpoch(), newStart.index() - 1));
     try {
       startFile.write(new LogStartFile.Content(generation + 1, newStart));
     } catch (IOException e) {
@@ -353,57 +453,59 @@ final class VoterLog implements AutoCloseable {
     try {
       if (broken == null) {
         force();
+        stateFile.restore(state);
       }
     } finally {
-      for (VoterSegment segment : segments) {
-        segment.close();
-      }
+      closeSegments();
     }
   }
 
-  private void recover() throws IOException {
-    List<Name> names =
-        disk.list(directory).stream()
-            .map(entry -> Name.of(entry.name()))
-            .filter(Objects::nonNull)
-            .sorted()
-            .toList();
-    List<Name> own = new ArrayList<>();
-    for (Name name : names) {
-      if (name.generation() == generation && name.baseIndex() >= start.index()) {
-        own.add(name);
-      } else {
-        disk.delete(directory.resolve(name.toString()));
-      }
+  private void closeSegments() throws IOException {
+    for (VoterSegment segment : segments) {
+      segment.close();
     }
-    for (int i = 0; i < own.size(); i++) {
-      recover(own.get(i), i == own.size() - 1);
+  }
+
+  private void load(Recovered recovered) throws IOException {
+    state = recovered.state();
+    generation = recovered.start().generation();
+    start = recovered.start().start();
+    committedOnDisk = start.index() - 1;
+    setAside = recovered.setAside();
+    segments.clear();
+    places.clear();
+    voterSets.clear();
+    for (Intact intact : recovered.segments()) {
+      segments.add(intact.segment());
+      for (Found found : intact.entries()) {
+        indexed(
+            found.entry(),
+            intact.segment(),
+            found.position(),
+            found.sizeInBytes(),
+            found.committed());
+      }
     }
     if (segments.isEmpty()) {
       beginSegment(start.index());
     }
+    last().seal();
     // A killed process may have left data that is only in the page cache.
     forceDue = last().sizeInBytes() > 0;
     force();
   }
 
-  private void recover(Name name, boolean isLast) throws IOException {
-    if (name.baseIndex() != lastIndex() + 1) {
-      throw new BrokenLogException(
-          directory, "%s does not follow entry %d".formatted(name, lastIndex()), null);
+  private void save(VoterState next) throws IOException {
+    throwIfBroken();
+    stateFile.write(next);
+    state = next;
+  }
+
+  /** Comes before the removal of entries, which a recovery would otherwise take for a loss. */
+  private void lowerFlushedEnd(LogEnd next) throws IOException {
+    if (!isIncomplete() && next.isBefore(state.flushed())) {
+      save(state.withFlushed(next));
     }
-    VoterSegment segment = new VoterSegment(disk, directory, name);
-    segments.add(segment);
-    List<Found> found = new ArrayList<>();
-    boolean whole = segment.recover(lastEpoch(), found);
-    if (!whole && !isLast) {
-      // A segment is flushed before the next one is created, so this is not an incomplete write.
-      throw new BrokenLogException(directory, segment + " is corrupt", null);
-    }
-    for (Found entry : found) {
-      indexed(entry.entry(), segment, entry.position(), entry.sizeInBytes(), entry.committed());
-    }
-    segment.seal();
   }
 
   /** Indexes an entry that was written or recovered, and returns its size. */

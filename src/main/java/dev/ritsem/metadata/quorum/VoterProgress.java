@@ -1,7 +1,9 @@
 package dev.ritsem.metadata.quorum;
 
+import dev.ritsem.metadata.quorum.QuorumMessage.VoterId;
 import dev.ritsem.model.BrokerId;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +22,7 @@ final class VoterProgress {
   private @Nullable UUID incarnation;
 
   /** Earlier disks of this voter, whose late responses are ignored. */
-  private final Set<UUID> formerIncarnations = new HashSet<>();
+  private final Set<UUID> formerIncarnations = new LinkedHashSet<>();
 
   /** Raft's match index: the last entry known to be replicated on the voter; -1 if unknown. */
   long matched = -1;
@@ -35,6 +37,9 @@ final class VoterProgress {
   boolean requestPending;
 
   long sentMs = Long.MIN_VALUE / 2;
+
+  /** Send time of the last entries or heartbeat. */
+  long appendSentMs = Long.MIN_VALUE / 2;
 
   /** The newest heartbeat round that the voter has confirmed. */
   long round;
@@ -59,6 +64,10 @@ final class VoterProgress {
 
   @Nullable UUID incarnation() {
     return incarnation;
+  }
+
+  List<VoterId> formerIds() {
+    return formerIncarnations.stream().map(former -> new VoterId(id, former)).toList();
   }
 
   /** Records that a request was sent. */

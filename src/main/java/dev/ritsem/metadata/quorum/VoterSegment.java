@@ -1,11 +1,13 @@
 package dev.ritsem.metadata.quorum;
 
+import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.JournalFile;
 import dev.ritsem.metadata.quorum.QuorumEntry.Kind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -30,10 +32,12 @@ final class VoterSegment extends JournalFile {
   private static final int PREFIX_BYTES = 2 * Integer.BYTES;
   private static final int FIXED_BYTES = 2 * Long.BYTES + 2 * Integer.BYTES + 1;
 
+  private final Path path;
   private final long baseIndex;
 
   VoterSegment(Disk disk, Path directory, Name name) throws IOException {
     super(disk, directory.resolve(name.toString()));
+    this.path = directory.resolve(name.toString());
     this.baseIndex = name.baseIndex();
   }
 
@@ -59,8 +63,12 @@ final class VoterSegment extends JournalFile {
     }
   }
 
-  /** An entry with its position in the file. */
-  record Found(QuorumEntry entry, int position, int sizeInBytes, long committed) {}
+  /**
+   * An entry with its position in the file.
+   *
+   * @param previous the end of the log before it
+   */
+  record Found(QuorumEntry entry, LogEnd previous, int position, int sizeInBytes, long committed) {}
 
   long baseIndex() {
     return baseIndex;
@@ -84,7 +92,7 @@ final class VoterSegment extends JournalFile {
    *
    * @param previousEpoch of the entry before the first
    * @return whether the file contains nothing else
-   * @throws BrokenLogException if an entry is damaged that later ones know as committed
+   * @throws DamagedJournalException if an entry is damaged that later ones know as committed
    */
   boolean recover(int previousEpoch, List<Found> found) throws IOException {
     ByteBuffer all = readAll();
@@ -93,9 +101,7 @@ final class VoterSegment extends JournalFile {
     int position = 0;
     while (position < all.limit()) {
       Found next = at(all, position, position);
-      if (next == null
-          || next.entry().index() != index
-          || all.getInt(position + PREFIX_BYTES + Long.BYTES + Integer.BYTES) != lastEpoch) {
+      if (next == null || !next.previous().equals(new LogEnd(lastEpoch, index - 1))) {
         break;
       }
       found.add(next);
@@ -104,7 +110,7 @@ final class VoterSegment extends JournalFile {
       index++;
     }
     if (hasEntryAfterCommitOf(index, all, position)) {
-      throw corrupt(position);
+      throw damagedAt(position);
     }
     recovered(position);
     return position == all.limit();
@@ -125,11 +131,52 @@ final class VoterSegment extends JournalFile {
     return false;
   }
 
+  /** All entries of a damaged segment that have a valid checksum, also those after the damage. */
+  static List<Found> intactEntries(Name name, ByteBuffer all) {
+    List<Found> entries = new ArrayList<>();
+    int position = 0;
+    while (position <= all.limit() - PREFIX_BYTES - FIXED_BYTES) {
+      long distance = all.getLong(position + PREFIX_BYTES) - name.baseIndex();
+      Found found = distance >= 0 && distance <= position ? at(all, position, position) : null;
+      if (found == null) {
+        position++;
+      } else {
+        entries.add(found);
+        position += found.sizeInBytes();
+      }
+    }
+    return entries;
+  }
+
+  /**
+   * Checks all entries. It opens the file again, to notice if that was deleted or replaced.
+   *
+   * @throws DamagedJournalException if an entry is damaged or missing
+   */
+  void verify(Disk disk) throws IOException {
+    if (!disk.exists(path)) {
+      throw new DamagedJournalException(path, "the file is missing");
+    }
+    ByteBuffer all = AtomicFile.read(disk, path);
+    int position = 0;
+    for (long index = baseIndex; position < sizeInBytes(); index++) {
+      Found found = at(all, position, position);
+      if (found == null || found.entry().index() != index) {
+        throw damagedAt(position);
+      }
+      position += found.sizeInBytes();
+    }
+  }
+
+  DamagedJournalException damagedAt(int position) {
+    return new DamagedJournalException(path, "the entry at position " + position + " is corrupt");
+  }
+
   /** Reads an entry and checks it again, because data on disk may decay. */
-  QuorumEntry read(int position, int size) throws IOException {
+  QuorumEntry read(long index, int position, int size) throws IOException {
     Found found = at(readBytes(position, size), 0, position);
-    if (found == null) {
-      throw corrupt(position);
+    if (found == null || found.entry().index() != index) {
+      throw damagedAt(position);
     }
     return found.entry();
   }
@@ -148,11 +195,12 @@ final class VoterSegment extends JournalFile {
     ByteBuffer fields = bytes.slice(body, size);
     long index = fields.getLong();
     int epoch = fields.getInt();
-    fields.getInt();
+    LogEnd previous = new LogEnd(fields.getInt(), index - 1);
     long committed = fields.getLong();
     Kind kind = Kind.ofCode(fields.get());
     return new Found(
         new QuorumEntry(index, epoch, kind, fields.slice()),
+        previous,
         position,
         PREFIX_BYTES + size,
         committed);

@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.quorum;
 
+import dev.ritsem.metadata.quorum.QuorumMessage.VoterId;
 import dev.ritsem.model.BrokerId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -60,6 +61,10 @@ record VoterSet(List<Member> members) {
   /** Whether this incarnation of a voter counts towards a majority. */
   boolean counts(BrokerId id, UUID incarnation) {
     return incarnation.equals(incarnationOf(id));
+  }
+
+  boolean counts(VoterId voter) {
+    return counts(voter.node(), voter.incarnation());
   }
 
   /** A copy with another incarnation, or none, for one voter. */

@@ -2,11 +2,13 @@ package dev.ritsem.metadata.quorum;
 
 import dev.ritsem.metadata.quorum.ElectionRound.Outcome;
 import dev.ritsem.metadata.quorum.QuorumMessage.AppendResponse;
+import dev.ritsem.metadata.quorum.QuorumMessage.IncompleteVoteResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.LogTailRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.LogTailResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.PreVoteRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.PreVoteResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.Rejection;
+import dev.ritsem.metadata.quorum.QuorumMessage.RepairRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.ToWriter;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteResponse;
@@ -35,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *       a pre-vote and waits while its successor is active.
  *   <li>It requests votes for a new epoch. The votes of a majority show which log is the newest.
  *   <li>It reads that log from the commit index on.
- *   <li>It writes ({@link WriterEpoch}) until a voter reports a higher epoch. Pending commands then
- *       fail with an unknown outcome.
+ *   <li>It writes ({@link WriterEpoch}) until a voter reports a higher epoch, or a read finds no
+ *       majority in time. Pending commands then fail with an unknown outcome.
  * </ol>
  *
  * <p>An append never starts an election. Its sender must have recovered in the same epoch, so that
@@ -76,7 +78,7 @@ final class WriterCore {
   /** The highest known epoch. */
   private int highestEpoch;
 
-  /** Whether another writer has replaced this one. */
+  /** Whether another writer has replaced this one, or may have. */
   private boolean replaced;
 
   /** The state of the writer. */
@@ -252,7 +254,9 @@ final class WriterCore {
         writing.writerEpoch().onAppendResponse(appended, nowMs);
       }
     } else if (message instanceof VoteResponse vote) {
-      onVoteResponse(vote, nowMs);
+      onVoteResponse(vote, vote.end(), nowMs);
+    } else if (message instanceof IncompleteVoteResponse incomplete) {
+      onVoteResponse(incomplete.vote(), incomplete.flushed(), nowMs);
     } else if (message instanceof LogTailResponse tail) {
       onLogTailResponse(tail, nowMs);
     } else if (message instanceof PreVoteResponse response) {
@@ -264,12 +268,13 @@ final class WriterCore {
     readers.removeIf(
         reader ->
             nowMs >= reader.untilMs()
-                && reader
-                    .done()
-                    .completeExceptionally(
-                        new NotWriterException("too few voters responded in time")));
+                && reader.done().completeExceptionally(new NotWriterException(whyNotElected())));
     if (phase instanceof Writing writing) {
       writing.writerEpoch().tick(nowMs);
+      if (writing.writerEpoch().isStalled()) {
+        // What this epoch knows of the voters may be the obstacle. An election asks them again.
+        stepDown(writing, "no majority of the voters confirms this writer", nowMs);
+      }
     } else if (readers.isEmpty()) {
       phase = new Idle();
     } else if (phase instanceof BackingOff backingOff && nowMs >= backingOff.untilMs()) {
@@ -285,6 +290,22 @@ final class WriterCore {
         requestTail(reading, nowMs);
       }
     }
+  }
+
+  private String whyNotElected() {
+    List<BrokerId> incomplete =
+        phase instanceof Voting voting ? voting.round.incompleteVoters() : List.of();
+    return incomplete.isEmpty()
+        ? "too few voters responded in time"
+        : "the voters %s have lost metadata, and no other voter has supplied it; start all voters"
+            .formatted(incomplete);
+  }
+
+  private void stepDown(Writing writing, String reason, long nowMs) {
+    replaced = true;
+    // First, so that senders of failed commands cannot append again.
+    backOff(nowMs);
+    readers.addAll(writing.writerEpoch().end(reason));
   }
 
   private static boolean isDue(long sentMs, long nowMs) {
@@ -335,19 +356,16 @@ final class WriterCore {
 
   private void requestVotes(Voting voting, long nowMs) {
     voting.sentMs = nowMs;
-    for (BrokerId voter : requested()) {
-      if (!voting.round.hasVoted(voter)) {
-        out.send(voter, new VoteRequest(self, voting.epoch));
-      }
-    }
+    // Also from those that have voted: a damaged log may have been repaired since.
+    requested().forEach(voter -> out.send(voter, new VoteRequest(self, voting.epoch)));
   }
 
-  private void onVoteResponse(VoteResponse vote, long nowMs) {
+  private void onVoteResponse(VoteResponse vote, LogEnd flushed, long nowMs) {
     if (!(phase instanceof Voting voting)
         || !isCurrent(vote.writer(), vote.epoch(), voting.epoch)) {
       return;
     }
-    voting.round.add(vote);
+    voting.round.add(vote, flushed);
     Outcome outcome;
     try {
       outcome = voting.round.outcome();
@@ -360,7 +378,18 @@ final class WriterCore {
       Reading reading = new Reading(voting.epoch, outcome, nowMs);
       phase = reading;
       requestTail(reading, nowMs);
+    } else if (vote.end().isBefore(flushed)) {
+      requestRepair(vote);
     }
+  }
+
+  /** Without a writer the damaged voters complete each other's logs. */
+  private void requestRepair(VoteResponse vote) {
+    BrokerId damaged = vote.voter().node();
+    requested().stream()
+        .filter(voter -> !voter.equals(damaged))
+        .forEach(
+            voter -> out.send(voter, new RepairRequest(damaged, vote.end(), vote.committed())));
   }
 
   private void requestTail(Reading reading, long nowMs) {
@@ -391,8 +420,10 @@ final class WriterCore {
             ? new WriterLog(limits, tail.from() - 1, tail.previousEpoch())
             : reading.log;
     reading.log = log;
-    tail.entries().forEach(log::add);
-    if (log.lastIndex() >= reading.outcome.newest().lastIndex()) {
+    // A repair may have extended the log since the vote, which was decided for this end.
+    long lastIndex = reading.outcome.newest().lastIndex();
+    tail.entries().stream().filter(entry -> entry.index() <= lastIndex).forEach(log::add);
+    if (log.lastIndex() >= lastIndex) {
       write(reading, log, nowMs);
     } else {
       requestTail(reading, nowMs);
@@ -417,13 +448,10 @@ final class WriterCore {
     highestEpoch = Math.max(highestEpoch, rejection.currentEpoch());
     if (phase instanceof Writing writing
         && rejection.currentEpoch() > writing.writerEpoch().epoch()) {
-      replaced = true;
-      // First, so that senders of failed commands cannot append again.
-      backOff(nowMs);
-      readers.addAll(
-          writing
-              .writerEpoch()
-              .end("another node has become the writer in epoch " + rejection.currentEpoch()));
+      stepDown(
+          writing,
+          "another node has become the writer in epoch " + rejection.currentEpoch(),
+          nowMs);
     } else if (phase instanceof Voting voting && rejection.currentEpoch() >= voting.epoch) {
       retry(voting, rejection, nowMs);
     } else if (phase instanceof Reading reading && rejection.currentEpoch() > reading.epoch) {

@@ -5,7 +5,9 @@ import dev.ritsem.metadata.quorum.QuorumEntry.Kind;
 import dev.ritsem.metadata.quorum.QuorumMessage.AppendRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.AppendResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.CatchUpRequest;
+import dev.ritsem.metadata.quorum.QuorumMessage.StoredIndex;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteResponse;
+import dev.ritsem.metadata.quorum.QuorumMessage.VoterId;
 import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
@@ -65,6 +67,8 @@ final class WriterEpoch {
   private final Deque<WaitingCommand> commands = new ArrayDeque<>();
   private final List<WaitingRound> rounds = new ArrayList<>();
 
+  private final StoredIndexes stored = new StoredIndexes();
+
   private VoterSet voterSet;
   private long voterSetIndex;
 
@@ -73,6 +77,9 @@ final class WriterEpoch {
 
   /** The newest heartbeat round. */
   private long round;
+
+  /** Whether a read has expired without a majority. */
+  private boolean stalled;
 
   private record WaitingCommand(long index, long untilMs, CompletableFuture<Long> done) {}
 
@@ -107,6 +114,7 @@ final class WriterEpoch {
     this.committed = outcome.committed();
     this.voterSet = outcome.voterSet();
     this.named = named;
+    stored.addAll(outcome.stored());
     updateRecipients();
     for (VoteResponse vote : outcome.votes()) {
       VoterProgress voter = voters.get(vote.voter().node());
@@ -263,26 +271,57 @@ final class WriterEpoch {
       return;
     }
     voter.round = Math.max(voter.round, response.round());
-    voter.committed = Math.max(voter.committed, response.committed());
+    voter.committed = response.committed();
     if (response.accepted()) {
       voter.matched = Math.max(voter.matched, response.matched());
       voter.next = voter.matched + 1;
       voter.farBehind = false;
     } else {
-      // Committed entries are equal in all logs.
-      voter.next = Math.min(Math.max(voter.matched, voter.committed), log.lastIndex()) + 1;
+      // The voter may have lost entries that it had confirmed. Committed ones are equal in all
+      // logs.
+      voter.matched = -1;
+      voter.next = Math.min(voter.committed, log.lastIndex()) + 1;
       voter.farBehind = voter.next < log.firstIndex();
     }
     if (voter.matched >= log.lastIndex()) {
       voter.caughtUpMs = nowMs;
     }
     advance();
+    recordStoredIndexes();
     updateVoterSet(nowMs);
     log.trim(
         voters.values().stream().mapToLong(v -> v.matched).min().orElseThrow(),
         Math.min(
             committed, voters.values().stream().mapToLong(v -> v.committed).max().orElseThrow()));
     sendDue(nowMs);
+  }
+
+  private void recordStoredIndexes() {
+    for (VoterProgress voter : voters.values()) {
+      UUID incarnation = voter.incarnation();
+      if (incarnation != null) {
+        stored.add(
+            new StoredIndex(
+                new VoterId(voter.id(), incarnation), Math.min(voter.matched, committed)));
+      }
+    }
+    stored.retain(voterSet::counts);
+  }
+
+  /** What a voter needs to recognize an old copy, of its own files or of another voter's. */
+  private List<StoredIndex> storedIndexesFor(VoterProgress voter) {
+    // With one or two members every majority has all of them, and none could be added again.
+    boolean replaceable = voterSet.majority() < voterSet.members().size();
+    List<StoredIndex> known = new ArrayList<>(replaceable ? stored.toList() : List.of());
+    // This epoch ignores the responses of a former incarnation, so a copy of one needs a new id.
+    voter.formerIds().stream()
+        .filter(former -> !voterSet.counts(former))
+        .forEach(former -> known.add(new StoredIndex(former, Long.MAX_VALUE)));
+    return known;
+  }
+
+  boolean isStalled() {
+    return stalled;
   }
 
   /** Whether no command, read or request is pending. */
@@ -295,7 +334,9 @@ final class WriterEpoch {
   /** Sends due messages and expires commands and reads. */
   void tick(long nowMs) {
     commands.removeIf(command -> expired(command.untilMs(), command.done(), nowMs));
-    rounds.removeIf(waiting -> expired(waiting.reader().untilMs(), waiting.reader().done(), nowMs));
+    stalled |=
+        rounds.removeIf(
+            waiting -> expired(waiting.reader().untilMs(), waiting.reader().done(), nowMs));
     sendDue(nowMs);
   }
 
@@ -334,13 +375,17 @@ final class WriterEpoch {
     if (voter.requestPending && sinceSentMs < RETRY_MS) {
       return;
     }
-    boolean heartbeatDue = sinceSentMs >= HEARTBEAT_MS;
+    // Also during a catch-up: its source may have lost the entries.
+    boolean heartbeatDue = nowMs - voter.appendSentMs >= HEARTBEAT_MS;
     voter.farBehind = voter.farBehind || voter.next < log.firstIndex();
     BrokerId source = voter.farBehind ? sourceFor(voter) : null;
-    if (source != null) {
-      sent(voter, nowMs, new CatchUpRequest(self, epoch, source, committed));
-    } else if (heartbeatDue || (!voter.farBehind && isBehind(voter))) {
+    if (heartbeatDue || (!voter.farBehind && isBehind(voter))) {
       send(voter, nowMs);
+    } else if (source != null) {
+      sent(
+          voter,
+          nowMs,
+          new CatchUpRequest(self, epoch, source, committed, storedIndexesFor(voter)));
     }
   }
 
@@ -351,13 +396,22 @@ final class WriterEpoch {
   }
 
   private void send(VoterProgress voter, long nowMs) {
+    voter.appendSentMs = nowMs;
     long next = Math.max(voter.next, log.firstIndex());
     // An unreachable voter gets only heartbeats, so that no large messages are buffered for it.
     List<QuorumEntry> entries = voter.isReachable(nowMs) ? log.from(next) : List.of();
     sent(
         voter,
         nowMs,
-        new AppendRequest(self, epoch, next - 1, log.epochAt(next - 1), entries, committed, round));
+        new AppendRequest(
+            self,
+            epoch,
+            next - 1,
+            log.epochAt(next - 1),
+            entries,
+            committed,
+            round,
+            storedIndexesFor(voter)));
   }
 
   private void sent(VoterProgress voter, long nowMs, QuorumMessage message) {

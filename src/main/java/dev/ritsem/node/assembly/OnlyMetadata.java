@@ -3,6 +3,8 @@ package dev.ritsem.node.assembly;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.metadata.publishing.ImageFile;
+import dev.ritsem.metadata.quorum.StoppedVoter;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.node.NodeIdentity;
@@ -14,7 +16,8 @@ import java.nio.file.Path;
 
 /**
  * Checks that the only voter finds its metadata. Without them it would begin a cluster that has no
- * topics, beside the records of the one before. Other voters get them from each other.
+ * topics, beside the records of the one before. Other voters get them from each other, but must not
+ * look like new ones when all have lost them.
  */
 final class OnlyMetadata {
   private final Disk disk;
@@ -33,13 +36,16 @@ final class OnlyMetadata {
    */
   void check(LogDirectories locked) {
     BrokerId self = NodeIdentity.nodeId(settings);
-    if (!ClusterSettings.mayControl(settings, self)
-        || ClusterSettings.voterCount(settings, self) > 1) {
+    if (!ClusterSettings.mayControl(settings, self)) {
       return;
     }
     Path first = locked.paths().get(0);
     try {
-      if (NodeActorSystem.hasMetadata(disk, first)) {
+      if (new ImageFile(disk, first).exists()) {
+        StoppedVoter.expectJournal(disk, NodeActorSystem.metadataOf(first));
+      }
+      if (ClusterSettings.voterCount(settings, self) > 1
+          || NodeActorSystem.hasMetadata(disk, first)) {
         return;
       }
       for (Path other : locked.paths()) {

@@ -237,8 +237,8 @@ public final class ClusteredControl implements NodeControl {
   /** Fails the start: as the oldest member this node would run a controller that cannot recover. */
   private static Done unusableJournal(Throwable failure) {
     throw new NodeStartException(
-        ("The metadata journal cannot be opened: %s. If the other voters have the metadata, move the"
-                + " directory ritsem-metadata away and start again: this node then copies them")
+        ("The metadata journal cannot be opened: %s. Check the disk. If this node is the only voter"
+                + " and its files are damaged, restore the data directory from a backup")
             .formatted(CompletionCause.of(failure).getMessage()),
         failure);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.metadata.quorum.ElectionRound.Outcome;
+import dev.ritsem.metadata.quorum.QuorumMessage.StoredIndex;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoterId;
 import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
@@ -84,6 +85,68 @@ class ElectionRoundTest {
     assertThat(outcome.voterSet()).isEqualTo(withoutThree);
   }
 
+  @Test
+  void aDamagedVoterCountsOnlyWithALogThatCoversItsLoss() {
+    round.add(vote(1, 0, 20, 4, 10, ALL), new LogEnd(4, 50));
+    round.add(vote(2, 0, 49, 4, 10, ALL));
+    assertThat(round.outcome()).as("entry 50 may be committed").isNull();
+    round.add(vote(3, 0, 30, 4, 10, ALL), new LogEnd(4, 50));
+    assertThat(round.outcome()).as("also if all have voted").isNull();
+    assertThat(round.incompleteVoters()).containsExactly(IDS.get(0), IDS.get(2));
+
+    round.add(vote(2, 0, 50, 4, 10, ALL));
+    assertThat(round.outcome()).isNotNull();
+  }
+
+  @Test
+  void logsThatDamageHasEmptiedAreNoFirstStart() {
+    round.add(vote(1, 0, 0, 0, 0, VoterSet.NONE), LogEnd.NOT_EMPTY);
+    round.add(vote(2, 0, 0, 0, 0, VoterSet.NONE));
+    round.add(vote(3, 0, 0, 0, 0, VoterSet.NONE));
+
+    assertThat(round.outcome()).isNull();
+  }
+
+  @Test
+  void anOldCopyDoesNotCount() {
+    round.add(vote(1, 0, 20, 4, 10, ALL));
+    round.add(knowing(vote(2, 0, 40, 4, 10, ALL), stored(1, 21)));
+    assertThat(round.outcome()).as("1 and 3 may have committed more").isNull();
+
+    round.add(vote(3, 0, 50, 4, 10, ALL));
+    Outcome outcome = round.outcome();
+    assertThat(outcome).isNotNull();
+    assertThat(outcome.stored()).containsExactly(stored(1, 21));
+  }
+
+  @Test
+  void aClusterThatIsRestoredFromBackupsOfDifferentAgesStartsWithTheNewest() {
+    round.add(vote(1, 0, 20, 4, 10, ALL));
+    round.add(knowing(vote(2, 0, 40, 4, 10, ALL), stored(1, 39), stored(3, 39)));
+    round.add(vote(3, 0, 30, 4, 10, ALL));
+
+    Outcome outcome = round.outcome();
+    assertThat(outcome).isNotNull();
+    assertThat(outcome.newest().lastIndex()).isEqualTo(40);
+    assertThat(outcome.stored()).as("no voter gives up its incarnation").isEmpty();
+  }
+
+  private static StoredIndex stored(int voter, long index) {
+    return new StoredIndex(new VoterId(new BrokerId(voter), new UUID(voter, 1)), index);
+  }
+
+  private static VoteResponse knowing(VoteResponse vote, StoredIndex... stored) {
+    return new VoteResponse(
+        vote.voter(),
+        vote.writer(),
+        vote.epoch(),
+        vote.lastIndex(),
+        vote.lastEpoch(),
+        vote.committed(),
+        vote.voterSet(),
+        List.of(stored));
+  }
+
   private static VoterSet voterSet() {
     TreeMap<BrokerId, UUID> incarnations = new TreeMap<>();
     IDS.forEach(id -> incarnations.put(id, new UUID(id.value(), 1)));
@@ -99,6 +162,7 @@ class ElectionRoundTest {
         lastIndex,
         lastEpoch,
         committed,
-        voterSet);
+        voterSet,
+        List.of());
   }
 }

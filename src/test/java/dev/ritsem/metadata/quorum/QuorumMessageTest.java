@@ -16,11 +16,15 @@ import dev.ritsem.metadata.quorum.QuorumMessage.AppendResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.CatchUpRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.CommittedEntriesRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.CommittedEntriesResponse;
+import dev.ritsem.metadata.quorum.QuorumMessage.IncompleteVoteResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.LogTailRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.LogTailResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.PreVoteRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.PreVoteResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.Rejection;
+import dev.ritsem.metadata.quorum.QuorumMessage.RepairRequest;
+import dev.ritsem.metadata.quorum.QuorumMessage.RepairResponse;
+import dev.ritsem.metadata.quorum.QuorumMessage.StoredIndex;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoterId;
@@ -49,17 +53,22 @@ class QuorumMessageTest {
 
   private static List<QuorumMessage> messages() {
     LogStart start = new LogStart(5, 2, 6, VOTER_SET, List.of(new IdState("id", 3, 4)));
+    List<StoredIndex> stored = List.of(new StoredIndex(VOTER, 6));
+    VoteResponse vote = new VoteResponse(VOTER, WRITER, 2, 9, 1, 8, VOTER_SET, stored);
     return List.of(
         new PreVoteRequest(WRITER, 1),
         new PreVoteResponse(VOTER, WRITER, 1),
         new VoteRequest(WRITER, 2),
-        new VoteResponse(VOTER, WRITER, 2, 9, 1, 8, VOTER_SET),
+        vote,
+        new IncompleteVoteResponse(vote, new LogEnd(2, 12)),
+        new RepairRequest(new BrokerId(2), new LogEnd(1, 6), 5),
+        new RepairResponse(new LogEnd(1, 6), List.of(ENTRY)),
         new Rejection(VOTER, WRITER, 2, 3),
         new LogTailRequest(WRITER, 2, 9),
         new LogTailResponse(VOTER, WRITER, 2, 7, 3, List.of(ENTRY)),
-        new AppendRequest(WRITER, 2, 6, 1, List.of(ENTRY, ENTRY), 5, 4),
+        new AppendRequest(WRITER, 2, 6, 1, List.of(ENTRY, ENTRY), 5, 4, stored),
         new AppendResponse(VOTER, WRITER, 2, true, 7, 5, 4),
-        new CatchUpRequest(WRITER, 2, new BrokerId(3), 9),
+        new CatchUpRequest(WRITER, 2, new BrokerId(3), 9, stored),
         new CommittedEntriesRequest(new BrokerId(2), 4),
         new CommittedEntriesResponse(new BrokerId(3), start, 2, List.of(ENTRY)),
         new CommittedEntriesResponse(new BrokerId(3), null, 2, List.of()));
@@ -102,7 +111,8 @@ class QuorumMessageTest {
         serialization -> {
           ByteBuffer payload = ByteBuffer.allocate(QuorumLimits.DEFAULT.entryBytes());
           QuorumEntry large = new QuorumEntry(1, 1, Kind.FIRST, payload);
-          AppendRequest append = new AppendRequest(WRITER, 1, 0, 0, List.of(ENTRY, large), 0, 0);
+          AppendRequest append =
+              new AppendRequest(WRITER, 1, 0, 0, List.of(ENTRY, large), 0, 0, List.of());
           assertThat(serialization.serialize(append).get()).hasSizeLessThan(FRAME_BYTES / 2);
         });
   }

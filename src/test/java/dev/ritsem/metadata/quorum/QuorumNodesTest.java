@@ -37,6 +37,8 @@ import org.junit.jupiter.api.Test;
 class QuorumNodesTest {
   private static final String ID = "cluster-metadata";
   private static final Path DIRECTORY = Path.of("/node/quorum");
+  private static final Path FIRST_SEGMENT =
+      DIRECTORY.resolve(new VoterSegment.Name(0, 1).toString());
   private static final long TIMEOUT_MS = 60_000;
 
   private final List<Voter> voters = QuorumSystem.voters(3);
@@ -172,6 +174,36 @@ class QuorumNodesTest {
       nodes.set(i, start(i));
     }
     assertThat(highest(node(1), await(node(1).confirm()))).isEqualTo(20);
+  }
+
+  @Test
+  void allVotersAreDamagedInDifferentEntries() throws Exception {
+    Confirmed writer = await(node(0).confirm());
+    for (int n = 1; n <= 20; n++) {
+      await(node(0).append(writer.epoch(), write(n)));
+    }
+    for (int i = 0; i < nodes.size(); i++) {
+      long end = await(node(0).status().toCompletableFuture()).committedEnd();
+      awaitStatus(i, voter -> voter.endIndex() == end);
+    }
+    nodes.forEach(QuorumSystem::close);
+    for (int i = 0; i < nodes.size(); i++) {
+      disks.get(i).corrupt(FIRST_SEGMENT, 50 + 400 * i);
+      nodes.set(i, start(i));
+    }
+
+    assertThat(highest(node(1), await(node(1).confirm()))).isEqualTo(20);
+  }
+
+  @Test
+  void aReadOfADamagedEntryWaitsForItsRepair() throws Exception {
+    Confirmed writer = await(node(0).confirm());
+    long index = await(node(0).append(writer.epoch(), write(1)));
+    await(node(0).read(index, VoterCore::committed));
+    disks.get(0).corrupt(FIRST_SEGMENT, disks.get(0).content(FIRST_SEGMENT).length - 1);
+
+    List<Event> read = await(node(0).read(0, core -> core.events(ID, 1, 1, 1, 1_000)));
+    assertThat(read).isEqualTo(write(1).events());
   }
 
   /** Writes more than the writer keeps in memory, and makes most of it unwanted. */

@@ -162,7 +162,8 @@ public final class QuorumParticipant {
           append.previousEpoch(),
           append.entries(),
           append.committed(),
-          append.round());
+          append.round(),
+          append.stored());
     }
     if (message instanceof AppendResponse answer && answer.writer().equals(writer.id())) {
       WriterEpoch writerEpoch = writer.writerEpoch();

@@ -7,7 +7,10 @@ import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.metadata.quorum.QuorumMessage.CommittedEntriesResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.ToVoter;
 import dev.ritsem.metadata.quorum.QuorumMessage.ToWriter;
+import dev.ritsem.metadata.quorum.QuorumMessage.VoterId;
 import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
+import dev.ritsem.metadata.quorum.VoterDirectory.OnDamage;
+import dev.ritsem.metadata.quorum.VoterStateFile.VoterState;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import java.io.IOException;
@@ -17,6 +20,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
@@ -34,10 +38,11 @@ import org.jspecify.annotations.Nullable;
 final class QuorumSimulation {
   static final String PULLED_WITH_A_START = "CommittedEntriesResponse with a start";
   static final String NEW_DISK_TAKEN_IN = "new disk taken in";
+  static final String REPAIRED_WHILE_RUNNING = "repaired while running";
   static final String VOTER_REMOVED = "voter removed";
   static final String VOTER_ADDED = "voter added";
 
-  private static final Path DIRECTORY = Path.of("/node/quorum");
+  static final Path DIRECTORY = Path.of("/node/quorum");
   private static final int SEGMENT_BYTES = 8 * 1024;
   private static final int TICK_MS = 50;
 
@@ -86,13 +91,20 @@ final class QuorumSimulation {
     @Nullable VoterLog log;
     int life;
 
-    /** Set from the loss of its disk until the new incarnation is in the voter set. */
+    /** Set from the loss of its disk or identity until a new incarnation is in the voter set. */
     boolean forgetful;
+
+    /** Set from damage to its files until they are intact and complete again. */
+    boolean damaged;
+
+    /** The incarnations that this node had before its last loss. */
+    private final Set<UUID> lostIncarnations = new HashSet<>();
 
     /** The voters that this node knows of; a file keeps them. */
     List<BrokerId> named = ids;
 
-    private @Nullable UUID incarnation;
+    private final Set<UUID> incarnations = new HashSet<>();
+
     private int currentEpoch;
     private long checked;
     private int writerEpoch;
@@ -115,14 +127,18 @@ final class QuorumSimulation {
           });
       guarded(
           () -> {
-            log = VoterLog.open(disk, DIRECTORY, uuids, SEGMENT_BYTES);
+            log =
+                VoterLog.open(
+                    disk,
+                    DIRECTORY,
+                    uuids,
+                    SEGMENT_BYTES,
+                    ids.size() > 1 ? OnDamage.REPAIR : OnDamage.FAIL);
             VoterLog opened = log;
             QuorumMessageSink out = (to, message) -> send(id, to, message);
             voter = new VoterCore(opened, id, out, LIMITS);
             writer = new WriterCore(new WriterId(id, uuids.nextUuid()), named, out, random, LIMITS);
-            if (!voter.id().incarnation().equals(incarnation)) {
-              incarnation = voter.id().incarnation();
-              currentEpoch = 0;
+            if (damaged || forgetful) {
               checked = 0;
             }
           });
@@ -149,10 +165,45 @@ final class QuorumSimulation {
       }
     }
 
-    void loseDisk() {
+    /** The node gets an empty disk, or an old copy. */
+    void replaceDisk(SimulatedDisk other) {
       crash();
-      disk = new SimulatedDisk();
+      disk = other;
       forgetful = true;
+      lostIncarnations.addAll(incarnations);
+      currentEpoch = 0;
+    }
+
+    /** Whether this node's disk says that another voter has stored an entry. */
+    boolean hasRecorded(VoterId other, long index) {
+      try {
+        VoterState state = new VoterStateFile(disk, DIRECTORY).read();
+        return state != null
+            && state.others().stream()
+                .anyMatch(stored -> stored.voter().equals(other) && stored.index() >= index);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    boolean isOldCopy() {
+      return voter != null && lostIncarnations.contains(voter.id().incarnation());
+    }
+
+    /** The background check of all files, which shows whether a repair is complete. */
+    void verify() {
+      VoterCore core = voter;
+      VoterLog kept = log;
+      if (core == null || kept == null) {
+        return;
+      }
+      guarded(
+          () -> {
+            for (int left = kept.segmentCount(); left > 0; left--) {
+              core.verify();
+            }
+            damaged &= kept.isIncomplete();
+          });
     }
 
     void tick() {
@@ -174,6 +225,11 @@ final class QuorumSimulation {
         work.run();
       } catch (PowerLoss e) {
         crash();
+      } catch (DamagedJournalException e) {
+        assertThat(damaged).as("only a damaged disk is found damaged: %s", e).isTrue();
+        seen(REPAIRED_WHILE_RUNNING);
+        checked = 0;
+        guarded(Objects.requireNonNull(voter)::repair);
       } catch (BrokenLogException e) {
         assertThat(calm).as("a disk that keeps its word never breaks a log: %s", e).isFalse();
         crash();
@@ -193,24 +249,40 @@ final class QuorumSimulation {
       if (core == null || kept == null || writing == null) {
         return;
       }
-      assertThat(core.currentEpoch())
-          .as("epochs never decrease, at node %s", id)
-          .isGreaterThanOrEqualTo(currentEpoch);
+      checkIncarnation(core.id().incarnation());
+      if (kept.isIncomplete()) {
+        assertThat(damaged).as("only a damaged log is incomplete: %s", this).isTrue();
+      }
+      if (core.currentEpoch() != currentEpoch) {
+        assertThat(core.currentEpoch())
+            .as("epochs never decrease, at node %s", id)
+            .isGreaterThan(currentEpoch);
+      }
       currentEpoch = core.currentEpoch();
       checkWriterEpoch(writing);
       long from = Math.max(checked + 1, kept.start().index());
-      try {
-        for (QuorumEntry entry : kept.read(from, core.committed(), Integer.MAX_VALUE)) {
-          ledger.committed(entry, id);
-        }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-      checked = Math.max(checked, core.committed());
+      guarded(
+          () -> {
+            for (QuorumEntry entry : kept.read(from, core.committed(), Integer.MAX_VALUE)) {
+              ledger.committed(entry, id);
+            }
+            checked = Math.max(checked, core.committed());
+          });
       if (forgetful
+          && !lostIncarnations.contains(core.id().incarnation())
           && core.id().incarnation().equals(core.contents().voterSet().incarnationOf(id))) {
         forgetful = false;
         seen(NEW_DISK_TAKEN_IN);
+      }
+    }
+
+    private void checkIncarnation(UUID present) {
+      if (incarnations.add(present) && incarnations.size() > 1) {
+        assertThat(damaged || forgetful)
+            .as("an intact voter keeps its identity: %s", this)
+            .isTrue();
+        forgetful = true;
+        currentEpoch = 0;
       }
     }
 
@@ -239,7 +311,7 @@ final class QuorumSimulation {
               now == null
                   ? "no writer"
                   : "writer of epoch %d, committed %d".formatted(now.epoch(), now.committed()),
-              forgetful ? ", new disk" : "");
+              (forgetful ? ", new disk" : "") + (damaged ? ", damaged" : ""));
     }
   }
 
@@ -250,6 +322,11 @@ final class QuorumSimulation {
 
   long nowMs() {
     return nowMs;
+  }
+
+  /** Whether no voter has lost anything that it has not got back. */
+  boolean isIntact() {
+    return nodes.stream().noneMatch(node -> node.forgetful || node.damaged);
   }
 
   int majority() {
@@ -331,6 +408,9 @@ final class QuorumSimulation {
           TICK_MS,
           () -> {
             node.tick();
+            if (random.nextInt(node.damaged ? 20 : 400) == 0) {
+              node.verify();
+            }
             tickAgain(node, untilMs);
           });
     }

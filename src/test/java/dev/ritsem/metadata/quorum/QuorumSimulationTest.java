@@ -2,6 +2,7 @@ package dev.ritsem.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.quorum.QuorumSimulation.Node;
 import dev.ritsem.metadata.quorum.SimulatedController.Told;
 import dev.ritsem.model.BrokerId;
@@ -41,6 +42,12 @@ import java.util.stream.Stream;
  *   <tr><td>half of the voters are a majority</td><td>"committed entries stay"</td></tr>
  *   <tr><td>two empty voters are enough for a first start</td><td>"committed entries stay"</td></tr>
  *   <tr><td>a log with a new start is read immediately</td><td>"an acknowledged snapshot stays"</td></tr>
+ *   <tr><td>the vote of a damaged voter always counts</td><td>the voter itself: it would replace a
+ *       committed entry</td></tr>
+ *   <tr><td>the vote of an old copy counts</td><td>the same</td></tr>
+ *   <tr><td>an old copy keeps its incarnation</td><td>"every new disk is taken in"</td></tr>
+ *   <tr><td>the end of the log is not recorded</td><td>the same</td></tr>
+ *   <tr><td>damaged voters do not repair each other</td><td>no writer is elected in the end</td></tr>
  * </table>
  *
  * <p>Four broken rules need an order of events that hundreds of seeds do not produce: counting
@@ -66,7 +73,14 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
           QuorumSimulation.PULLED_WITH_A_START,
           QuorumSimulation.NEW_DISK_TAKEN_IN,
           QuorumSimulation.VOTER_REMOVED,
-          QuorumSimulation.VOTER_ADDED);
+          QuorumSimulation.VOTER_ADDED,
+          QuorumSimulation.REPAIRED_WHILE_RUNNING,
+          "IncompleteVoteResponse",
+          "RepairResponse",
+          JournalFaults.SEVERAL_DAMAGED,
+          JournalFaults.FILE_DAMAGED,
+          JournalFaults.FILE_LOST,
+          JournalFaults.OLD_COPY);
 
   QuorumSimulationTest() {
     super(60);
@@ -90,6 +104,7 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
   private static final class Run {
     private final Random random;
     private final QuorumSimulation simulation;
+    private final JournalFaults faults;
     private final Told told = new Told();
     private final List<SimulatedController> controllers;
 
@@ -103,6 +118,7 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
       this.random = random;
       int voters = List.of(1, 3, 3, 3, 5).get(random.nextInt(5));
       this.simulation = new QuorumSimulation(random, voters);
+      this.faults = new JournalFaults(simulation);
       this.named = simulation.nodes.get(0).named;
       this.controllers =
           simulation.nodes.stream()
@@ -140,6 +156,7 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
             .as("every voter catches up: %s", node)
             .isTrue();
         assertThat(node.forgetful).as("every new disk is taken in: %s", node).isFalse();
+        assertThat(node.damaged).as("all damage is repaired: %s", node).isFalse();
       }
     }
 
@@ -151,7 +168,7 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
         int sound = 0;
         for (int i = 0; i < nodes.size(); i++) {
           Node node = nodes.get(i);
-          if ((chosen & 1 << i) != 0 && !stopped(node).isCatchingUp(node.id)) {
+          if ((chosen & 1 << i) != 0 && isSound(node)) {
             sound++;
             newest = newest == null || isNewer(node, newest) ? node : newest;
           }
@@ -160,6 +177,11 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
           simulation.ledger.contained(Objects.requireNonNull(newest.log));
         }
       }
+    }
+
+    /** A stopped voter refuses to open damaged files, and cannot know that it is an old copy. */
+    private static boolean isSound(Node node) {
+      return !node.damaged && !node.isOldCopy() && !stopped(node).isCatchingUp(node.id);
     }
 
     private static boolean isNewer(Node one, Node other) {
@@ -200,7 +222,7 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
 
     private void oneTrouble() {
       Node node = simulation.randomNode();
-      switch (random.nextInt(16)) {
+      switch (random.nextInt(21)) {
         case 0, 1, 2 -> {
           if (node.isUp()) {
             node.crash();
@@ -223,6 +245,9 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
         case 11 -> node.disk.emptied();
         case 12 -> loseDisk(node);
         case 13 -> changeVoters(node);
+        case 14 -> damage(faults::damageEntries);
+        case 15 -> damage(() -> faults.damageFile(node));
+        case 16, 17, 18 -> damage(() -> faults.copyOrRestore(node));
         default -> controllers.get(random.nextInt(controllers.size())).recover();
       }
     }
@@ -238,7 +263,11 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
       if (!isKnown(named)) {
         return;
       }
-      boolean sound = simulation.nodes.stream().noneMatch(n -> n.forgetful && n != node);
+      boolean sound =
+          simulation.nodes.stream().noneMatch(n -> n.damaged || (n.forgetful && n != node));
+      // The evidence against an old copy ends with its membership, so it would keep its
+      // incarnation.
+      sound &= !node.forgetful || (node.isUp() && !node.isOldCopy());
       for (Node writing : simulation.nodes) {
         WriterCore writer = writing.writer;
         WriterEpoch epoch = writer == null ? null : writer.writerEpoch();
@@ -330,12 +359,20 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
       return writer.change(new VoterChange(id, directory, added), simulation.nowMs());
     }
 
+    /** A single voter has no other copy to repair from. */
+    private void damage(Runnable fault) {
+      if (simulation.nodes.size() > 1 && removed.isEmpty() && simulation.ledger.lastIndex() > 0) {
+        fault.run();
+      }
+    }
+
     /** A minority of disks may be lost at a time; a lost one counts until it is taken in again. */
     private void loseDisk(Node node) {
       long lost = simulation.nodes.stream().filter(n -> n.forgetful).count();
       boolean minority = lost + 1 <= simulation.nodes.size() - simulation.majority();
-      if (minority && removed.isEmpty() && !node.forgetful && simulation.ledger.lastIndex() > 0) {
-        node.loseDisk();
+      boolean sound = !node.forgetful && simulation.nodes.stream().noneMatch(n -> n.damaged);
+      if (minority && sound && removed.isEmpty() && simulation.ledger.lastIndex() > 0) {
+        node.replaceDisk(new SimulatedDisk());
         node.start();
       }
     }

@@ -8,19 +8,26 @@ import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.metadata.quorum.LogStart.IdState;
 import dev.ritsem.metadata.quorum.QuorumEntry.Kind;
 import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
+import dev.ritsem.metadata.quorum.VoterDirectory.OnDamage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a voter's files keep, and when they say that they cannot. */
 class VoterLogTest {
   private static final Path DIRECTORY = Path.of("/node/quorum");
+  private static final Path STATE = DIRECTORY.resolve("promise");
   private static final int SEGMENT_BYTES = 500;
   private static final WriterId WRITER = new WriterId(new BrokerId(1), new UUID(1, 2));
 
@@ -100,12 +107,12 @@ class VoterLogTest {
       try {
         for (int i = 0; i < 20; i++) {
           append(log, 1, kept + 1, kept + 1);
-          log.force();
           kept++;
         }
       } catch (IOException expected) {
         disk.emptied();
       }
+      log.force();
     }
     assertThat(kept).isGreaterThan(20);
     disk.crash(Seeds.random(1));
@@ -113,30 +120,159 @@ class VoterLogTest {
   }
 
   @Test
-  void aDirectoryWithoutAStateFileIsANewDisk() throws IOException {
+  void aForceFailsUntilTheEndOfTheLogIsRecorded() throws IOException {
     VoterLog log = open();
-    append(log, 1, 1, 3);
+    append(log, 1, 1, 1);
+    disk.fullAfter(20);
+    assertThatThrownBy(log::force).isInstanceOf(IOException.class);
+
+    disk.emptied();
     log.force();
-    disk.lose(DIRECTORY.resolve("promise"));
-    VoterLog again = open();
-    assertThat(again.incarnation()).isNotEqualTo(log.incarnation());
-    assertThat(again.lastIndex()).isZero();
+    disk.crash(Seeds.random(1));
+
+    assertThat(new VoterStateFile(disk, DIRECTORY).read())
+        .extracting("flushed")
+        .isEqualTo(new LogEnd(1, 1));
   }
 
   @Test
-  void damageInTheMiddleIsRefusedAndATornEndIsCut() throws IOException {
-    VoterLog log = open();
-    append(log, 1, 1, 30);
-    log.force();
-    List<Path> segments =
-        disk.files().stream().filter(file -> file.toString().endsWith(".entries")).toList();
-    Path last = segments.get(segments.size() - 1);
-    disk.corrupt(last, disk.content(last).length - 1);
-    assertThat(open().lastIndex()).isEqualTo(29);
-    disk.corrupt(segments.get(0), 40);
-    assertThatThrownBy(this::open)
-        .isInstanceOf(BrokenLogException.class)
-        .hasMessageContaining("is corrupt");
+  void anIncompleteLastWriteIsRemoved() throws IOException {
+    VoterLog log = filled();
+    append(log, 1, 31, 31);
+    disk.corrupt(lastSegment(), disk.content(lastSegment()).length - 1);
+
+    VoterLog again = open();
+    assertThat(again.lastIndex()).isEqualTo(30);
+    assertThat(again.isIncomplete()).isFalse();
+  }
+
+  /** Damage to a log of 30 flushed entries. */
+  enum Damage {
+    FIRST_ENTRY_CORRUPT,
+    LAST_ENTRY_CORRUPT,
+    LAST_SEGMENT_EMPTY,
+    LAST_SEGMENT_MISSING,
+    FIRST_SEGMENT_MISSING,
+    STATE_ZEROED,
+    STATE_MISSING
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theOnlyCopyIsRefusedAndNotChanged(Damage damage) throws IOException {
+    filled();
+    inflict(damage);
+    Map<Path, ByteBuffer> before = contents();
+
+    assertThatThrownBy(this::open).isInstanceOf(DamagedJournalException.class);
+    assertThat(contents()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRepairKeepsAllSegmentsAndKnowsWhatIsMissing(Damage damage) throws IOException {
+    UUID incarnation = filled().incarnation();
+    inflict(damage);
+    Map<Path, ByteBuffer> before = contents();
+    before.remove(STATE);
+
+    openForRepair();
+    disk.crash(Seeds.random(1));
+    VoterLog again = openForRepair();
+
+    assertThat(contents().values()).containsAll(before.values());
+    assertThat(again.flushedEnd()).isEqualTo(new LogEnd(1, 30));
+    boolean knowsItsVotes = damage != Damage.STATE_ZEROED && damage != Damage.STATE_MISSING;
+    assertThat(again.incarnation().equals(incarnation)).isEqualTo(knowsItsVotes);
+    assertThat(again.isIncomplete()).isEqualTo(knowsItsVotes);
+  }
+
+  @Test
+  void onlyTheDamagedEntryIsNeededFromAnotherVoter() throws IOException {
+    QuorumEntry first = filled().read(1, 1, 1).get(0);
+    inflict(Damage.FIRST_ENTRY_CORRUPT);
+    VoterLog again = openForRepair();
+
+    again.refill(Map.of(LogEnd.EMPTY, first));
+
+    assertThat(again.isIncomplete()).isFalse();
+    assertThat(open().lastIndex()).isEqualTo(30);
+  }
+
+  @Test
+  void aVoterThatLostStateAndEntriesDoesNotLookNew() throws IOException {
+    filled();
+    segments().forEach(segment -> disk.put(segment, new byte[0]));
+    disk.lose(STATE);
+
+    assertThat(openForRepair().isIncomplete()).isTrue();
+  }
+
+  @Test
+  void aMissingDirectoryIsDamageIfAJournalIsExpected() throws IOException {
+    StoppedVoter.expectJournal(disk, DIRECTORY);
+
+    assertThatThrownBy(this::open).isInstanceOf(DamagedJournalException.class);
+    assertThat(openForRepair().isIncomplete()).isTrue();
+  }
+
+  @Test
+  void oneIntactCopyOfTheStateIsSufficient() throws IOException {
+    UUID incarnation = filled().incarnation();
+    for (int position : List.of(20, 4_096 + 20)) {
+      disk.corrupt(STATE, position);
+      assertThat(open().incarnation()).isEqualTo(incarnation);
+    }
+  }
+
+  @Test
+  void aStateFileOfVersion1IsRead() throws IOException {
+    UUID incarnation = filled().incarnation();
+    putVersion1(incarnation);
+
+    VoterLog again = open();
+    assertThat(again.incarnation()).isEqualTo(incarnation);
+    assertThat(again.currentEpoch()).isEqualTo(4);
+    assertThat(again.votedFor()).isEqualTo(WRITER);
+    assertThat(again.flushedEnd()).isEqualTo(new LogEnd(1, 30));
+  }
+
+  @Test
+  void damageBesideAStateFileOfVersion1EndsTheIncarnation() throws IOException {
+    UUID incarnation = filled().incarnation();
+    putVersion1(incarnation);
+    inflict(Damage.FIRST_ENTRY_CORRUPT);
+
+    assertThat(openForRepair().incarnation()).isNotEqualTo(incarnation);
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "STATE.*")
+  void theBackgroundCheckFindsDamagedSegments(Damage damage) throws IOException {
+    VoterLog log = filled();
+    inflict(damage);
+
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < log.segmentCount(); i++) {
+                log.verifyNextSegment();
+              }
+            })
+        .isInstanceOf(DamagedJournalException.class);
+  }
+
+  @Test
+  void theBackgroundCheckRewritesLostStateAndStartFiles() throws IOException {
+    VoterLog log = filled();
+    log.cut(25, 30, VoterSet.NONE, List.of());
+    disk.lose(STATE);
+    disk.corrupt(DIRECTORY.resolve("log-start"), 9);
+
+    log.verifyNextSegment();
+
+    VoterLog again = open();
+    assertThat(again.incarnation()).isEqualTo(log.incarnation());
+    assertThat(again.start()).isEqualTo(log.start());
   }
 
   @Test
@@ -165,7 +301,52 @@ class VoterLogTest {
             .orElseThrow(),
         40);
 
-    assertThatThrownBy(this::open).isInstanceOf(BrokenLogException.class);
+    assertThatThrownBy(this::open).isInstanceOf(DamagedJournalException.class);
+  }
+
+  private VoterLog filled() throws IOException {
+    VoterLog log = open();
+    append(log, 1, 1, 30);
+    log.force();
+    return log;
+  }
+
+  private void inflict(Damage damage) throws IOException {
+    switch (damage) {
+      case FIRST_ENTRY_CORRUPT -> disk.corrupt(segments().get(0), 40);
+      case LAST_ENTRY_CORRUPT ->
+          disk.corrupt(lastSegment(), disk.content(lastSegment()).length - 1);
+      case LAST_SEGMENT_EMPTY -> disk.put(lastSegment(), new byte[0]);
+      case LAST_SEGMENT_MISSING -> disk.lose(lastSegment());
+      case FIRST_SEGMENT_MISSING -> disk.lose(segments().get(0));
+      case STATE_ZEROED -> disk.put(STATE, new byte[disk.content(STATE).length]);
+      case STATE_MISSING -> disk.lose(STATE);
+    }
+  }
+
+  private void putVersion1(UUID incarnation) {
+    String text = "1\n" + incarnation + "\n4\n1 " + WRITER.life() + "\n";
+    disk.put(STATE, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private List<Path> segments() {
+    return disk.files().stream().filter(file -> file.toString().endsWith(".entries")).toList();
+  }
+
+  private Path lastSegment() {
+    return segments().get(segments().size() - 1);
+  }
+
+  private Map<Path, ByteBuffer> contents() throws IOException {
+    Map<Path, ByteBuffer> contents = new HashMap<>();
+    for (Path file : disk.files()) {
+      contents.put(file, ByteBuffer.wrap(disk.content(file)));
+    }
+    return contents;
+  }
+
+  private VoterLog openForRepair() throws IOException {
+    return VoterLog.open(disk, DIRECTORY, ids, SEGMENT_BYTES, OnDamage.REPAIR);
   }
 
   private VoterLog open() throws IOException {

@@ -147,6 +147,25 @@ class WriterEpochTest {
         .allSatisfy(message -> assertThat(((AppendRequest) message).entries()).isEmpty());
   }
 
+  @Test
+  void aVoterThatHasLostConfirmedEntriesGetsThemAgain() {
+    accept(2, 11);
+    writerEpoch.tick(0);
+    sent.clear();
+
+    answer(2, incarnation(2, 0), false, 11, 0);
+
+    assertThat(sent)
+        .filteredOn(AppendRequest.class::isInstance)
+        .anySatisfy(
+            message ->
+                assertThat(((AppendRequest) message).entries())
+                    .extracting(QuorumEntry::index)
+                    .containsExactly(9L, 10L, 11L));
+    accept(1, 11);
+    assertThat(writerEpoch.committed()).isEqualTo(8);
+  }
+
   private WriterEpoch writerEpoch() {
     TreeMap<BrokerId, UUID> incarnations = new TreeMap<>();
     IDS.forEach(id -> incarnations.put(id, incarnation(id.value(), 0)));
@@ -162,7 +181,8 @@ class WriterEpochTest {
                         10,
                         3,
                         8,
-                        voterSet))
+                        voterSet,
+                        List.of()))
             .toList();
     WriterLog log = new WriterLog(QuorumLimits.DEFAULT, 8, 2);
     log.add(new QuorumEntry(9, 3, Kind.WHOLE, ByteBuffer.allocate(1)));
@@ -172,7 +192,7 @@ class WriterEpochTest {
         IDS,
         EPOCH,
         (to, message) -> sent.add(message),
-        new Outcome(votes.get(0), 8, voterSet, votes),
+        new Outcome(votes.get(0), 8, voterSet, votes, List.of()),
         log,
         0);
   }

@@ -48,6 +48,12 @@ public final class LeftSegments {
     while (offset < log.highWatermark()) {
       long from = offset;
       for (RecordBatch batch : BatchIterator.over(read(log, from))) {
+        // Gaps are accepted: a segment that this search misses is not deleted.
+        if (!MetadataBatches.isIntact(batch, offset, /* compacted= */ true)) {
+          throw new IOException(
+              "%s-%d has a damaged batch at offset %d"
+                  .formatted(MetadataTopic.NAME, partition, offset));
+        }
         batches.decode(partition, batch).forEach(one -> segments.apply(one.metadata()));
         offset = batch.nextOffset();
       }

@@ -13,8 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decodes batches of the metadata topic. Damaged records are skipped, and logged the first time:
- * without the others, no segment could be read or deleted any more. Thread-safe.
+ * The decoder for batches of the metadata topic. Readers stop at a batch that is not {@link
+ * #isIntact intact}, because another replica has the original. A record that cannot be decoded
+ * although its checksum is valid is the same on all replicas, so it is skipped and logged once.
+ * Thread-safe.
  */
 final class MetadataBatches {
   /** Far more than the largest record that a node writes. */
@@ -22,10 +24,23 @@ final class MetadataBatches {
 
   private static final Logger log = LoggerFactory.getLogger(MetadataBatches.class);
 
-  /** By partition, the offset after the last damaged record that was logged. */
+  /** By partition, the offset after the last invalid record that was logged. */
   private final Map<Integer, Long> logged = new ConcurrentHashMap<>();
 
-  // Every damage is logged, and the next records are read.
+  /**
+   * Whether a batch has a valid checksum and contains the offset that a reader needs next. The
+   * checksum does not cover the base offset.
+   *
+   * @param compacted whether the topic may have gaps between its batches
+   */
+  static boolean isIntact(RecordBatch batch, long nextOffset, boolean compacted) {
+    return batch.hasValidCrc()
+        && batch.nextOffset() > nextOffset
+        && (compacted || batch.baseOffset() <= nextOffset);
+  }
+
+  /** Decodes an intact batch. */
+  // Every invalid record is logged, and the next records are read.
   @SuppressWarnings("IllegalCatch")
   List<OffsetMetadata> decode(int partition, RecordBatch batch) {
     List<OffsetMetadata> found = new ArrayList<>();
@@ -33,16 +48,11 @@ final class MetadataBatches {
       return found;
     }
     long offset = batch.baseOffset();
-    try {
-      if (!batch.hasValidCrc()) {
-        throw new IllegalArgumentException("the batch has a wrong checksum");
-      }
-      try (RecordIterator records = RecordIterator.outlines(batch, VALUE_BYTES_MAX)) {
-        while (records.hasNext()) {
-          LogRecord record = records.next();
-          offset = record.offset();
-          decode(partition, record, found);
-        }
+    try (RecordIterator records = RecordIterator.outlines(batch, VALUE_BYTES_MAX)) {
+      while (records.hasNext()) {
+        LogRecord record = records.next();
+        offset = record.offset();
+        decode(partition, record, found);
       }
     } catch (RuntimeException e) {
       report(partition, offset, batch.nextOffset(), e);
@@ -50,7 +60,7 @@ final class MetadataBatches {
     return found;
   }
 
-  // As above: one damaged record does not hide the rest of its batch.
+  // As above: one invalid record does not hide the rest of its batch.
   @SuppressWarnings("IllegalCatch")
   private void decode(int partition, LogRecord record, List<OffsetMetadata> found) {
     try {
@@ -72,7 +82,7 @@ final class MetadataBatches {
     Long before = logged.put(partition, Math.max(next, logged.getOrDefault(partition, 0L)));
     if (before == null || before < next) {
       log.error(
-          "Records {} to {} of {}-{} are damaged, or written by a newer version, and are skipped:"
+          "Records {} to {} of {}-{} are invalid, or written by a newer version, and are skipped:"
               + " remote segments that they describe may stay in the storage",
           offset,
           next - 1,

@@ -13,6 +13,7 @@ import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.tier.metadata.MetadataProgress.Phase;
 import dev.ritsem.tier.metadata.MetadataProgress.Position;
 import dev.ritsem.tier.metadata.MetadataRequests.Fetched;
+import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -207,10 +208,11 @@ final class MetadataReader {
               return partitions;
             })
         .thenAcceptAsync(
-            partitions -> due.forEach(one -> read(one, partitions.get(one.partition()))), executor);
+            partitions -> due.forEach(one -> read(image, one, partitions.get(one.partition()))),
+            executor);
   }
 
-  private void read(Position position, @Nullable Fetched fetched) {
+  private void read(TopicImage image, Position position, @Nullable Fetched fetched) {
     if (fetched == null) {
       failed(position, "is missing in a response");
       return;
@@ -224,22 +226,33 @@ final class MetadataReader {
     } else if (error != ErrorCode.NONE) {
       failed(position, "cannot be read: " + error);
     } else {
-      progress.succeeded(position.cursor());
-      long from = position.next();
-      for (RecordBatch batch : BatchIterator.over(fetched.batches())) {
-        if (batch.nextOffset() > from) {
-          List<OffsetMetadata> records = batches.decode(position.partition(), batch);
-          progress
-              .read(
-                  position.cursor(),
-                  from,
-                  records,
-                  batch.nextOffset(),
-                  batch.partitionLeaderEpoch())
-              .forEach(write -> write.complete(null));
-          from = batch.nextOffset();
-        }
-      }
+      apply(position, fetched.batches(), MetadataTopic.isCompacted(image));
     }
+  }
+
+  /** Applies the batches before the first damaged one, which is fetched again after a pause. */
+  private void apply(Position position, ByteBuffer fetched, boolean compacted) {
+    long from = position.next();
+    for (RecordBatch batch : BatchIterator.over(fetched)) {
+      if (!MetadataBatches.isIntact(batch, from, compacted)) {
+        damaged(position, from);
+        return;
+      }
+      List<OffsetMetadata> records = batches.decode(position.partition(), batch);
+      progress
+          .read(position.cursor(), from, records, batch.nextOffset(), batch.partitionLeaderEpoch())
+          .forEach(write -> write.complete(null));
+      from = batch.nextOffset();
+    }
+    if (from == position.next() && fetched.hasRemaining()) {
+      // Leaders send whole batches, so the length field is wrong.
+      damaged(position, from);
+    } else {
+      progress.succeeded(position.cursor());
+    }
+  }
+
+  private void damaged(Position position, long offset) {
+    failed(position, "has a damaged batch at offset " + offset);
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.tier.metadata;
 
+import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.NewTopic;
@@ -63,6 +64,14 @@ final class MetadataTopic {
   /** The topic in this node's metadata; null if it does not exist yet. */
   @Nullable TopicImage image() {
     return TopicsImage.of(images.current()).find(NAME);
+  }
+
+  /** Whether an operator, or Apache Kafka before a takeover, has enabled compaction. */
+  static boolean isCompacted(TopicImage topic) {
+    return topic
+        .configs()
+        .getOrDefault(TopicSettings.CLEANUP_POLICY.name(), "")
+        .contains("compact");
   }
 
   /** Where the segments of a partition are, computed as Kafka does. */

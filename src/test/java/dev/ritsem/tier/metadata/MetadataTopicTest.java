@@ -60,28 +60,23 @@ class MetadataTopicTest {
   }
 
   @Test
-  void damagedRecordsAreSkippedAndLoggedOnce() {
+  void invalidRecordsInAnIntactBatchAreSkippedAndLoggedOnce() {
     RemoteLogSegmentMetadata segment = new RandomSegments(Seeds.random(1)).started();
-    RecordBatch damaged =
+    RecordBatch invalid =
         batch(
             ByteBuffer.wrap(new byte[] {1, 0, 0, 5}),
             ByteBuffer.wrap(MetadataRecordFormat.write(segment)),
             null,
             ByteBuffer.allocate(0));
-    RecordBatch wrongChecksum = batch(ByteBuffer.wrap(MetadataRecordFormat.write(segment)));
-    wrongChecksum.assign(10, 0);
-    wrongChecksum.buffer().put(RecordBatch.CRC_AT, (byte) (wrongChecksum.storedCrc() + 1));
 
     MetadataBatches batches = new MetadataBatches();
     try (CapturedLog log = new CapturedLog(MetadataBatches.class.getName(), Level.ERROR)) {
       for (int i = 0; i < 3; i++) {
-        assertThat(batches.decode(0, damaged)).containsExactly(new OffsetMetadata(1, segment));
-        assertThat(batches.decode(0, wrongChecksum)).isEmpty();
+        assertThat(batches.decode(0, invalid)).containsExactly(new OffsetMetadata(1, segment));
       }
       assertThat(log.lines())
           .extracting(line -> line.substring(0, line.indexOf(" of ")))
-          .containsExactly(
-              "Records 0 to 0", "Records 2 to 2", "Records 3 to 3", "Records 10 to 10");
+          .containsExactly("Records 0 to 0", "Records 2 to 2", "Records 3 to 3");
     }
   }
 

@@ -25,6 +25,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -67,6 +68,7 @@ final class SimulatedMetadataTopic {
   private final int[] epochs = new int[PARTITIONS];
   private ClusterImage image = ClusterImage.EMPTY;
   private boolean faulty = true;
+  private Consumer<RecordBatch> change = batch -> {};
 
   private record Timer(long atMs, Runnable task) {}
 
@@ -157,6 +159,11 @@ final class SimulatedMetadataTopic {
   /** All batches of a partition. */
   List<RecordBatch> log(int partition) {
     return logs.get(partition);
+  }
+
+  /** Changes each batch in a fetch response; the log keeps the original. */
+  void changeResponses(Consumer<RecordBatch> damage) {
+    change = damage;
   }
 
   /** Ends all faults. */
@@ -267,7 +274,10 @@ final class SimulatedMetadataTopic {
               .toList();
       ByteBuffer bytes =
           ByteBuffer.allocate(batches.stream().mapToInt(RecordBatch::sizeInBytes).sum());
-      batches.forEach(batch -> bytes.put(batch.buffer().duplicate()));
+      for (RecordBatch batch : batches) {
+        int position = bytes.position();
+        change.accept(RecordBatch.at(bytes.put(batch.buffer().duplicate()), position));
+      }
       partitions.add(
           new PartitionData()
               .setPartitionIndex(wanted.partition())

@@ -357,8 +357,10 @@ public final class Log implements Checkpointed {
       return;
     }
     if (offset < chain.firstBase()) {
-      long firstReadable = config.isTiered() ? Math.min(logStartOffset, offset) : offset;
-      restart(offset, firstReadable, () -> truncation.restartAt(offset, aside(setsAside), config));
+      // The remote segments may be of the abandoned history, and the producer state at the offset
+      // is unknown. So a tiered log starts over as a new replica.
+      long start = config.isTiered() && logStartOffset < offset ? 0 : offset;
+      restart(start, start, () -> truncation.restartAt(start, aside(setsAside), config));
       return;
     }
     try {

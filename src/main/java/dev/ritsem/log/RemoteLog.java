@@ -17,8 +17,8 @@ public interface RemoteLog {
   RemoteLog UNKNOWN = new UnknownRemoteLog();
 
   /**
-   * The end of the copied records: every record from the log start up to here can be read from the
-   * remote storage. 0 if nothing was copied, or that is not known.
+   * The end of the copied records: every local record below it has a copy in the remote storage.
+   * Older records can be missing there. 0 if nothing was copied, or that is not known.
    */
   long endOffset();
 

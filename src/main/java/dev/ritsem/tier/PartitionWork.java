@@ -222,7 +222,11 @@ final class PartitionWork {
 
   private void noneIsDue() {
     OptionalLong undecided = tiered.openTransaction();
-    if (undecided.isPresent()) {
+    if (tiered.awaitsListing(sources.clock().nowMs())) {
+      delay.because(
+          "the metadata of remote segments does not list the last upload",
+          "Check the plugin in remote.log.metadata.manager.class.name");
+    } else if (undecided.isPresent()) {
       delay.because(
           "a transaction is open since offset " + undecided.getAsLong(),
           "'ritsem transactions find-hanging' shows whether its producer is gone");

@@ -380,6 +380,9 @@ final class RemoteReader {
         continue;
       }
       for (AbortedTransaction aborted : indexes.abortedTransactions(segment)) {
+        if (aborted.lastOffset() >= segments.abandonedFrom(segment)) {
+          break;
+        }
         if (aborted.lastOffset() >= fromOffset && aborted.firstOffset() < upToOffset) {
           found.add(aborted);
         }

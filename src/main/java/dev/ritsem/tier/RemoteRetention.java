@@ -3,6 +3,7 @@ package dev.ritsem.tier;
 import dev.ritsem.log.ClosedSegment;
 import dev.ritsem.log.config.LogConfig;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
@@ -21,7 +22,7 @@ final class RemoteRetention {
     this.nowMs = nowMs;
   }
 
-  private record Part(long endOffset, long bytes, long newestMs) {}
+  private record Part(long startOffset, long endOffset, long bytes, long newestMs) {}
 
   /**
    * The first offset that has not expired.
@@ -55,38 +56,44 @@ final class RemoteRetention {
   /** Of segments that overlap, the later one counts with the bytes that it adds. */
   private static List<Part> parts(
       long logStartOffset, RemoteSegments remote, List<ClosedSegment> local) {
-    List<Part> parts = new ArrayList<>();
-    long end = logStartOffset;
+    List<Part> all = new ArrayList<>();
     for (RemoteLogSegmentMetadata segment : remote.all()) {
-      end =
-          add(
-              parts,
-              end,
-              segment.startOffset(),
-              segment.endOffset() + 1,
+      long end = Math.min(segment.endOffset() + 1, remote.abandonedFrom(segment));
+      long bytes =
+          share(
               segment.segmentSizeInBytes(),
-              segment.maxTimestampMs());
+              end - segment.startOffset(),
+              segment.endOffset() + 1 - segment.startOffset());
+      all.add(new Part(segment.startOffset(), end, bytes, segment.maxTimestampMs()));
     }
     for (ClosedSegment segment : local) {
-      end =
-          add(
-              parts,
-              end,
+      all.add(
+          new Part(
               segment.baseOffset(),
               segment.endOffset(),
               segment.sizeInBytes(),
-              segment.maxTimestamp());
+              segment.maxTimestamp()));
+    }
+    // A local segment can fill a gap between remote ones.
+    all.sort(Comparator.comparingLong(Part::startOffset));
+    List<Part> parts = new ArrayList<>();
+    long end = logStartOffset;
+    for (Part part : all) {
+      if (part.endOffset() > end) {
+        long start = Math.max(end, part.startOffset());
+        end = part.endOffset();
+        parts.add(
+            new Part(
+                start,
+                end,
+                share(part.bytes(), end - start, end - part.startOffset()),
+                part.newestMs()));
+      }
     }
     return parts;
   }
 
-  private static long add(
-      List<Part> parts, long from, long start, long end, long bytes, long newestMs) {
-    if (end <= from) {
-      return from;
-    }
-    double share = (double) (end - Math.max(from, start)) / (end - start);
-    parts.add(new Part(end, (long) (bytes * share), newestMs));
-    return end;
+  private static long share(long bytes, long offsets, long allOffsets) {
+    return (long) (bytes * ((double) offsets / allOffsets));
   }
 }

@@ -1,35 +1,64 @@
 package dev.ritsem.tier;
 
 import dev.ritsem.log.LogView;
+import dev.ritsem.model.OffsetRange;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 
 /**
  * The segments of a partition in the remote storage that belong to its log, in the order of their
- * offsets. They can overlap, because each leader had its own borders. Immutable.
+ * offsets. They can overlap, because each leader had its own segment boundaries, and there can be
+ * gaps. Immutable.
  *
- * <p>After an unclean election the storage can have two versions of the same offsets. Only the one
- * whose leader epochs are those of the log counts, as in Kafka's isRemoteSegmentWithinLeaderEpochs.
+ * <p>After an unclean election the storage can have two versions of the same offsets. Only a
+ * segment whose leader epochs are those of the log counts as a copy, as in Kafka's
+ * isRemoteSegmentWithinLeaderEpochs. A segment of an abandoned history is still read up to the
+ * offset at which it diverges, because it may be the last copy of the records before.
  */
 final class RemoteSegments {
-  static final RemoteSegments NONE = new RemoteSegments(List.of(), 0, 0, -1);
+  static final RemoteSegments NONE = new RemoteSegments(List.of(), new OffsetRange(0, 0));
 
-  private final List<RemoteLogSegmentMetadata> segments;
-  private final long startOffset;
+  /** A segment whose records are those of the log below an offset. */
+  private record Usable(RemoteLogSegmentMetadata segment, long endOffset) {
+    boolean isWhole() {
+      return endOffset > segment.endOffset();
+    }
+
+    boolean contains(long offset) {
+      return segment.startOffset() <= offset && offset < endOffset;
+    }
+  }
+
+  private final List<Usable> usable;
+  private final List<RemoteLogSegmentMetadata> all;
+  private final Map<RemoteLogSegmentId, Long> abandonedFrom = new HashMap<>();
+  private final List<OffsetRange> gaps;
   private final long endOffset;
   private final int endEpoch;
 
-  private RemoteSegments(
-      List<RemoteLogSegmentMetadata> segments, long startOffset, long endOffset, int endEpoch) {
-    this.segments = segments;
-    this.startOffset = startOffset;
-    this.endOffset = endOffset;
-    this.endEpoch = endEpoch;
+  /**
+   * @param notLocal from the log start offset to the local log start offset
+   */
+  private RemoteSegments(List<Usable> usable, OffsetRange notLocal) {
+    this.usable = usable;
+    this.all = usable.stream().map(Usable::segment).toList();
+    OffsetSet known = new OffsetSet();
+    for (Usable one : usable) {
+      known.add(one.segment().startOffset(), one.endOffset());
+      if (!one.isWhole()) {
+        abandonedFrom.put(one.segment().remoteLogSegmentId(), one.endOffset());
+      }
+    }
+    this.gaps = known.absent(notLocal.from(), notLocal.to());
+    this.endOffset = endOfCopies(notLocal.to());
+    this.endEpoch = find(endOffset - 1).map(last -> epochAt(last, endOffset - 1)).orElse(-1);
   }
 
   /**
@@ -38,77 +67,85 @@ final class RemoteSegments {
    * @param known all segments that the metadata has
    */
   static RemoteSegments of(List<RemoteLogSegmentMetadata> known, LogView log) {
-    List<RemoteLogSegmentMetadata> own = new ArrayList<>();
+    List<Usable> own = new ArrayList<>();
     for (RemoteLogSegmentMetadata segment : known) {
-      if (segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED
-          && segment.endOffset() >= log.logStartOffset()
-          && isOfLineage(segment, log)) {
-        own.add(segment);
-      }
-    }
-    own.sort(
-        Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset)
-            .thenComparing(RemoteLogSegmentMetadata::endOffset));
-    if (own.isEmpty()) {
-      return NONE;
-    }
-    long start = firstReadable(log, own.get(0).startOffset());
-    long end = start;
-    int epoch = -1;
-    for (RemoteLogSegmentMetadata segment : own) {
-      if (segment.startOffset() <= end) {
-        if (segment.endOffset() >= end) {
-          end = segment.endOffset() + 1;
-          epoch = segment.segmentLeaderEpochs().lastKey();
+      if (segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+        Usable one = new Usable(segment, divergesAt(segment, log));
+        if (one.endOffset() > log.logStartOffset()
+            && (one.isWhole() || hasUsefulPrefix(one, log))) {
+          own.add(one);
         }
       }
     }
-    return new RemoteSegments(List.copyOf(own), start, end, epoch);
+    own.sort(
+        Comparator.comparingLong((Usable one) -> one.segment().startOffset())
+            .thenComparingLong(Usable::endOffset));
+    return new RemoteSegments(
+        List.copyOf(own), new OffsetRange(log.logStartOffset(), log.localLogStartOffset()));
   }
 
-  /**
-   * The first record that is remote or local. A crash can bring back a log start from before the
-   * last deletions. Offsets that are missing further on do not raise it: they would take all older
-   * records with them.
-   */
-  private static long firstReadable(LogView log, long firstRemote) {
-    return Math.max(log.logStartOffset(), Math.min(firstRemote, log.localLogStartOffset()));
+  /** An equal leader epoch at one offset proves that all records before it are equal. */
+  private static boolean hasUsefulPrefix(Usable one, LogView log) {
+    long last = one.endOffset() - 1;
+    return one.segment().startOffset() < log.localLogStartOffset()
+        && one.contains(last)
+        && log.epochAt(last) >= 0;
   }
 
-  /** Whether the records of a segment are those that the log has, or had, at its offsets. */
-  static boolean isOfLineage(RemoteLogSegmentMetadata segment, LogView log) {
-    if (segment.endOffset() >= log.logEndOffset()) {
-      return false;
+  /** The first offset at which a segment has another record than the log, or else its end. */
+  private static long divergesAt(RemoteLogSegmentMetadata segment, LogView log) {
+    long low = segment.startOffset();
+    long high = Math.min(segment.endOffset() + 1, log.logEndOffset());
+    if (agrees(segment, log, high - 1)) {
+      return high;
     }
-    Map.Entry<Integer, Long> epoch = segment.segmentLeaderEpochs().firstEntry();
-    while (epoch != null) {
-      Map.Entry<Integer, Long> next = segment.segmentLeaderEpochs().higherEntry(epoch.getKey());
-      long first = Math.max(epoch.getValue(), segment.startOffset());
-      long last = next == null ? segment.endOffset() : next.getValue() - 1;
-      if (first <= last
-          && !(agrees(log, first, epoch.getKey()) && agrees(log, last, epoch.getKey()))) {
-        return false;
+    while (low < high) {
+      long middle = (low + high) >>> 1;
+      if (agrees(segment, log, middle)) {
+        low = middle + 1;
+      } else {
+        high = middle;
       }
-      epoch = next;
     }
-    return true;
+    return high;
   }
 
-  private static boolean agrees(LogView log, long offset, int epoch) {
-    int known = log.epochAt(offset);
-    return known == epoch || known < 0;
+  private static boolean agrees(RemoteLogSegmentMetadata segment, LogView log, long offset) {
+    int inLog = log.epochAt(offset);
+    return inLog < 0 || inLog == epochAt(segment, offset);
+  }
+
+  private static int epochAt(RemoteLogSegmentMetadata segment, long offset) {
+    int found = -1;
+    for (Map.Entry<Integer, Long> epoch : segment.segmentLeaderEpochs().entrySet()) {
+      if (epoch.getValue() <= offset) {
+        found = epoch.getKey();
+      }
+    }
+    return found;
+  }
+
+  /** A gap before the local records does not end the copies: no upload could ever close it. */
+  private long endOfCopies(long localStartOffset) {
+    OffsetSet copied = new OffsetSet();
+    long endBeforeLocal = 0;
+    for (Usable one : usable) {
+      if (one.isWhole()) {
+        copied.add(one.segment().startOffset(), one.endOffset());
+      }
+      if (one.segment().startOffset() < localStartOffset) {
+        endBeforeLocal = Math.max(endBeforeLocal, Math.min(one.endOffset(), localStartOffset));
+      }
+    }
+    long end = copied.firstAbsentFrom(localStartOffset);
+    return end > localStartOffset ? end : endBeforeLocal;
   }
 
   boolean isEmpty() {
-    return segments.isEmpty();
+    return all.isEmpty();
   }
 
-  /** The first offset that can be read, from here or from the local log. */
-  long startOffset() {
-    return startOffset;
-  }
-
-  /** The end of the remote records that follow each other from the start on. */
+  /** See {@link dev.ritsem.log.RemoteLog#endOffset}. */
   long endOffset() {
     return endOffset;
   }
@@ -119,21 +156,30 @@ final class RemoteSegments {
   }
 
   List<RemoteLogSegmentMetadata> all() {
-    return segments;
+    return all;
   }
 
-  /** The segment with an offset; of several the one that goes on longest. */
+  /** The offsets of the log that are neither local nor in a known segment. */
+  List<OffsetRange> gaps() {
+    return gaps;
+  }
+
+  /**
+   * The offset from which a segment must not be read; Long.MAX_VALUE if all of it is of the log.
+   */
+  long abandonedFrom(RemoteLogSegmentMetadata segment) {
+    return abandonedFrom.getOrDefault(segment.remoteLogSegmentId(), Long.MAX_VALUE);
+  }
+
+  /** The best segment with an offset. The leader epoch decides only if the log has lost its own. */
   Optional<RemoteLogSegmentMetadata> find(long offset) {
-    RemoteLogSegmentMetadata found = null;
-    for (RemoteLogSegmentMetadata segment : segments) {
-      if (segment.startOffset() > offset) {
-        break;
-      }
-      if (segment.endOffset() >= offset
-          && (found == null || segment.endOffset() > found.endOffset())) {
-        found = segment;
-      }
-    }
-    return Optional.ofNullable(found);
+    return usable.stream()
+        .takeWhile(one -> one.segment().startOffset() <= offset)
+        .filter(one -> one.contains(offset))
+        .max(
+            Comparator.comparingInt((Usable one) -> epochAt(one.segment(), offset))
+                .thenComparing(Usable::isWhole)
+                .thenComparingLong(Usable::endOffset))
+        .map(Usable::segment);
   }
 }

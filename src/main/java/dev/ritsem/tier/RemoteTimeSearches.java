@@ -26,7 +26,6 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  * waits for downloads. Thread-safe; does not block.
  */
 final class RemoteTimeSearches {
-  private static final long NO_END = Long.MAX_VALUE;
 
   private final RemoteReader reader;
   private final RemoteIndexes indexes;
@@ -117,11 +116,12 @@ final class RemoteTimeSearches {
           Math.max(
               Math.max(fromOffset, segment.startOffset()),
               indexes.offsetBefore(segment, timestampMs));
-      while (offset <= segment.endOffset() && !search.isDone()) {
+      long end = segments.abandonedFrom(segment);
+      while (offset <= segment.endOffset() && offset < end && !search.isDone()) {
         RemoteReader.await(reader.fetch(segments, segment, offset));
         LogRead read =
             reader.read(
-                segment, offset, RemoteBatchCache.PART_BYTES, /* atLeastOneBatch= */ true, NO_END);
+                segment, offset, RemoteBatchCache.PART_BYTES, /* atLeastOneBatch= */ true, end);
         if (read == null) {
           throw new IOException("other readers need the memory for remote records");
         }

@@ -84,11 +84,12 @@ final class SegmentTransfer {
    * Copies a segment.
    *
    * @param tieredEpoch of the topic
+   * @return the finished remote segment
    * @throws RemoteStorageException if the storage fails; then nothing remains of the segment there,
    *     or its deletion is repeated later
    * @throws IOException if the metadata cannot be written; then the copy may exist
    */
-  void copy(TopicIdPartition partition, ClosedSegment segment, int tieredEpoch)
+  RemoteLogSegmentMetadata copy(TopicIdPartition partition, ClosedSegment segment, int tieredEpoch)
       throws RemoteStorageException, IOException, InterruptedException {
     RemoteLogSegmentMetadata started = describe(partition, segment, tieredEpoch);
     metrics.count(partition.topic(), Event.COPY_REQUESTS, 1);
@@ -104,10 +105,11 @@ final class SegmentTransfer {
       deleteFailed(started);
       throw e;
     }
-    await(
-        metadata.updateRemoteLogSegmentMetadata(
-            update(started, custom, RemoteLogSegmentState.COPY_SEGMENT_FINISHED)));
+    RemoteLogSegmentMetadataUpdate finished =
+        update(started, custom, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
+    await(metadata.updateRemoteLogSegmentMetadata(finished));
     metrics.count(partition.topic(), Event.COPY_BYTES, segment.sizeInBytes());
+    return started.createWithUpdates(finished);
   }
 
   private RemoteLogSegmentMetadata describe(

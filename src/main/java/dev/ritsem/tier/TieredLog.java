@@ -83,7 +83,10 @@ final class TieredLog implements RemoteLog {
 
   @Override
   public LogRead read(long offset, int maxBytes, boolean atLeastOneBatch, long upToOffset) {
-    LogRead read = reader.read(segmentWith(offset), offset, maxBytes, atLeastOneBatch, upToOffset);
+    RemoteSegments known = loaded();
+    RemoteLogSegmentMetadata segment = segmentWith(known, offset);
+    long end = Math.min(upToOffset, known.abandonedFrom(segment));
+    LogRead read = reader.read(segment, offset, maxBytes, atLeastOneBatch, end);
     if (read != null) {
       return read;
     }
@@ -97,18 +100,23 @@ final class TieredLog implements RemoteLog {
     return LogRead.empty(offset);
   }
 
-  /** An offset that is not known is an error that clients retry: they must not reset theirs. */
-  private RemoteLogSegmentMetadata segmentWith(long offset) {
+  private RemoteSegments loaded() {
     RemoteSegments known = segments;
-    return Optional.ofNullable(known)
-        .flatMap(loaded -> loaded.find(offset))
+    if (known == null) {
+      throw notKnown();
+    }
+    return known;
+  }
+
+  /** An offset that is not known is an error that clients retry: they must not reset theirs. */
+  private static RemoteLogSegmentMetadata segmentWith(RemoteSegments known, long offset) {
+    return known
+        .find(offset)
         .orElseThrow(
             () ->
-                known == null
-                    ? notKnown()
-                    : new WireException(
-                        ErrorCode.REPLICA_NOT_AVAILABLE,
-                        "No segment in the remote storage has offset " + offset));
+                new WireException(
+                    ErrorCode.REPLICA_NOT_AVAILABLE,
+                    "No segment in the remote storage has offset " + offset));
   }
 
   @Override
@@ -136,9 +144,9 @@ final class TieredLog implements RemoteLog {
 
   @Override
   public List<AbortedTransaction> abortedTransactions(long fromOffset, long upToOffset) {
-    RemoteSegments copied = segments;
+    RemoteSegments copied = loaded();
     List<AbortedTransaction> known =
-        copied == null ? null : reader.aborted(copied, segmentWith(fromOffset), fromOffset);
+        reader.aborted(copied, segmentWith(copied, fromOffset), fromOffset);
     if (known == null) {
       throw new WireException(
           ErrorCode.REPLICA_NOT_AVAILABLE, "The aborted transactions have to be read again");

@@ -5,20 +5,25 @@ import dev.ritsem.log.LogTiering;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteLogState;
 import dev.ritsem.log.RemoteLogState.Delay;
+import dev.ritsem.model.ErrorCode;
 import dev.ritsem.protocol.WireIds;
+import dev.ritsem.replication.DeleteRecordsResult;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Role;
-import dev.ritsem.tier.metadata.TopicSegmentMetadata;
+import dev.ritsem.tier.metadata.SegmentHistory;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
@@ -32,6 +37,9 @@ final class TieredPartition {
   /** A replica that ends before it has journaled the new log start offset does not respond. */
   private static final long DELETE_RECORDS_S_MAX = 60;
 
+  /** After this time an upload that the metadata has confirmed but does not list is repeated. */
+  private static final long UNLISTED_MS_MAX = TimeUnit.HOURS.toMillis(1);
+
   private final Partition partition;
   private final TopicIdPartition name;
   private final TieredLog log;
@@ -42,6 +50,14 @@ final class TieredPartition {
   private volatile RemoteLogState inStorage = RemoteLogState.NONE;
 
   private volatile int readAgainInEpoch = -1;
+
+  /** The copies that were unfinished and overdue before the metadata was last read again. */
+  private volatile Set<RemoteLogSegmentId> overdue = Set.of();
+
+  /** The last upload, until the metadata lists it as finished. */
+  private volatile @Nullable Upload unlisted;
+
+  private record Upload(RemoteLogSegmentId id, long finishedMs) {}
 
   TieredPartition(
       Partition partition,
@@ -81,6 +97,12 @@ final class TieredPartition {
     RemoteSegments readable =
         RemoteSegments.of(all.stream().filter(one -> !isOfEarlierEpoch(one)).toList(), view);
     log.changed(readable);
+    Upload last = unlisted;
+    if (last != null
+        && all.stream()
+            .anyMatch(one -> one.remoteLogSegmentId().equals(last.id()) && !isUnfinished(one))) {
+      unlisted = null;
+    }
     inStorage = stateOf(all, readable, view);
     return true;
   }
@@ -89,7 +111,7 @@ final class TieredPartition {
       List<RemoteLogSegmentMetadata> all, RemoteSegments readable, LogView view) {
     RemoteLogState.Part toDelete = RemoteLogState.Part.NONE;
     for (RemoteLogSegmentMetadata segment : all) {
-      if (isExpired(segment, view)) {
+      if (isExpired(segment, view.logStartOffset())) {
         toDelete = toDelete.plus(new RemoteLogState.Part(1, segment.segmentSizeInBytes()));
       }
     }
@@ -100,10 +122,14 @@ final class TieredPartition {
     return new RemoteLogState(all.size(), bytes, RemoteLogState.Part.NONE, toDelete, null);
   }
 
-  private boolean isExpired(RemoteLogSegmentMetadata segment, LogView view) {
+  private boolean isExpired(RemoteLogSegmentMetadata segment, long logStartOffset) {
     return isOfEarlierEpoch(segment)
-        || segment.endOffset() < view.logStartOffset()
+        || segment.endOffset() < logStartOffset
         || segment.state() == RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
+  }
+
+  private static boolean isUnfinished(RemoteLogSegmentMetadata segment) {
+    return segment.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED;
   }
 
   /** Whether tiering was switched off since the segment was copied. */
@@ -148,8 +174,7 @@ final class TieredPartition {
 
   /** What the metadata of the remote segments waits for. */
   String metadataProblem() {
-    return (metadata instanceof TopicSegmentMetadata own ? own.waitsFor(name) : Optional.empty())
-        .map(Object::toString)
+    return (metadata instanceof SegmentHistory own ? own.waitsFor(name) : Optional.<String>empty())
         .orElse("the metadata of its remote segments is being read");
   }
 
@@ -167,17 +192,24 @@ final class TieredPartition {
     PartitionView view = partition.view();
     LogTiering tiering = partition.tiering();
     LogView now = view.log();
-    if (tiering == null || now == null || view.role() != Role.LEADER) {
+    if (tiering == null || now == null || view.role() != Role.LEADER || awaitsListing(nowMs)) {
       return Optional.empty();
     }
     return CopyChoice.next(
         tiering.closedSegments(firstNotCopied(now)), tiering.activeBytes(), view.config(), nowMs);
   }
 
+  /** Whether the metadata does not list the last upload yet, so the next would repeat it. */
+  boolean awaitsListing(long nowMs) {
+    Upload last = unlisted;
+    return last != null && nowMs - last.finishedMs() < UNLISTED_MS_MAX;
+  }
+
   /** Copies a segment; returns whether the metadata is still loaded afterwards. */
   boolean copy(ClosedSegment segment)
       throws RemoteStorageException, IOException, InterruptedException {
-    transfer.copy(name, segment, log.tieredEpoch());
+    RemoteLogSegmentMetadata copied = transfer.copy(name, segment, log.tieredEpoch());
+    unlisted = new Upload(copied.remoteLogSegmentId(), copied.eventTimestampMs());
     return refresh();
   }
 
@@ -197,55 +229,98 @@ final class TieredPartition {
     if (tiering == null || now == null || segments == null) {
       return;
     }
-    if (segments.isEmpty()
-        && now.localLogStartOffset() > now.logStartOffset()
-        && readsAgain(view)) {
+    if (!segments.gaps().isEmpty() && readsAgain(view)) {
       return;
     }
+    List<RemoteLogSegmentMetadata> known = known();
     long first =
         new RemoteRetention(view.config(), nowMs)
             .firstToKeep(
-                segments.isEmpty() ? now.localLogStartOffset() : segments.startOffset(),
+                firstNotDeleted(now, segments, known),
                 segments,
                 tiering.closedSegments(segments.endOffset()),
                 tiering.activeBytes());
-    if (first > now.logStartOffset()) {
-      partition
-          .deleteRecords(Math.min(first, now.highWatermark()))
-          .toCompletableFuture()
-          .orTimeout(DELETE_RECORDS_S_MAX, TimeUnit.SECONDS)
-          .join();
+    long start = Math.max(now.logStartOffset(), Math.min(first, now.highWatermark()));
+    if (!view.config().deletes()) {
+      start = now.logStartOffset();
+    } else if (start > now.logStartOffset()
+        || known.stream().anyMatch(one -> one.endOffset() < now.logStartOffset())) {
+      commitLogStartOffset(start);
     }
-    deleteUnreachable();
+    deleteUnreachable(known, start);
   }
 
   /**
-   * A node that was cut off may not know the copies of the leader before it, and a higher log start
-   * would have them deleted. So each leader reads the metadata once more before it gives records
-   * up.
+   * The log start offset, or the end of the records after it that an earlier leader has deleted: a
+   * replica can miss that decision. Offsets that are merely not known never count as deleted.
+   */
+  private long firstNotDeleted(
+      LogView now, RemoteSegments segments, List<RemoteLogSegmentMetadata> known)
+      throws RemoteStorageException {
+    long start = now.logStartOffset();
+    if (segments.gaps().isEmpty() || !segments.gaps().get(0).contains(start)) {
+      return start;
+    }
+    long deletedUpTo = metadata instanceof SegmentHistory history ? history.deletedUpTo(name) : 0;
+    for (RemoteLogSegmentMetadata segment : known) {
+      if (isOfEarlierEpoch(segment)) {
+        deletedUpTo = Math.max(deletedUpTo, segment.endOffset() + 1);
+      }
+    }
+    return Math.max(start, Math.min(deletedUpTo, segments.gaps().get(0).to()));
+  }
+
+  /** Objects are deleted only below an offset that the next leader has, too. */
+  private void commitLogStartOffset(long offset) throws IOException {
+    DeleteRecordsResult result =
+        partition
+            .deleteRecords(offset)
+            .toCompletableFuture()
+            .orTimeout(DELETE_RECORDS_S_MAX, TimeUnit.SECONDS)
+            .join();
+    if (result.error() != ErrorCode.NONE) {
+      throw new IOException(
+          "the log start offset %d was not confirmed: %s".formatted(offset, result.error()));
+    }
+  }
+
+  /**
+   * A node that was cut off may not know the copies of the previous leader. So each leader reads
+   * the metadata once more before it moves the log start offset across a gap.
    */
   private boolean readsAgain(PartitionView view) {
-    if (view.leaderEpoch() == readAgainInEpoch || !(metadata instanceof TopicSegmentMetadata own)) {
+    if (view.leaderEpoch() == readAgainInEpoch || !(metadata instanceof SegmentHistory history)) {
       return false;
     }
     readAgainInEpoch = view.leaderEpoch();
-    own.readAgain(name);
+    history.readAgain(name);
     return true;
   }
 
-  private void deleteUnreachable()
+  /**
+   * A copy that looks abandoned may have finished in a record that this node has not read yet. So
+   * it is deleted only if it is still unfinished after the metadata was read again.
+   */
+  private void deleteUnreachable(List<RemoteLogSegmentMetadata> known, long logStartOffset)
       throws RemoteStorageException, IOException, InterruptedException {
-    LogView now = partition.view().log();
-    if (now == null) {
-      return;
-    }
-    for (RemoteLogSegmentMetadata segment : known()) {
-      boolean unfinished = segment.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED;
-      if ((isExpired(segment, now) || unfinished) && !transfer.mayBeCopied(segment)) {
+    Set<RemoteLogSegmentId> toConfirm = new HashSet<>();
+    for (RemoteLogSegmentMetadata segment : known) {
+      if (transfer.mayBeCopied(segment)) {
+        continue;
+      }
+      boolean confirmed =
+          overdue.contains(segment.remoteLogSegmentId()) || !(metadata instanceof SegmentHistory);
+      if (isExpired(segment, logStartOffset) || (isUnfinished(segment) && confirmed)) {
         transfer.delete(segment);
+      } else if (isUnfinished(segment)) {
+        toConfirm.add(segment.remoteLogSegmentId());
       }
     }
     boolean unused = refresh();
+    if (!toConfirm.isEmpty() && metadata instanceof SegmentHistory history) {
+      history.readAgain(name);
+    }
+    overdue = toConfirm;
   }
 
   /**

@@ -56,7 +56,10 @@ class InterruptedTieringTest extends TieredPartitionInMemory {
       remote.restart();
 
       clock.advanceMs(Duration.ofHours(2).toMillis());
-      work(lead(log, -halfSteps - 1));
+      TieredPartition next = lead(log, -halfSteps - 1);
+      work(next);
+      // An unfinished copy is deleted after the metadata was read again.
+      work(next);
       int unusedToo = log.applyRetention();
 
       assertThat(remote.stored())

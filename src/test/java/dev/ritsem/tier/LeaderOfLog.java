@@ -28,9 +28,14 @@ import org.jspecify.annotations.Nullable;
 /** The leader of a partition with a real log, without actors. */
 final class LeaderOfLog implements Partition {
   private final Log log;
+  private boolean refusesDeletions;
 
   LeaderOfLog(Log log) {
     this.log = log;
+  }
+
+  void refuseDeletions() {
+    refusesDeletions = true;
   }
 
   @Override
@@ -45,6 +50,10 @@ final class LeaderOfLog implements Partition {
 
   @Override
   public CompletionStage<DeleteRecordsResult> deleteRecords(long beforeOffset) {
+    if (refusesDeletions) {
+      return CompletableFuture.completedFuture(
+          new DeleteRecordsResult(ErrorCode.NOT_LEADER_OR_FOLLOWER, null, -1));
+    }
     long start = log.deleteRecordsBefore(beforeOffset);
     int unused = log.applyRetention();
     return CompletableFuture.completedFuture(DeleteRecordsResult.deleted(start));

@@ -1,6 +1,7 @@
 package dev.ritsem.tier;
 
 import dev.ritsem.testing.ManualClock;
+import dev.ritsem.tier.metadata.SegmentHistory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
@@ -33,6 +36,7 @@ import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.jspecify.annotations.Nullable;
 
 /** A remote storage and its metadata in memory. The process can be killed at any operation. */
@@ -49,6 +53,9 @@ final class RemoteCopies {
   private final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> known = new HashMap<>();
   private final List<RemoteLogMetadata> records = new ArrayList<>();
   private final List<Runnable> lateCopies = new ArrayList<>();
+  private long deletedUpTo;
+  private final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> outdated = new HashMap<>();
+  private Predicate<RemoteLogSegmentMetadata> hidden = segment -> false;
   private int killAfter = Integer.MAX_VALUE;
   private boolean late;
   private boolean endless;
@@ -79,6 +86,28 @@ final class RemoteCopies {
   /** The storage refuses the next operations. */
   void fail(int operations) {
     failuresLeft = operations;
+  }
+
+  /** The metadata does not list these segments. */
+  void hide(Predicate<RemoteLogSegmentMetadata> segments) {
+    hidden = segments;
+  }
+
+  /** The metadata lists a segment as unfinished until it is read again. */
+  void missEndOfCopy(RemoteLogSegmentMetadata segment) {
+    for (RemoteLogMetadata record : records) {
+      if (record instanceof RemoteLogSegmentMetadata started
+          && started.remoteLogSegmentId().equals(segment.remoteLogSegmentId())) {
+        outdated.put(started.remoteLogSegmentId(), started);
+      }
+    }
+  }
+
+  /** The known segments in the order of their offsets. */
+  List<RemoteLogSegmentMetadata> segments() {
+    return known.values().stream()
+        .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
+        .toList();
   }
 
   void refuseDeletions() {
@@ -275,7 +304,22 @@ final class RemoteCopies {
   }
 
   /** See {@link RemoteCopies}. */
-  final class Metadata implements RemoteLogMetadataManager {
+  final class Metadata implements RemoteLogMetadataManager, SegmentHistory {
+    @Override
+    public void readAgain(TopicIdPartition partition) {
+      outdated.clear();
+    }
+
+    @Override
+    public long deletedUpTo(TopicIdPartition partition) {
+      return deletedUpTo;
+    }
+
+    @Override
+    public Optional<String> waitsFor(TopicIdPartition partition) {
+      return Optional.empty();
+    }
+
     @Override
     public void configure(Map<String, ?> configs) {}
 
@@ -295,6 +339,10 @@ final class RemoteCopies {
       step(
           () -> {
             records.add(update);
+            RemoteLogSegmentMetadata old = known.get(update.remoteLogSegmentId());
+            if (old != null && old.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+              deletedUpTo = Math.max(deletedUpTo, old.endOffset() + 1);
+            }
             if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
               known.remove(update.remoteLogSegmentId());
             } else {
@@ -324,8 +372,11 @@ final class RemoteCopies {
 
     @Override
     public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition) {
-      List<RemoteLogSegmentMetadata> all = new ArrayList<>(known.values());
-      return all.iterator();
+      return known.values().stream()
+          .filter(one -> !hidden.test(one))
+          .map(one -> outdated.getOrDefault(one.remoteLogSegmentId(), one))
+          .toList()
+          .iterator();
     }
 
     @Override

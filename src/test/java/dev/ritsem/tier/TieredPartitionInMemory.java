@@ -75,7 +75,14 @@ abstract class TieredPartitionInMemory {
 
   Log fill(Path directory) {
     Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
-    for (int i = 0; i < RECORDS; i++) {
+    append(log, RECORDS, 0);
+    return log;
+  }
+
+  /** Appends committed and flushed records, each in a batch of its own. */
+  void append(Log log, int records, int leaderEpoch) {
+    log.startEpoch(leaderEpoch);
+    for (int i = 0; i < records; i++) {
       ByteBuffer batch;
       try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
         builder.append(clock.nowMs(), null, ByteBuffer.allocate(100), List.of());
@@ -83,11 +90,10 @@ abstract class TieredPartitionInMemory {
       }
       log.appendAsLeader(
           BatchValidator.validate(batch, BatchRules.INTERNAL, clock.nowMs(), Origin.COORDINATOR),
-          0);
+          leaderEpoch);
       log.advanceHighWatermark(Long.MAX_VALUE);
     }
     log.flush();
-    return log;
   }
 
   SegmentTransfer transfer(int seed) {
@@ -120,12 +126,22 @@ abstract class TieredPartitionInMemory {
       throws RemoteStorageException, IOException, InterruptedException {
     assertThat(partition.refresh()).isTrue();
     Optional<ClosedSegment> next = partition.nextToCopy(clock.nowMs());
-    while (next.isPresent()) {
+    for (int copies = 0; next.isPresent(); copies++) {
+      assertThat(copies).as("uploads without a pause").isLessThan(2 * RECORDS);
       assertThat(partition.copy(next.get())).isTrue();
       partition.expire(clock.nowMs());
       next = partition.nextToCopy(clock.nowMs());
     }
     partition.expire(clock.nowMs());
+  }
+
+  /** Reads batches from the remote storage as a fetch request does. */
+  static ByteBuffer read(Log log, long offset) throws IOException {
+    log.view().remote().fetch(offset, 1_000).toCompletableFuture().join();
+    LogRead read = log.view().read(offset, 1_000, true, log.view().logEndOffset());
+    ByteBuffer batches = read.records().toByteBuffer();
+    read.records().release();
+    return batches;
   }
 
   /** Reads the log as a consumer does; each offset once. */

@@ -42,6 +42,8 @@ final class PartitionSegments {
   /** The last deleted segments, whose first records may be repeated. */
   private final Set<RemoteLogSegmentId> deleted = new LinkedHashSet<>();
 
+  private long deletedUpTo;
+
   /**
    * Applies the next record.
    *
@@ -81,6 +83,9 @@ final class PartitionSegments {
     RemoteLogSegmentMetadata updated = known.createWithUpdates(update);
     segments.put(id, updated);
     if (known.state() != update.state()) {
+      if (known.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+        deletedUpTo = Math.max(deletedUpTo, known.endOffset() + 1);
+      }
       updated
           .segmentLeaderEpochs()
           .forEach((epoch, start) -> changed(epoch, start, endOfEpoch(updated, epoch), updated));
@@ -155,6 +160,11 @@ final class PartitionSegments {
   synchronized Optional<Long> highestOffset(int epoch) {
     EpochSegments known = epochs.get(epoch);
     return known == null || known.highest < 0 ? Optional.empty() : Optional.of(known.highest);
+  }
+
+  /** See {@link SegmentHistory#deletedUpTo}. */
+  synchronized long deletedUpTo() {
+    return deletedUpTo;
   }
 
   /** A copy of all segments that are not deleted. */

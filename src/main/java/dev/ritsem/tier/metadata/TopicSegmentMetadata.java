@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>Methods do not block. Reads of a partition that is not {@link #isReady ready} fail with a
  * {@link ReplicaNotAvailableException}.
  */
-public final class TopicSegmentMetadata implements RemoteLogMetadataManager {
+public final class TopicSegmentMetadata implements RemoteLogMetadataManager, SegmentHistory {
   /** Also how long something may take before it is logged. */
   private static final long CHECK_MS = 1_000;
 
@@ -147,7 +147,7 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager {
     progress.stop(partitions).forEach(write -> write.complete(null));
   }
 
-  /** The partition is not ready until all records are read that the topic has now. */
+  @Override
   public void readAgain(TopicIdPartition partition) {
     progress.restart(partition).forEach(write -> write.complete(null));
     reader.wake();
@@ -158,7 +158,7 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager {
     return progress.segments(partition).isPresent();
   }
 
-  /** What the metadata of a partition waits for at the moment, for people; empty if nothing. */
+  @Override
   public Optional<String> waitsFor(TopicIdPartition partition) {
     return progress.isTracked(partition) && topic.image() == null
         ? Optional.of(topic.problem())
@@ -241,6 +241,11 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager {
   public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(
       TopicIdPartition partition, int epoch) throws RemoteResourceNotFoundException {
     return segments(partition).all(epoch).iterator();
+  }
+
+  @Override
+  public long deletedUpTo(TopicIdPartition partition) throws RemoteResourceNotFoundException {
+    return segments(partition).deletedUpTo();
   }
 
   @Override

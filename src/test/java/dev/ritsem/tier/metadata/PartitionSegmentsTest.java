@@ -154,4 +154,24 @@ class PartitionSegmentsTest {
   private static RemotePartitionDeleteMetadata deletion(RemotePartitionDeleteState state) {
     return new RemotePartitionDeleteMetadata(RandomSegments.PARTITION, state, 1, 1);
   }
+
+  @Test
+  void onlyTheDeletionOfAFinishedCopyShowsThatTheLogStartOffsetHasMoved() {
+    RandomSegments random = new RandomSegments(Seeds.random(1));
+    PartitionSegments known = new PartitionSegments();
+    RemoteLogSegmentMetadata failed = random.started();
+    RemoteLogSegmentMetadata finished = random.started();
+    known.apply(failed);
+    known.apply(finished);
+    known.apply(
+        random.update(finished.remoteLogSegmentId(), RemoteLogSegmentState.COPY_SEGMENT_FINISHED));
+
+    known.apply(
+        random.update(failed.remoteLogSegmentId(), RemoteLogSegmentState.DELETE_SEGMENT_STARTED));
+    assertThat(known.deletedUpTo()).isZero();
+
+    known.apply(
+        random.update(finished.remoteLogSegmentId(), RemoteLogSegmentState.DELETE_SEGMENT_STARTED));
+    assertThat(known.deletedUpTo()).isEqualTo(finished.endOffset() + 1);
+  }
 }

@@ -52,17 +52,19 @@ final class RemoteBatchCache {
   /**
    * Memory for a download; null if others use too much of it at the moment.
    *
+   * @param keep a part that must not make room for it
    * @throws IOException if there is never as much
    */
-  synchronized @Nullable ByteBuffer allocate(int size) throws IOException {
+  synchronized @Nullable ByteBuffer allocate(int size, @Nullable RemoteBatches keep)
+      throws IOException {
     int capacity = Math.max(PART_BYTES, size);
-    if (capacity > bytesMax) {
+    if (!canHold(size)) {
       throw new IOException(
           "a batch of %,d bytes does not fit into the %,d bytes for remote records, which grow with the heap"
               .formatted(size, bytesMax));
     }
     while (bytes + capacity > bytesMax) {
-      if (!removeOldest(finished) && !removeOldest(unfinished)) {
+      if (!removeOldest(finished, keep) && !removeOldest(unfinished, keep)) {
         return null;
       }
     }
@@ -70,6 +72,10 @@ final class RemoteBatchCache {
     ByteBuffer memory = used == null ? ByteBuffer.allocateDirect(capacity) : used.clear();
     bytes += capacity;
     return memory;
+  }
+
+  boolean canHold(int size) {
+    return size <= bytesMax;
   }
 
   /** Gives memory back that was not {@link #add added}. */
@@ -80,11 +86,11 @@ final class RemoteBatchCache {
     }
   }
 
-  private boolean removeOldest(Map<RemoteBatches, Uuid> byAge) {
+  private boolean removeOldest(Map<RemoteBatches, Uuid> byAge, @Nullable RemoteBatches keep) {
     Iterator<Map.Entry<RemoteBatches, Uuid>> all = byAge.entrySet().iterator();
     while (all.hasNext()) {
       Map.Entry<RemoteBatches, Uuid> oldest = all.next();
-      if (!oldest.getKey().hasReaders()) {
+      if (!oldest.getKey().hasReaders() && !oldest.getKey().equals(keep)) {
         all.remove();
         remove(oldest.getValue(), oldest.getKey());
         return true;
@@ -104,24 +110,44 @@ final class RemoteBatchCache {
     free(part.memory());
   }
 
-  /** Adds a part that has a batch. */
+  /** Adds a part that has a batch. Of two parts with the same start, readers get the longer one. */
   synchronized void add(Uuid segment, RemoteBatches part) {
-    RemoteBatches before =
-        parts
-            .computeIfAbsent(segment, first -> new TreeMap<>())
-            .putIfAbsent(part.startOffset(), part);
-    if (before == null) {
+    NavigableMap<Long, RemoteBatches> ofSegment =
+        parts.computeIfAbsent(segment, first -> new TreeMap<>());
+    RemoteBatches before = ofSegment.get(part.startOffset());
+    if (before == null || before.endOffset() < part.endOffset()) {
+      ofSegment.put(part.startOffset(), part);
       unfinished.put(part, segment);
     } else {
       free(part.memory());
     }
   }
 
-  /** The part with an offset; null if it is not here. */
+  /** The part with an offset, of several the one that reaches furthest; null if none is here. */
   synchronized @Nullable RemoteBatches find(Uuid segment, long offset) {
     NavigableMap<Long, RemoteBatches> ofSegment = parts.get(segment);
-    Map.Entry<Long, RemoteBatches> floor = ofSegment == null ? null : ofSegment.floorEntry(offset);
-    return floor != null && floor.getValue().covers(offset) ? floor.getValue() : null;
+    RemoteBatches found = null;
+    if (ofSegment != null) {
+      for (RemoteBatches part : ofSegment.headMap(offset, true).values()) {
+        if (part.covers(offset) && (found == null || part.endOffset() > found.endOffset())) {
+          found = part;
+        }
+      }
+    }
+    return found;
+  }
+
+  /**
+   * As {@link #find}, for a consumer that is about to read the part: it is the last to make room.
+   */
+  synchronized @Nullable RemoteBatches use(Uuid segment, long offset) {
+    RemoteBatches part = find(segment, offset);
+    if (part != null) {
+      finished.remove(part);
+      unfinished.remove(part);
+      unfinished.put(part, segment);
+    }
+    return part;
   }
 
   /** The part that begins at a position of a segment; null if it is not here. */

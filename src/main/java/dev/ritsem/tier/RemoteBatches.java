@@ -32,6 +32,9 @@ final class RemoteBatches {
    *     none can
    */
   record Aborted(List<AbortedTransaction> transactions, long searchedUpTo) {
+    /** A marker may be in a segment that cannot be read. Always outdated. */
+    static final Aborted UNKNOWN = new Aborted(List.of(), -1);
+
     /**
      * Whether segments were copied since the search. Their markers may no longer be in the local
      * log.

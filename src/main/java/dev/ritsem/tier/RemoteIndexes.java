@@ -2,6 +2,7 @@ package dev.ritsem.tier;
 
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.Clock;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -21,6 +22,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundExceptio
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +49,19 @@ final class RemoteIndexes {
   private final Map<Key, Cached> cached = new LinkedHashMap<>(16, 0.75f, true);
   private final ReentrantLock large = new ReentrantLock();
   private long bytes;
+
+  /** An index that is damaged or missing, although the storage responds. */
+  static final class DamagedIndexException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    DamagedIndexException(
+        RemoteLogSegmentMetadata segment, IndexType type, @Nullable Exception cause) {
+      super(
+          "the %s index of the remote segment %s is damaged or missing"
+              .formatted(type, segment.remoteLogSegmentId()),
+          cause);
+    }
+  }
 
   private record Key(Uuid segment, IndexType type) {}
 
@@ -132,10 +147,12 @@ final class RemoteIndexes {
   /** The transactions whose abort marker is in a segment. */
   List<AbortedTransaction> abortedTransactions(RemoteLogSegmentMetadata segment)
       throws IOException, RemoteStorageException {
-    if (segment.isTxnIdxEmpty()) {
-      return List.of();
-    }
-    ByteBuffer index = index(segment, IndexType.TRANSACTION);
+    return segment.isTxnIdxEmpty()
+        ? List.of()
+        : transactions(index(segment, IndexType.TRANSACTION));
+  }
+
+  private static List<AbortedTransaction> transactions(ByteBuffer index) {
     List<AbortedTransaction> aborted = new ArrayList<>();
     for (int at = 0; at + TRANSACTION_ENTRY_BYTES <= index.limit(); at += TRANSACTION_ENTRY_BYTES) {
       aborted.add(
@@ -160,9 +177,7 @@ final class RemoteIndexes {
     }
     ByteBuffer read = calls.run(BYTES_MAX, () -> read(segment, type));
     if (!isSound(segment, type, read)) {
-      throw new IOException(
-          "the %s index of the remote segment %s is damaged"
-              .formatted(type, segment.remoteLogSegmentId()));
+      throw new DamagedIndexException(segment, type, null);
     }
     synchronized (cached) {
       if (cached.putIfAbsent(key, new Cached(read, clock.nanoTime())) == null) {
@@ -197,7 +212,20 @@ final class RemoteIndexes {
         }
       }
     }
-    return true;
+    return type != IndexType.TRANSACTION || hasSoundTransactions(segment, index);
+  }
+
+  private static boolean hasSoundTransactions(RemoteLogSegmentMetadata segment, ByteBuffer index) {
+    if (index.limit() % TRANSACTION_ENTRY_BYTES != 0) {
+      return false;
+    }
+    return transactions(index).stream()
+        .allMatch(
+            one ->
+                one.firstOffset() >= 0
+                    && one.firstOffset() <= one.lastOffset()
+                    && one.lastOffset() >= segment.startOffset()
+                    && one.lastOffset() <= segment.endOffset());
   }
 
   /** Has the indexes of a segment read again. */
@@ -270,11 +298,15 @@ final class RemoteIndexes {
       byte[] content = index.readNBytes(USUAL_BYTES_MAX);
       return ByteBuffer.wrap(
           content.length < USUAL_BYTES_MAX ? content : readLarge(segment, type, content, index));
+    } catch (EOFException e) {
+      throw new DamagedIndexException(segment, type, e);
     } catch (RemoteResourceNotFoundException e) {
-      if (type == IndexType.TRANSACTION) {
-        return ByteBuffer.allocate(0);
+      if (type != IndexType.TRANSACTION) {
+        throw new DamagedIndexException(segment, type, e);
       }
-      throw e;
+      // Storages respond like this to a segment without aborted transactions, and to a lost one.
+      ByteBuffer unused = read(segment, IndexType.OFFSET);
+      return ByteBuffer.allocate(0);
     }
   }
 }

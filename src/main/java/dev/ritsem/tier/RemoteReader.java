@@ -2,12 +2,9 @@ package dev.ritsem.tier;
 
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.index.AbortedTransaction;
-import dev.ritsem.record.RecordBatch;
 import dev.ritsem.tier.RemoteBatches.Aborted;
 import dev.ritsem.tier.TierMetrics.Event;
-import java.io.EOFException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,13 +29,11 @@ final class RemoteReader {
 
   private static final int REPORTED_MAX = 100;
 
-  private final SegmentStreams streams;
-  private final StorageCalls calls;
-  private final RemoteIndexes indexes;
+  private final PartLoader.Services services;
   private final RemoteBatchCache cache;
   private final Downloads downloads;
   private final TierMetrics metrics;
-  private final Map<Wanted, CompletableFuture<RemoteBatches>> underWay = new ConcurrentHashMap<>();
+  private final Map<Wanted, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
 
   /** The last failures in the log. */
   private final Set<String> reported = new LinkedHashSet<>();
@@ -51,19 +46,18 @@ final class RemoteReader {
   private record Wanted(Uuid segment, long begin) {}
 
   private interface Load {
-    RemoteBatches run() throws IOException, RemoteStorageException;
+    void run() throws IOException, RemoteStorageException;
   }
 
   RemoteReader(
       SegmentStreams streams,
       StorageCalls calls,
       RemoteIndexes indexes,
+      ObjectScans scans,
       RemoteBatchCache cache,
       Downloads downloads,
       TierMetrics metrics) {
-    this.streams = streams;
-    this.calls = calls;
-    this.indexes = indexes;
+    this.services = new PartLoader.Services(streams, calls, indexes, scans, cache, metrics);
     this.cache = cache;
     this.downloads = downloads;
     this.metrics = metrics;
@@ -93,26 +87,41 @@ final class RemoteReader {
    * @param segments of the log, because transactions can be aborted in later ones
    * @return fails if the storage does
    */
-  CompletableFuture<RemoteBatches> fetch(
+  CompletableFuture<Void> fetch(
       RemoteSegments segments, RemoteLogSegmentMetadata segment, long offset) {
-    RemoteBatches part = cache.find(id(segment), offset);
+    PartLoader loader = new PartLoader(services, segments, segment, null);
+    RemoteBatches part = cache.use(id(segment), offset);
     if (part == null) {
-      return download(segments, segment, offset);
+      return load(loader, segment, offset);
     }
     if (offset > part.firstOffset() || cache.positionAfter(id(segment), offset) >= 0) {
-      prefetch(segments, segment, part.endPosition());
+      prefetch(segments, segment, part);
     }
     return part.aborted().isOutdated(segments)
         ? download(
-            segment, new Wanted(id(segment), part.position()), () -> withAborted(segments, part))
-        : CompletableFuture.completedFuture(part);
+            segment, new Wanted(id(segment), part.position()), () -> loader.findAborted(part))
+        : CompletableFuture.completedFuture(null);
+  }
+
+  /** A prefetch of the same part is awaited first; it gives up at damage. */
+  private CompletableFuture<Void> load(
+      PartLoader loader, RemoteLogSegmentMetadata segment, long offset) {
+    int position = offset == segment.startOffset() ? 0 : cache.positionAfter(id(segment), offset);
+    Wanted byOffset = new Wanted(id(segment), -1 - offset);
+    Wanted wanted = position >= 0 ? new Wanted(id(segment), position) : byOffset;
+    return download(segment, wanted, () -> loader.load(offset))
+        .thenCompose(
+            done ->
+                cache.find(id(segment), offset) == null
+                    ? download(segment, byOffset, () -> loader.load(offset))
+                    : CompletableFuture.<Void>completedFuture(null));
   }
 
   /** Ends the downloads that have not ended: threads may wait for them. */
   void close() {
     IOException stopping = new IOException("the node stops");
     underWay.values().forEach(download -> download.completeExceptionally(stopping));
-    streams.close();
+    services.streams().close();
   }
 
   /** Counts a response that was sent before the records were there. */
@@ -130,11 +139,11 @@ final class RemoteReader {
    * one download. A failure is reported when the consumer gets there.
    */
   private void prefetch(
-      RemoteSegments segments, RemoteLogSegmentMetadata first, int firstPosition) {
+      RemoteSegments segments, RemoteLogSegmentMetadata first, RemoteBatches current) {
     RemoteLogSegmentMetadata segment = first;
-    int position = firstPosition;
+    int position = current.endPosition();
     int parts = downloads.partsAhead();
-    for (int i = 0; i < parts && (i == 0 || !cache.isCrowded()); i++) {
+    for (int i = 0; i < parts && position >= 0 && (i == 0 || !cache.isCrowded()); i++) {
       if (position >= segment.segmentSizeInBytes()) {
         long offset = segment.endOffset() + 1;
         segment = segments.find(offset).orElse(null);
@@ -143,71 +152,72 @@ final class RemoteReader {
           return;
         }
         if (segment.startOffset() != offset) {
-          // Another leader had other borders.
-          if (cache.find(id(segment), offset) == null) {
-            CompletableFuture<RemoteBatches> unused = download(segments, segment, offset);
-          }
+          // Another leader had other segment boundaries.
+          prefetchWith(new PartLoader(services, segments, segment, current), segment, offset);
           return;
         }
       }
-      RemoteBatches there = cache.partAt(id(segment), position);
-      if (there == null) {
-        CompletableFuture<RemoteBatches> unused = prefetchAt(segments, segment, position);
-      }
-      position = there == null ? endOfPart(segment, position) : there.endPosition();
-      if (position < 0) {
+      if (services.scans().recent(segment) != null) {
+        // The parts of a scanned object do not begin where the index says.
         return;
       }
+      RemoteBatches there = cache.partAt(id(segment), position);
+      position =
+          there != null
+              ? there.endPosition()
+              : prefetchAt(new PartLoader(services, segments, segment, current), segment, position);
     }
   }
 
-  private CompletableFuture<RemoteBatches> prefetchAt(
-      RemoteSegments segments, RemoteLogSegmentMetadata segment, int position) {
-    return download(
-        segment,
-        new Wanted(id(segment), position),
-        () -> {
-          // Several parts at once need a request each, and have to know where they end.
-          boolean inTurn = downloads.partsAhead() == 1;
-          if (!inTurn) {
-            indexes.readAhead(segment);
-          }
-          return add(segment, loadAt(segments, segment, position, inTurn));
-        });
+  private void prefetchWith(PartLoader loader, RemoteLogSegmentMetadata segment, long offset) {
+    if (cache.find(id(segment), offset) == null) {
+      CompletableFuture<Void> unused =
+          download(segment, new Wanted(id(segment), -1 - offset), () -> loader.prefetch(offset));
+    }
   }
 
-  private CompletableFuture<RemoteBatches> download(
-      RemoteSegments segments, RemoteLogSegmentMetadata segment, long offset) {
-    int position = offset == segment.startOffset() ? 0 : cache.positionAfter(id(segment), offset);
-    return download(
-        segment,
-        new Wanted(id(segment), position >= 0 ? position : -1 - offset),
-        () -> load(segments, segment, offset));
+  /** Returns where the part ends; -1 if that is not known yet. */
+  private int prefetchAt(PartLoader loader, RemoteLogSegmentMetadata segment, int position) {
+    CompletableFuture<Void> unused =
+        download(
+            segment,
+            new Wanted(id(segment), position),
+            () -> {
+              // Several parts at once need a request each, and have to know where they end.
+              boolean inTurn = downloads.partsAhead() == 1;
+              if (!inTurn) {
+                services.indexes().readAhead(segment);
+              }
+              loader.prefetchAt(position, inTurn);
+            });
+    return loader.endOfPart(position);
   }
 
-  private CompletableFuture<RemoteBatches> download(
+  private CompletableFuture<Void> download(
       RemoteLogSegmentMetadata segment, Wanted wanted, Load load) {
-    CompletableFuture<RemoteBatches> begun = new CompletableFuture<>();
-    CompletableFuture<RemoteBatches> before = underWay.putIfAbsent(wanted, begun);
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> before = underWay.putIfAbsent(wanted, begun);
     if (before != null) {
       return before;
     }
-    CompletableFuture<RemoteBatches> unused =
+    CompletableFuture<Void> unused =
         begun.whenComplete((part, failure) -> underWay.remove(wanted, begun));
     downloads.start(
         segment.topicIdPartition().topicId(),
         Math.min(segment.segmentSizeInBytes(), RemoteBatchCache.PART_BYTES),
-        () -> run(begun, segment.topicIdPartition().topic(), load),
+        () -> run(wanted, begun, segment.topicIdPartition().topic(), load),
         begun::completeExceptionally);
     return begun;
   }
 
   // A plug-in may throw anything, and the request needs a response.
   @SuppressWarnings("IllegalCatch")
-  private void run(CompletableFuture<RemoteBatches> download, String topic, Load load) {
+  private void run(Wanted wanted, CompletableFuture<Void> download, String topic, Load load) {
     metrics.count(topic, Event.FETCH_REQUESTS, 1);
     try {
-      download.complete(load.run());
+      load.run();
+      underWay.remove(wanted, download);
+      download.complete(null);
     } catch (Throwable failure) {
       metrics.count(topic, Event.FETCH_ERRORS, 1);
       report(topic, failure);
@@ -228,180 +238,14 @@ final class RemoteReader {
     logger.warn("{}: records of the remote storage cannot be read", topic, failure);
   }
 
-  /** Loads the part with an offset. Blocks. */
-  RemoteBatches load(RemoteSegments segments, RemoteLogSegmentMetadata segment, long offset)
-      throws IOException, RemoteStorageException {
-    int position = start(segment, offset);
-    while (position < segment.segmentSizeInBytes()) {
-      RemoteBatches part = loadAt(segments, segment, position, /* goesOn= */ false);
-      if (part.endOffset() > offset) {
-        return add(segment, part.startingAt(offset));
-      }
-      position = add(segment, part).endPosition();
-    }
-    RemoteLogSegmentMetadata next = segments.find(segment.endOffset() + 1).orElse(null);
-    if (next != null) {
-      return add(segment, loadAt(segments, next, 0, /* goesOn= */ false).startingAt(offset));
-    }
-    throw new EOFException(
-        "the remote segment %s ends before offset %d"
-            .formatted(segment.remoteLogSegmentId(), offset));
-  }
-
-  private RemoteBatches add(RemoteLogSegmentMetadata segment, RemoteBatches part) {
-    cache.add(id(segment), part);
-    return part;
-  }
-
-  private int start(RemoteLogSegmentMetadata segment, long offset)
-      throws IOException, RemoteStorageException {
-    if (offset == segment.startOffset()) {
-      return 0;
-    }
-    int known = cache.positionAfter(id(segment), offset);
-    return known >= 0 ? known : indexes.positionOf(segment, offset);
-  }
-
-  /** Where the part ends that begins at a position; -1 if that is known only when it is there. */
-  private int endOfPart(RemoteLogSegmentMetadata segment, int position) {
-    return segment.segmentSizeInBytes() - position <= RemoteBatchCache.PART_BYTES
-        ? segment.segmentSizeInBytes()
-        : indexes.lastBatchUpTo(segment, position, position + RemoteBatchCache.PART_BYTES);
-  }
-
-  private RemoteBatches loadAt(
-      RemoteSegments segments, RemoteLogSegmentMetadata segment, int position, boolean goesOn)
-      throws IOException, RemoteStorageException {
-    int rest = segment.segmentSizeInBytes() - position;
-    int end = endOfPart(segment, position);
-    int size = end < 0 ? RemoteBatchCache.PART_BYTES : end - position;
-    while (true) {
-      ByteBuffer memory = cache.allocate(size);
-      if (memory == null) {
-        throw new IOException("responses use all memory for records of the remote storage");
-      }
-      boolean used = false;
-      try {
-        download(segment, position, memory.limit(size), goesOn);
-        if (RecordBatch.fits(memory, 0)) {
-          RemoteBatches part = batches(segments, segment, memory, position);
-          used = true;
-          return part;
-        }
-        size = sizeOfFirst(segment, memory, position, size, rest);
-      } finally {
-        if (!used) {
-          cache.free(memory);
-        }
-      }
-    }
-  }
-
-  /** The size of a batch that is larger than what was read. */
-  private int sizeOfFirst(
-      RemoteLogSegmentMetadata segment, ByteBuffer read, int position, int size, int rest)
-      throws IOException {
-    if (read.limit() < RecordBatch.HEADER_BYTES
-        || !isWithin(segment, segment.startOffset(), RecordBatch.at(read, 0))) {
-      throw damaged(segment, position);
-    }
-    long needed = (long) read.getInt(RecordBatch.LENGTH_AT) + RecordBatch.LOG_OVERHEAD_BYTES;
-    if (needed <= size || needed > rest) {
-      throw damaged(segment, position);
-    }
-    return (int) needed;
-  }
-
-  private void download(
-      RemoteLogSegmentMetadata segment, int position, ByteBuffer to, boolean goesOn)
-      throws IOException, RemoteStorageException {
-    int bytes = to.remaining();
-    boolean unused =
-        calls.run(
-            bytes,
-            () -> {
-              streams.read(segment, position, to, goesOn);
-              return true;
-            });
-    metrics.count(segment.topicIdPartition().topic(), Event.FETCH_BYTES, bytes);
-  }
-
-  /**
-   * Checks what came from the storage. Batches of other offsets would have a consumer skip records.
-   */
-  private void verify(RemoteLogSegmentMetadata segment, ByteBuffer memory, int position)
-      throws IOException {
-    long offset = segment.startOffset();
-    for (int at = 0; RecordBatch.fits(memory, at); ) {
-      RecordBatch batch = RecordBatch.at(memory, at);
-      if (!isWithin(segment, offset, batch) || !batch.hasValidCrc()) {
-        throw damaged(segment, position + at);
-      }
-      offset = batch.nextOffset();
-      at += batch.sizeInBytes();
-    }
-  }
-
-  private static boolean isWithin(
-      RemoteLogSegmentMetadata segment, long fromOffset, RecordBatch batch) {
-    return batch.baseOffset() >= fromOffset
-        && batch.lastOffset() >= batch.baseOffset()
-        && batch.lastOffset() <= segment.endOffset();
-  }
-
-  /** If no batch begins there, it is perhaps the index that is damaged. */
-  private IOException damaged(RemoteLogSegmentMetadata segment, int position) {
-    indexes.forget(segment);
-    return new IOException(
-        "the remote segment %s, or its index, is damaged: no valid batch begins at byte %d"
-            .formatted(segment.remoteLogSegmentId(), position));
-  }
-
-  private RemoteBatches batches(
-      RemoteSegments segments, RemoteLogSegmentMetadata segment, ByteBuffer memory, int position)
-      throws IOException, RemoteStorageException {
-    verify(segment, memory, position);
-    RemoteBatches part = RemoteBatches.of(memory, position);
-    return part.hasTransactions() ? withAborted(segments, part) : part;
-  }
-
-  private RemoteBatches withAborted(RemoteSegments segments, RemoteBatches part)
-      throws IOException, RemoteStorageException {
-    part.aborted(abortedTransactions(segments, part.firstOffset(), part.endOffset()));
-    return part;
-  }
-
-  /** The marker of a transaction can be in a later segment than its records. */
-  private Aborted abortedTransactions(RemoteSegments segments, long fromOffset, long upToOffset)
-      throws IOException, RemoteStorageException {
-    Set<AbortedTransaction> found = new LinkedHashSet<>();
-    for (RemoteLogSegmentMetadata segment : segments.all()) {
-      if (segment.endOffset() < fromOffset) {
-        continue;
-      }
-      for (AbortedTransaction aborted : indexes.abortedTransactions(segment)) {
-        if (aborted.lastOffset() >= segments.abandonedFrom(segment)) {
-          break;
-        }
-        if (aborted.lastOffset() >= fromOffset && aborted.firstOffset() < upToOffset) {
-          found.add(aborted);
-        }
-        if (aborted.lastStableOffset() >= upToOffset) {
-          return new Aborted(List.copyOf(found), Long.MAX_VALUE);
-        }
-      }
-    }
-    return new Aborted(List.copyOf(found), segments.endOffset());
-  }
-
   private static Uuid id(RemoteLogSegmentMetadata segment) {
     return segment.remoteLogSegmentId().id();
   }
 
   /** Waits for a download; for searches, which may block. */
-  static void await(CompletableFuture<RemoteBatches> download) throws IOException {
+  static void await(CompletableFuture<Void> download) throws IOException {
     try {
-      RemoteBatches unused = download.join();
+      download.join();
     } catch (CompletionException e) {
       throw new IOException(e.getCause());
     }

@@ -126,7 +126,7 @@ final class TieredLog implements RemoteLog {
     if (known == null || segment == null) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<RemoteBatches> download = reader.fetch(known, segment, offset);
+    CompletableFuture<Void> download = reader.fetch(known, segment, offset);
     return download
         .handle(
             (part, failure) -> {

@@ -58,6 +58,7 @@ public final class TieredStorage {
   private final SegmentStreams streams;
   private final RemoteReader reader;
   private final RemoteIndexes indexes;
+  private final ObjectScans scans;
   private final RemoteTimeSearches searches;
   private final TransferLimit copyLimit;
   private final DeletedTieredTopics deletedTopics;
@@ -107,9 +108,16 @@ public final class TieredStorage {
             parts.storage(),
             parts.sources().clock(),
             (int) Math.max(1, memory / STREAMS_PART / RemoteBatchCache.PART_BYTES));
+    this.scans = new ObjectScans(parts.storage(), threads.calls());
     this.reader =
         new RemoteReader(
-            streams, threads.calls(), indexes, new RemoteBatchCache(memory), downloads, metrics);
+            streams,
+            threads.calls(),
+            indexes,
+            scans,
+            new RemoteBatchCache(memory),
+            downloads,
+            metrics);
     this.searches =
         new RemoteTimeSearches(
             reader,

@@ -51,6 +51,7 @@ class CompactedRemoteLogTest {
           new SegmentStreams(remote.storage, clock, 4),
           calls,
           new RemoteIndexes(remote.storage, calls, clock, () -> 1 << 20),
+          new ObjectScans(remote.storage, calls),
           new RemoteBatchCache(8L * RemoteBatchCache.PART_BYTES),
           new Downloads(
               Runnable::run,

@@ -82,6 +82,7 @@ class ReadAheadTest extends TieredPartitionInMemory {
               streams,
               calls,
               indexes,
+              new ObjectScans(remote.storage, calls),
               new RemoteBatchCache(16L * RemoteBatchCache.PART_BYTES),
               downloads,
               new TierMetrics());

@@ -24,7 +24,7 @@ class RemoteBatchCacheTest {
       new RemoteBatchCache((long) PARTS * RemoteBatchCache.PART_BYTES);
 
   private void download(long offset) throws IOException {
-    ByteBuffer memory = Objects.requireNonNull(cache.allocate(1), "no memory for a download");
+    ByteBuffer memory = Objects.requireNonNull(cache.allocate(1, null), "no memory for a download");
     memory.put(
         MemoryRecords.withRecords(
                 offset, Compression.NONE, new SimpleRecord(1L, null, new byte[] {(byte) offset}))
@@ -60,7 +60,7 @@ class RemoteBatchCacheTest {
   void aBatchThatNeverFitsRemovesNoOther() throws IOException {
     download(0);
 
-    assertThatThrownBy(() -> cache.allocate((PARTS + 1) * RemoteBatchCache.PART_BYTES))
+    assertThatThrownBy(() -> cache.allocate((PARTS + 1) * RemoteBatchCache.PART_BYTES, null))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("heap");
     assertThat(cache.find(SEGMENT, 0)).isNotNull();

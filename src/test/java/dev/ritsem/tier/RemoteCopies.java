@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
@@ -128,6 +130,25 @@ final class RemoteCopies {
   /** What the storage gives instead of each content; null for an object that is not there. */
   void damage(Damage change) {
     damage = change;
+  }
+
+  /** Changes the stored records of a segment. */
+  void damageRecords(RemoteLogSegmentMetadata segment, UnaryOperator<byte[]> change) {
+    damageFile(segment, "records", change);
+  }
+
+  void damageFile(RemoteLogSegmentMetadata segment, String name, UnaryOperator<byte[]> change) {
+    Objects.requireNonNull(objects.get(segment.remoteLogSegmentId()))
+        .computeIfPresent(name, (same, content) -> change.apply(content.clone()));
+  }
+
+  /** Stores an object whose files are all empty. */
+  void storeEmpty(RemoteLogSegmentMetadata segment) {
+    objects.put(segment.remoteLogSegmentId(), Map.of());
+  }
+
+  void lose(RemoteLogSegmentMetadata segment) {
+    objects.remove(segment.remoteLogSegmentId());
   }
 
   /** See {@link #damage}. */
@@ -279,11 +300,8 @@ final class RemoteCopies {
 
     private byte[] file(RemoteLogSegmentMetadata segment, String name)
         throws RemoteResourceNotFoundException {
-      byte[] content =
-          damage.apply(
-              objects
-                  .getOrDefault(segment.remoteLogSegmentId(), Map.of())
-                  .getOrDefault(name, new byte[0]));
+      Map<String, byte[]> files = objects.get(segment.remoteLogSegmentId());
+      byte[] content = files == null ? null : damage.apply(files.getOrDefault(name, new byte[0]));
       if (content == null) {
         throw new RemoteResourceNotFoundException("as tested");
       }

@@ -1,16 +1,21 @@
 package dev.ritsem.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.TestBatches;
 import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.ControlRecordType;
 import java.nio.file.Path;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RemoteTransactionsTest extends TieredPartitionInMemory {
   private static final long PRODUCER = 7;
@@ -38,6 +43,38 @@ class RemoteTransactionsTest extends TieredPartitionInMemory {
 
     assertThat(log.view().localLogStartOffset()).isEqualTo(2);
     assertThat(abortedAtTheStart(log)).isOne();
+    log.abandon();
+  }
+
+  /** Without the marker's segment, aborted records would pass for committed ones. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLostSegmentWithAMarkerStopsOnlyReadersOfCommittedRecords(
+      boolean inMetadata, @TempDir Path directory) throws Exception {
+    Log log = Log.open(NioDisk.INSTANCE, directory, ID, config, clock, OpenState.UNKNOWN);
+    log.appendAsLeader(TestBatches.transactional(PRODUCER, 0, 0, clock.nowMs(), 1), 0);
+    log.roll();
+    log.appendAsLeader(
+        TestBatches.validated(
+            BatchBuilder.endTransaction(
+                ControlRecordType.ABORT, 0, PRODUCER, (short) 0, clock.nowMs()),
+            clock.nowMs()),
+        0);
+    log.roll();
+    append(log, 1, 0);
+    work(lead(log, 1));
+    assertThat(log.applyRetention()).isEqualTo(2);
+    RemoteLogSegmentMetadata withMarker = remote.segments().get(1);
+    indexes.forget(withMarker);
+    if (inMetadata) {
+      remote.hide(withMarker::equals);
+    } else {
+      remote.lose(withMarker);
+    }
+    assertThat(lead(log, 2).refresh()).isTrue();
+
+    assertThatThrownBy(() -> abortedAtTheStart(log)).isInstanceOf(WireException.class);
+    assertThat(read(log, 0).hasRemaining()).isTrue();
     log.abandon();
   }
 

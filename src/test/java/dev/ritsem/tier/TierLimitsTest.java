@@ -109,6 +109,7 @@ class TierLimitsTest {
   @Test
   void unusedIndexesLeaveTheMemory() throws Exception {
     RemoteCopies remote = new RemoteCopies();
+    remote.storeEmpty(segment());
     RemoteIndexes indexes = indexes(remote);
     assertThat(indexes.positionOf(segment(), 3)).isZero();
     assertThat(indexes.count()).isOne();
@@ -126,6 +127,7 @@ class TierLimitsTest {
         new SegmentStreams(remote.storage, clock, 4),
         new StorageCalls(timer),
         indexes,
+        new ObjectScans(remote.storage, new StorageCalls(timer)),
         new RemoteBatchCache(1 << 20),
         new Downloads(Runnable::run, timer, limit, 1, clock),
         new TierMetrics());
@@ -141,7 +143,7 @@ class TierLimitsTest {
     RemoteReader reader = reader(remote, indexes(remote));
     assertThat(limit.begin(1_000_000)).isZero();
 
-    CompletableFuture<RemoteBatches> download = reader.fetch(RemoteSegments.NONE, segment(), 0);
+    CompletableFuture<Void> download = reader.fetch(RemoteSegments.NONE, segment(), 0);
     assertThat(download).isNotDone();
     reader.close();
     assertThat(download).isCompletedExceptionally();

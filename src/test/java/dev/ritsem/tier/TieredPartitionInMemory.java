@@ -53,20 +53,25 @@ abstract class TieredPartitionInMemory {
   final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   final StorageCalls calls = new StorageCalls(timer);
   final RemoteIndexes indexes = new RemoteIndexes(remote.storage, calls, clock, () -> 1 << 20);
-  final RemoteReader reader =
-      new RemoteReader(
-          new SegmentStreams(remote.storage, clock, 4),
-          calls,
-          indexes,
-          new RemoteBatchCache(1 << 20),
-          new Downloads(
-              Runnable::run,
-              timer,
-              new TransferLimit(
-                  clock, () -> NodeSettings.of(Map.of()), TierSettings.FETCH_MAX_BYTES_PER_SECOND),
-              1,
-              clock),
-          new TierMetrics());
+  final RemoteReader reader = newReader();
+
+  /** A reader with an empty cache. */
+  final RemoteReader newReader() {
+    return new RemoteReader(
+        new SegmentStreams(remote.storage, clock, 4),
+        calls,
+        indexes,
+        new ObjectScans(remote.storage, calls),
+        new RemoteBatchCache(1 << 20),
+        new Downloads(
+            Runnable::run,
+            timer,
+            new TransferLimit(
+                clock, () -> NodeSettings.of(Map.of()), TierSettings.FETCH_MAX_BYTES_PER_SECOND),
+            1,
+            clock),
+        new TierMetrics());
+  }
 
   @AfterEach
   final void stop() {

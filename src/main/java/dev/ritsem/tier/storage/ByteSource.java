@@ -45,8 +45,12 @@ final class ByteSource {
 
   /** The file with the length that it has now. */
   static ByteSource of(Path file) throws IOException {
-    return new ByteSource(
-        List.of(new Piece(position -> open(file, position), 0, Files.size(file))));
+    return of(file, Files.size(file));
+  }
+
+  /** The file with the length that it should have. */
+  static ByteSource of(Path file, long length) {
+    return new ByteSource(List.of(new Piece(position -> open(file, position), 0, length)));
   }
 
   private static InputStream open(Path file, long position) throws IOException {

@@ -100,7 +100,9 @@ final class DirectoryStore implements ObjectStore {
   public InputStream read(String name, long position, long length) throws RemoteStorageException {
     Path file = file(name);
     try {
-      return part(ByteSource.of(file), position, length).open();
+      // A truncated file fails only at its end, so that the records before remain readable.
+      long size = Math.max(Files.size(file), position + length);
+      return ByteSource.of(file, size).slice(position, length).open();
     } catch (IOException e) {
       throw fault("read", name, e);
     }

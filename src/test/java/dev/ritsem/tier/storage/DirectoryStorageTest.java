@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.model.IdSource;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -30,6 +31,17 @@ class DirectoryStorageTest extends StorageContract {
   private List<Path> files() throws IOException {
     try (Stream<Path> all = Files.walk(directory.resolve("tier"))) {
       return all.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  @Test
+  void aTruncatedFileIsReadUpToItsEnd() throws Exception {
+    DirectoryStore store = new DirectoryStore(directory, IdSource.from(new Random(1)));
+    store.put("short", ByteSource.of(new byte[] {1, 2, 3}));
+
+    try (InputStream in = store.read("short", 1, 10)) {
+      assertThat(in.readNBytes(2)).containsExactly(2, 3);
+      assertThatThrownBy(in::read).isInstanceOf(EOFException.class);
     }
   }
 

@@ -44,7 +44,13 @@ public record Health(
   private static final String STOPPED_BY_RESTARTS = "stopped-by-restarts";
   private static final String FAILED_CONNECTORS = "failed-connectors";
   private static final Set<String> LASTING =
-      Set.of(GROUPS_BEHIND, GROUPS_HELD, STOPPED_BY_RESTARTS, FAILED_CONNECTORS, LateCopies.KIND);
+      Set.of(
+          GROUPS_BEHIND,
+          GROUPS_HELD,
+          STOPPED_BY_RESTARTS,
+          FAILED_CONNECTORS,
+          LateCopies.KIND,
+          DamagedRemoteSegments.KIND);
 
   /** The worst problem decides. */
   public enum Status {
@@ -118,6 +124,7 @@ public record Health(
         one ->
             one.partition().hasLeader() && one.partition().lacksReplicas() && !one.isUnderMinIsr());
     restarts(problems, state);
+    problems.addAll(DamagedRemoteSegments.problems(directories.copies()));
     problems.addAll(LateCopies.problems(directories.copies()));
     quorum(problems, state);
     groups(problems, groups.groups());

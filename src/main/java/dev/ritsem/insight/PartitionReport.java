@@ -76,15 +76,15 @@ public record PartitionReport(
             one ->
                 // The name of each partition would be made only for the comparison.
                 (name.startsWith(one.topic().name()) && one.name().equals(name))
-                    || ((one.partition().isImpaired() || isLate(one, directories))
+                    || ((one.partition().isImpaired() || hasRemoteProblem(one, directories))
                         && (name.isEmpty() || one.topic().name().equals(name))))
         .sorted(Comparator.comparing(PartitionReport::order))
         .toList();
   }
 
-  private static boolean isLate(Located partition, LogDirectories directories) {
+  private static boolean hasRemoteProblem(Located partition, LogDirectories directories) {
     RemoteCopy copy = directories.copyOf(partition.id());
-    return copy != null && copy.isLate();
+    return copy != null && (copy.isLate() || !copy.damaged().isEmpty());
   }
 
   private static List<PartitionReport> of(
@@ -131,7 +131,7 @@ public record PartitionReport(
         partition.hasLeader() ? partition.leader() : null,
         topic.minIsr(),
         verdict(topic, partition, replicas),
-        copy == null ? null : LateCopies.describe(copy),
+        copy == null ? null : LateCopies.describe(copy) + DamagedRemoteSegments.describe(copy),
         replicas);
   }
 

@@ -117,8 +117,7 @@ record PublishedView(
       return LogRead.empty(offset);
     }
     if (offset < segments.get(0).baseOffset()) {
-      RemoteLog copy = offset < copiedUpTo() ? remote() : RemoteLog.UNKNOWN;
-      return copy.read(offset, maxBytes, atLeastOneBatch, end);
+      return remote().read(offset, maxBytes, atLeastOneBatch, end);
     }
     // A prefetched read ends with the verified records; the reader's next one prefetches again.
     long verified = isRecent(offset) ? offset : source.readAheads().verifiedUpTo(offset);

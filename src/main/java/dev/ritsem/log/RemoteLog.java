@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +62,23 @@ public interface RemoteLog {
   default RemoteLogState state() {
     return RemoteLogState.NONE;
   }
+
+  /**
+   * Downloads and verifies all objects of the log now, without the scrubber's rate limit. The
+   * leader then uploads damaged records again if it has them.
+   *
+   * @return fails if the remote segments are not known, or if the storage fails
+   */
+  default CompletionStage<Verification> verify() {
+    return CompletableFuture.failedFuture(UnknownRemoteLog.notAvailable());
+  }
+
+  /**
+   * The result of {@link #verify}.
+   *
+   * @param damaged see {@link RemoteLogState#damaged}
+   */
+  record Verification(long bytes, List<OffsetRange> damaged) {}
 
   /** See {@link #UNKNOWN}. */
   final class UnknownRemoteLog implements RemoteLog {

@@ -1,5 +1,7 @@
 package dev.ritsem.log;
 
+import dev.ritsem.model.OffsetRange;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,11 +12,19 @@ import org.jspecify.annotations.Nullable;
  * @param toCopy closed segments that are not copied yet
  * @param toDelete remote segments that have expired
  * @param delay null if copies go on
+ * @param damaged offsets that the remote storage should have, but that are damaged or missing
+ *     there, as far as this leader has found
  */
 public record RemoteLogState(
-    int segments, long bytes, Part toCopy, Part toDelete, @Nullable Delay delay) {
+    int segments,
+    long bytes,
+    Part toCopy,
+    Part toDelete,
+    @Nullable Delay delay,
+    List<OffsetRange> damaged) {
   /** Of a replica that does not lead, or is not tiered. */
-  public static final RemoteLogState NONE = new RemoteLogState(0, 0, Part.NONE, Part.NONE, null);
+  public static final RemoteLogState NONE =
+      new RemoteLogState(0, 0, Part.NONE, Part.NONE, null, List.of());
 
   /** Some segments of a log. */
   public record Part(int segments, long bytes) {
@@ -41,6 +51,7 @@ public record RemoteLogState(
         bytes + other.bytes,
         toCopy.plus(other.toCopy),
         toDelete.plus(other.toDelete),
-        null);
+        null,
+        List.of());
   }
 }

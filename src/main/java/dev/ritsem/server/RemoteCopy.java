@@ -2,9 +2,12 @@ package dev.ritsem.server;
 
 import dev.ritsem.log.RemoteLogState;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.OffsetRange;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +22,19 @@ import org.jspecify.annotations.Nullable;
  *     remote storage
  * @param reason of the delay; empty if there is none
  * @param next what to do about it
+ * @param damaged the first ranges of offsets that are damaged or missing there
  */
 public record RemoteCopy(
-    long copiedBytes, long waitingBytes, long delayS, String reason, String next) {
+    long copiedBytes,
+    long waitingBytes,
+    long delayS,
+    String reason,
+    String next,
+    List<OffsetRange> damaged) {
   private static final int TAG = 10_102;
   private static final int LINES = 3;
+  private static final int FIRST_RANGE_AT = 3;
+  private static final int RANGES_MAX = 100;
 
   /** Shorter delays are usual: of a busy storage, or after a start. */
   private static final long LATE_S = 180;
@@ -37,7 +48,8 @@ public record RemoteCopy(
         0,
         WITHOUT_STORAGE,
         "node %d has no remote storage".formatted(node.value()),
-        "Restart it with the settings of the other nodes for tiered storage, such as ritsem.tier");
+        "Restart it with the settings of the other nodes for tiered storage, such as ritsem.tier",
+        List.of());
   }
 
   static RemoteCopy of(RemoteLogState state) {
@@ -47,7 +59,8 @@ public record RemoteCopy(
         state.toCopy().bytes(),
         delay == null ? 0 : TimeUnit.MILLISECONDS.toSeconds(delay.ms()),
         delay == null ? "" : oneLine(delay.reason()),
-        delay == null ? "" : oneLine(delay.next()));
+        delay == null ? "" : oneLine(delay.next()),
+        state.damaged().stream().limit(RANGES_MAX).toList());
   }
 
   private static String oneLine(String text) {
@@ -63,7 +76,12 @@ public record RemoteCopy(
 
   /** Adds this to a response of at least version 2. */
   public void addTo(DescribeLogDirsPartition partition) {
-    String text = "%d %d %d\n%s\n%s".formatted(copiedBytes, waitingBytes, delayS, reason, next);
+    String ranges =
+        damaged.stream()
+            .map(range -> " " + range.from() + " " + range.to())
+            .collect(Collectors.joining());
+    String text =
+        "%d %d %d%s\n%s\n%s".formatted(copiedBytes, waitingBytes, delayS, ranges, reason, next);
     partition
         .unknownTaggedFields()
         .add(new RawTaggedField(TAG, text.getBytes(StandardCharsets.UTF_8)));
@@ -75,7 +93,17 @@ public record RemoteCopy(
       if (field.tag() == TAG) {
         String[] lines = new String(field.data(), StandardCharsets.UTF_8).split("\n", LINES);
         List<Long> numbers = List.of(lines[0].split(" ")).stream().map(Long::valueOf).toList();
-        return new RemoteCopy(numbers.get(0), numbers.get(1), numbers.get(2), lines[1], lines[2]);
+        List<OffsetRange> damaged = new ArrayList<>();
+        for (int i = FIRST_RANGE_AT; i + 1 < numbers.size(); i += 2) {
+          damaged.add(new OffsetRange(numbers.get(i), numbers.get(i + 1)));
+        }
+        return new RemoteCopy(
+            numbers.get(0),
+            numbers.get(1),
+            numbers.get(2),
+            lines[1],
+            lines[2],
+            List.copyOf(damaged));
       }
     }
     return null;

@@ -1,22 +1,32 @@
 package dev.ritsem.tier;
 
+import dev.ritsem.model.OffsetRange;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The scans of remote segments on this node, and their results. Thread-safe. */
 final class ObjectScans {
+  private static final Logger logger = LoggerFactory.getLogger(ObjectScans.class);
+
   private static final int RECENT_MAX = 64;
 
   private final RemoteStorageManager storage;
   private final StorageCalls calls;
+  private final RemoteIndexes indexes;
   private final Map<RemoteLogSegmentId, CompletableFuture<ScannedObject>> running =
       new ConcurrentHashMap<>();
 
@@ -24,14 +34,53 @@ final class ObjectScans {
   private final Map<RemoteLogSegmentId, ScannedObject> recent =
       new LinkedHashMap<>(16, 0.75f, true);
 
-  ObjectScans(RemoteStorageManager storage, StorageCalls calls) {
+  /** The damaged offsets of the objects whose last scan has found any. */
+  private final Map<TopicIdPartition, Map<RemoteLogSegmentId, List<OffsetRange>>> damage =
+      new HashMap<>();
+
+  ObjectScans(RemoteStorageManager storage, StorageCalls calls, RemoteIndexes indexes) {
     this.storage = storage;
     this.calls = calls;
+    this.indexes = indexes;
   }
 
   /** Scans an object without remembering the result. Blocks. */
   ScannedObject scan(RemoteLogSegmentMetadata segment) throws IOException, RemoteStorageException {
-    return calls.run(segment.segmentSizeInBytes(), () -> ObjectScan.of(storage, segment));
+    ScannedObject scanned =
+        calls.run(segment.segmentSizeInBytes(), () -> ObjectScan.of(storage, segment));
+    // The offset and time indexes only speed up reads, but read_committed depends on this one.
+    return indexes.hasIntactTransactionIndex(segment)
+        ? scanned
+        : new ScannedObject(
+            scanned.pieces(),
+            List.of(new OffsetRange(segment.startOffset(), segment.endOffset() + 1)));
+  }
+
+  /** Scans an object, and updates what is known about its damage. Blocks. */
+  void verify(RemoteLogSegmentMetadata segment) throws IOException, RemoteStorageException {
+    ScannedObject scanned = scan(segment);
+    remember(segment, scanned, /* forReaders= */ !scanned.damaged().isEmpty());
+  }
+
+  /** The known damage in the objects of a partition. */
+  synchronized Map<RemoteLogSegmentId, List<OffsetRange>> damageIn(TopicIdPartition partition) {
+    return Map.copyOf(damage.getOrDefault(partition, Map.of()));
+  }
+
+  /** Forgets the damage of a partition, except for that in the given segments. */
+  synchronized void retain(TopicIdPartition partition, List<RemoteLogSegmentMetadata> segments) {
+    Map<RemoteLogSegmentId, List<OffsetRange>> known = damage.get(partition);
+    if (known != null) {
+      known
+          .keySet()
+          .retainAll(
+              segments.stream()
+                  .map(RemoteLogSegmentMetadata::remoteLogSegmentId)
+                  .collect(Collectors.toSet()));
+      if (known.isEmpty()) {
+        damage.remove(partition);
+      }
+    }
   }
 
   /** The last scan for readers; null if there is none. */
@@ -52,21 +101,44 @@ final class ObjectScans {
     }
     try {
       ScannedObject scanned = scan(segment);
-      remember(id, scanned);
+      remember(segment, scanned, /* forReaders= */ true);
       own.complete(scanned);
       return scanned;
     } finally {
-      running.remove(id);
+      running.remove(id, own);
       if (!own.isDone()) {
         own.completeExceptionally(new IOException("the scan of " + id + " failed"));
       }
     }
   }
 
-  private synchronized void remember(RemoteLogSegmentId id, ScannedObject scanned) {
-    recent.put(id, scanned);
-    if (recent.size() > RECENT_MAX) {
-      recent.remove(recent.keySet().iterator().next());
+  private synchronized void remember(
+      RemoteLogSegmentMetadata segment, ScannedObject scanned, boolean forReaders) {
+    RemoteLogSegmentId id = segment.remoteLogSegmentId();
+    recent.remove(id);
+    if (forReaders) {
+      recent.put(id, scanned);
+      if (recent.size() > RECENT_MAX) {
+        recent.remove(recent.keySet().iterator().next());
+      }
+    }
+    TopicIdPartition partition = id.topicIdPartition();
+    if (!scanned.damaged().isEmpty()) {
+      List<OffsetRange> before =
+          damage.computeIfAbsent(partition, first -> new HashMap<>()).put(id, scanned.damaged());
+      if (!scanned.damaged().equals(before)) {
+        logger.error(
+            "{}: offsets {} are damaged or missing in the remote segment {} with base offset {}",
+            partition.topicPartition(),
+            scanned.damaged(),
+            id.id(),
+            segment.startOffset());
+      }
+    } else {
+      Map<RemoteLogSegmentId, List<OffsetRange>> known = damage.get(partition);
+      if (known != null) {
+        known.remove(id);
+      }
     }
   }
 }

@@ -29,6 +29,9 @@ final class PartitionWork {
   /** The metadata is loaded within seconds; until then readers of old records wait. */
   private static final long NOT_LOADED_MS = 100;
 
+  /** Each attempt costs a whole upload and download, so the usual maximum pause is too short. */
+  private static final long DAMAGED_UPLOAD_PAUSE_MS_MAX = TimeUnit.HOURS.toMillis(1);
+
   private final TieredPartition tiered;
   private final TierThreads threads;
   private final TransferLimit copyLimit;
@@ -54,6 +57,13 @@ final class PartitionWork {
 
   /** The same for expirations, which have pauses of their own: copies go on meanwhile. */
   private int expirationFailures;
+
+  /**
+   * Uploads in a row that were damaged, and the time of the next one; expirations go on meanwhile.
+   */
+  private int damagedUploads;
+
+  private long nextUploadNanos;
 
   /** The leader epoch in which nothing is copied any more. */
   private volatile int stoppedEpoch = -1;
@@ -97,6 +107,11 @@ final class PartitionWork {
   /** Whether this replica led when it was last seen with a role. */
   boolean wasLeader() {
     return led;
+  }
+
+  /** The remote log, if this replica leads a topic that is still tiered. */
+  Optional<TieredLog> ledLog() {
+    return role == Role.LEADER && !deletes ? Optional.of(tiered.log()) : Optional.empty();
   }
 
   boolean isDeleted() {
@@ -187,13 +202,18 @@ final class PartitionWork {
           "Copies go on when the metadata is there. If its topic lacks a leader, start its nodes");
       return NOT_LOADED_MS;
     }
-    if (stoppedEpoch == epoch) {
+    if (stoppedEpoch == epoch
+        || (damagedUploads > 0 && nextUploadNanos - sources.clock().nanoTime() > 0)) {
       return intervalMs();
     }
     try {
       return copyAll();
     } catch (SegmentTransfer.CustomMetadataException e) {
       stoppedEpoch = epoch;
+      throw e;
+    } catch (SegmentTransfer.DamagedUploadException e) {
+      long pauseMs = backoffMs(damagedUploads++, DAMAGED_UPLOAD_PAUSE_MS_MAX);
+      nextUploadNanos = sources.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
       throw e;
     }
   }
@@ -215,6 +235,7 @@ final class PartitionWork {
       if (!tiered.copy(next.get())) {
         return intervalMs();
       }
+      damagedUploads = 0;
       delay.end();
     } while (nextExpirationNanos - sources.clock().nanoTime() > 0);
     return 0;
@@ -282,10 +303,7 @@ final class PartitionWork {
    */
   private long pauseAfter(Throwable failure, int before, String what) {
     Settings now = settings.get();
-    long pauseMs =
-        Math.min(
-            now.get(TierSettings.TASK_RETRY_BACKOFF_MAX_MS),
-            now.get(TierSettings.TASK_RETRY_BACKOFF_MS) << Math.min(before, 16));
+    long pauseMs = backoffMs(before, now.get(TierSettings.TASK_RETRY_BACKOFF_MAX_MS));
     double jitter = now.get(TierSettings.TASK_RETRY_JITTER);
     long nextMs = (long) (pauseMs * (1 + jitter * (2 * sources.random().nextDouble() - 1)));
     if (before == 0) {
@@ -298,6 +316,12 @@ final class PartitionWork {
           failure);
     }
     return nextMs;
+  }
+
+  private long backoffMs(int failuresBefore, long msMax) {
+    return Math.min(
+        msMax,
+        settings.get().get(TierSettings.TASK_RETRY_BACKOFF_MS) << Math.min(failuresBefore, 16));
   }
 
   private long intervalMs() {

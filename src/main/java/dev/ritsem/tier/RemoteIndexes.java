@@ -152,6 +152,18 @@ final class RemoteIndexes {
         : transactions(index(segment, IndexType.TRANSACTION));
   }
 
+  /** Downloads the transaction index of a segment again, if it has one, and checks it. */
+  boolean hasIntactTransactionIndex(RemoteLogSegmentMetadata segment)
+      throws IOException, RemoteStorageException {
+    forget(segment);
+    try {
+      List<AbortedTransaction> unused = abortedTransactions(segment);
+      return true;
+    } catch (DamagedIndexException e) {
+      return false;
+    }
+  }
+
   private static List<AbortedTransaction> transactions(ByteBuffer index) {
     List<AbortedTransaction> aborted = new ArrayList<>();
     for (int at = 0; at + TRANSACTION_ENTRY_BYTES <= index.limit(); at += TRANSACTION_ENTRY_BYTES) {

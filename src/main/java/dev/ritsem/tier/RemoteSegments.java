@@ -23,7 +23,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
  * offset at which it diverges, because it may be the last copy of the records before.
  */
 final class RemoteSegments {
-  static final RemoteSegments NONE = new RemoteSegments(List.of(), new OffsetRange(0, 0));
+  static final RemoteSegments NONE = new RemoteSegments(List.of(), new OffsetRange(0, 0), Map.of());
 
   /** A segment whose records are those of the log below an offset. */
   private record Usable(RemoteLogSegmentMetadata segment, long endOffset) {
@@ -36,18 +36,31 @@ final class RemoteSegments {
     }
   }
 
+  private final List<Usable> candidates;
+  private final OffsetRange notLocal;
+  private final Map<RemoteLogSegmentId, List<OffsetRange>> damage;
+
+  /** The candidates that better ones do not replace. */
   private final List<Usable> usable;
+
   private final List<RemoteLogSegmentMetadata> all;
   private final Map<RemoteLogSegmentId, Long> abandonedFrom = new HashMap<>();
   private final List<OffsetRange> gaps;
+  private final List<OffsetRange> damaged;
   private final long endOffset;
   private final int endEpoch;
 
   /**
    * @param notLocal from the log start offset to the local log start offset
    */
-  private RemoteSegments(List<Usable> usable, OffsetRange notLocal) {
-    this.usable = usable;
+  private RemoteSegments(
+      List<Usable> candidates,
+      OffsetRange notLocal,
+      Map<RemoteLogSegmentId, List<OffsetRange>> damage) {
+    this.candidates = candidates;
+    this.notLocal = notLocal;
+    this.damage = damage;
+    this.usable = withoutReplaced(candidates);
     this.all = usable.stream().map(Usable::segment).toList();
     OffsetSet known = new OffsetSet();
     for (Usable one : usable) {
@@ -57,6 +70,7 @@ final class RemoteSegments {
       }
     }
     this.gaps = known.absent(notLocal.from(), notLocal.to());
+    this.damaged = withoutIntactCopy();
     this.endOffset = endOfCopies(notLocal.to());
     this.endEpoch = find(endOffset - 1).map(last -> epochAt(last, endOffset - 1)).orElse(-1);
   }
@@ -77,11 +91,67 @@ final class RemoteSegments {
         }
       }
     }
-    own.sort(
+    return new RemoteSegments(List.copyOf(own), notLocal(log), Map.of());
+  }
+
+  private static OffsetRange notLocal(LogView log) {
+    return new OffsetRange(log.logStartOffset(), log.localLogStartOffset());
+  }
+
+  /** The same segments with these damaged offsets in their objects. */
+  RemoteSegments withDamage(Map<RemoteLogSegmentId, List<OffsetRange>> found, LogView log) {
+    return found.equals(damage) ? this : new RemoteSegments(candidates, notLocal(log), found);
+  }
+
+  /**
+   * A damaged object stays until it expires. Its replacement is newer, so every replica prefers
+   * that, even if it does not know of the damage.
+   */
+  private List<Usable> withoutReplaced(List<Usable> segments) {
+    List<Usable> bestFirst = new ArrayList<>(segments);
+    bestFirst.sort(
+        Comparator.comparing((Usable one) -> damageIn(one).isEmpty())
+            .thenComparing(Usable::isWhole)
+            .thenComparingLong(one -> one.segment().eventTimestampMs())
+            .reversed());
+    OffsetSet intact = new OffsetSet();
+    List<Usable> needed = new ArrayList<>();
+    for (Usable one : bestFirst) {
+      if (intact.firstAbsentFrom(Math.max(notLocal.from(), one.segment().startOffset()))
+          < one.endOffset()) {
+        needed.add(one);
+        addIntact(one, intact);
+      }
+    }
+    needed.sort(
         Comparator.comparingLong((Usable one) -> one.segment().startOffset())
             .thenComparingLong(Usable::endOffset));
-    return new RemoteSegments(
-        List.copyOf(own), new OffsetRange(log.logStartOffset(), log.localLogStartOffset()));
+    return List.copyOf(needed);
+  }
+
+  private List<OffsetRange> damageIn(Usable one) {
+    return damage.getOrDefault(one.segment().remoteLogSegmentId(), List.of());
+  }
+
+  private void addIntact(Usable one, OffsetSet intact) {
+    long from = one.segment().startOffset();
+    for (OffsetRange range : damageIn(one)) {
+      intact.add(from, Math.min(range.from(), one.endOffset()));
+      from = range.to();
+    }
+    intact.add(from, one.endOffset());
+  }
+
+  private List<OffsetRange> withoutIntactCopy() {
+    OffsetSet expected = new OffsetSet().add(notLocal.from(), notLocal.to());
+    OffsetSet intact = new OffsetSet();
+    for (Usable one : usable) {
+      expected.add(Math.max(notLocal.from(), one.segment().startOffset()), one.endOffset());
+      addIntact(one, intact);
+    }
+    return expected.ranges().stream()
+        .flatMap(range -> intact.absent(range.from(), range.to()).stream())
+        .toList();
   }
 
   /** An equal leader epoch at one offset proves that all records before it are equal. */
@@ -131,7 +201,7 @@ final class RemoteSegments {
     long endBeforeLocal = 0;
     for (Usable one : usable) {
       if (one.isWhole()) {
-        copied.add(one.segment().startOffset(), one.endOffset());
+        addIntact(one, copied);
       }
       if (one.segment().startOffset() < localStartOffset) {
         endBeforeLocal = Math.max(endBeforeLocal, Math.min(one.endOffset(), localStartOffset));
@@ -139,10 +209,6 @@ final class RemoteSegments {
     }
     long end = copied.firstAbsentFrom(localStartOffset);
     return end > localStartOffset ? end : endBeforeLocal;
-  }
-
-  boolean isEmpty() {
-    return all.isEmpty();
   }
 
   /** See {@link dev.ritsem.log.RemoteLog#endOffset}. */
@@ -164,11 +230,25 @@ final class RemoteSegments {
     return gaps;
   }
 
+  /** The {@link #gaps}, and the offsets that only damaged objects have. */
+  List<OffsetRange> damaged() {
+    return damaged;
+  }
+
+  boolean isDamaged(RemoteLogSegmentMetadata segment) {
+    return damage.containsKey(segment.remoteLogSegmentId());
+  }
+
   /**
    * The offset from which a segment must not be read; Long.MAX_VALUE if all of it is of the log.
    */
   long abandonedFrom(RemoteLogSegmentMetadata segment) {
     return abandonedFrom.getOrDefault(segment.remoteLogSegmentId(), Long.MAX_VALUE);
+  }
+
+  /** False if the log has been truncated into a segment since it was selected. */
+  boolean isStillOf(LogView log, RemoteLogSegmentMetadata segment) {
+    return divergesAt(segment, log) >= Math.min(abandonedFrom(segment), segment.endOffset() + 1);
   }
 
   /** The best segment with an offset. The leader epoch decides only if the log has lost its own. */
@@ -178,6 +258,8 @@ final class RemoteSegments {
         .filter(one -> one.contains(offset))
         .max(
             Comparator.comparingInt((Usable one) -> epochAt(one.segment(), offset))
+                .thenComparing(
+                    one -> damageIn(one).stream().noneMatch(range -> range.contains(offset)))
                 .thenComparing(Usable::isWhole)
                 .thenComparingLong(Usable::endOffset))
         .map(Usable::segment);

@@ -5,6 +5,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.OffsetAndEpoch;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.Sources;
 import dev.ritsem.tier.TierMetrics.Event;
 import dev.ritsem.tier.config.TierSettings;
@@ -48,6 +49,7 @@ final class SegmentTransfer {
 
   private final RemoteStorageManager storage;
   private final StorageCalls calls;
+  private final ObjectScans scans;
   private final RemoteLogMetadataManager metadata;
   private final BrokerId self;
   private final Sources sources;
@@ -57,6 +59,7 @@ final class SegmentTransfer {
   SegmentTransfer(
       RemoteStorageManager storage,
       StorageCalls calls,
+      ObjectScans scans,
       RemoteLogMetadataManager metadata,
       BrokerId self,
       Sources sources,
@@ -64,6 +67,7 @@ final class SegmentTransfer {
       TierMetrics metrics) {
     this.storage = storage;
     this.calls = calls;
+    this.scans = scans;
     this.metadata = metadata;
     this.self = self;
     this.sources = sources;
@@ -80,8 +84,18 @@ final class SegmentTransfer {
     }
   }
 
+  /** The storage has accepted a segment, but does not return it intact. */
+  static final class DamagedUploadException extends RemoteStorageException {
+    private static final long serialVersionUID = 1L;
+
+    DamagedUploadException(String message) {
+      super(message);
+    }
+  }
+
   /**
-   * Copies a segment.
+   * Copies a segment and reads it back. Only then does it count as finished, which allows replicas
+   * to delete their local records.
    *
    * @param tieredEpoch of the topic
    * @return the finished remote segment
@@ -94,22 +108,38 @@ final class SegmentTransfer {
     RemoteLogSegmentMetadata started = describe(partition, segment, tieredEpoch);
     metrics.count(partition.topic(), Event.COPY_REQUESTS, 1);
     await(metadata.addRemoteLogSegmentMetadata(started));
-    Optional<CustomMetadata> custom;
+    Optional<CustomMetadata> stored = Optional.empty();
     try {
-      custom =
+      Optional<CustomMetadata> custom =
           calls.run(
               segment.sizeInBytes(), () -> storage.copyLogSegmentData(started, files(segment)));
       check(partition, custom);
+      stored = custom;
+      verify(
+          started.createWithUpdates(
+              update(started, stored, RemoteLogSegmentState.COPY_SEGMENT_FINISHED)));
     } catch (RemoteStorageException | IOException | RuntimeException e) {
       metrics.count(partition.topic(), Event.COPY_ERRORS, 1);
-      deleteFailed(started);
+      deleteFailed(
+          started.createWithUpdates(
+              update(started, stored, RemoteLogSegmentState.COPY_SEGMENT_STARTED)));
       throw e;
     }
     RemoteLogSegmentMetadataUpdate finished =
-        update(started, custom, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
+        update(started, stored, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
     await(metadata.updateRemoteLogSegmentMetadata(finished));
     metrics.count(partition.topic(), Event.COPY_BYTES, segment.sizeInBytes());
     return started.createWithUpdates(finished);
+  }
+
+  private void verify(RemoteLogSegmentMetadata uploaded)
+      throws RemoteStorageException, IOException {
+    List<OffsetRange> damaged = scans.scan(uploaded).damaged();
+    if (!damaged.isEmpty()) {
+      throw new DamagedUploadException(
+          "offsets %s of %s are damaged or missing when the upload is read back"
+              .formatted(damaged.get(0), uploaded.topicIdPartition().topicPartition()));
+    }
   }
 
   private RemoteLogSegmentMetadata describe(
@@ -255,7 +285,8 @@ final class SegmentTransfer {
    * it stores after the deletion would stay for ever.
    */
   boolean mayBeCopied(RemoteLogSegmentMetadata segment) {
-    long limitMs = ABANDONED_MS + StorageCalls.limit(segment.segmentSizeInBytes()).toMillis();
+    // The upload and its verification each have a time limit.
+    long limitMs = ABANDONED_MS + 2 * StorageCalls.limit(segment.segmentSizeInBytes()).toMillis();
     return segment.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED
         && sources.clock().nowMs() - segment.eventTimestampMs() <= limitMs;
   }

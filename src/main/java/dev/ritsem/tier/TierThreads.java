@@ -30,6 +30,7 @@ final class TierThreads {
   private final Pool followers;
   private final Pool readers;
   private final Pool searches;
+  private final Pool scrubber;
   private final List<Pool> all;
   private final Supplier<Settings> settings;
 
@@ -63,7 +64,9 @@ final class TierThreads {
             "tier-search",
             new LinkedBlockingQueue<>(settings.get().get(TierSettings.READER_MAX_PENDING_TASKS)),
             now -> now.get(TierSettings.READER_THREADS));
-    this.all = List.of(copiers, expirations, followers, readers, searches);
+    // At most one task for each partition, and one for the next object that is due.
+    this.scrubber = new Pool("tier-scrubber", new LinkedBlockingQueue<>(), now -> 1);
+    this.all = List.of(copiers, expirations, followers, readers, searches, scrubber);
     adapt();
   }
 
@@ -142,6 +145,10 @@ final class TierThreads {
 
   Pool searches() {
     return searches;
+  }
+
+  Pool scrubber() {
+    return scrubber;
   }
 
   /** Follows changed settings. */

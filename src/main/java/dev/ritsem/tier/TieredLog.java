@@ -1,12 +1,17 @@
 package dev.ritsem.tier;
 
 import dev.ritsem.log.LogRead;
+import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteLog;
+import dev.ritsem.log.RemoteLog.Verification;
 import dev.ritsem.log.RemoteLogState;
 import dev.ritsem.log.TimestampAndOffset;
 import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireIds;
+import dev.ritsem.replication.Partition;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,13 +19,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /** The remote records of one partition, for the readers of its log. */
 final class TieredLog implements RemoteLog {
+  private final Partition partition;
+  private final TopicIdPartition name;
   private final RemoteReader reader;
   private final RemoteTimeSearches searches;
+  private final ObjectScans scans;
+  private final RemoteScrubber scrubber;
   private final IntSupplier waitMsMax;
   private final int tieredEpoch;
 
@@ -38,15 +48,52 @@ final class TieredLog implements RemoteLog {
    * @param tieredEpoch of the topic
    */
   TieredLog(
-      RemoteReader reader, RemoteTimeSearches searches, IntSupplier waitMsMax, int tieredEpoch) {
+      Partition partition,
+      RemoteReader reader,
+      RemoteTimeSearches searches,
+      ObjectScans scans,
+      RemoteScrubber scrubber,
+      IntSupplier waitMsMax,
+      int tieredEpoch) {
+    this.partition = partition;
+    this.name =
+        new TopicIdPartition(
+            WireIds.uuid(partition.id().topicId()),
+            partition.id().partition(),
+            partition.id().topic());
+    this.scans = scans;
+    this.scrubber = scrubber;
     this.reader = reader;
     this.searches = searches;
     this.waitMsMax = waitMsMax;
     this.tieredEpoch = tieredEpoch;
   }
 
-  void changed(RemoteSegments now) {
+  TopicIdPartition name() {
+    return name;
+  }
+
+  /**
+   * Replaces the segments.
+   *
+   * @param known those that the metadata has for this tiered epoch
+   */
+  synchronized RemoteSegments changed(List<RemoteLogSegmentMetadata> known, LogView log) {
+    scans.retain(name, known);
+    RemoteSegments now = RemoteSegments.of(known, log).withDamage(scans.damageIn(name), log);
     segments = now;
+    return now;
+  }
+
+  /**
+   * Applies what scans have found. From now on no local record is deleted whose copy is damaged.
+   */
+  synchronized void updateDamage() {
+    RemoteSegments known = segments;
+    LogView log = partition.view().log();
+    if (known != null && log != null) {
+      segments = known.withDamage(scans.damageIn(name), log);
+    }
   }
 
   /** Null while the metadata is not loaded. */
@@ -85,6 +132,10 @@ final class TieredLog implements RemoteLog {
   public LogRead read(long offset, int maxBytes, boolean atLeastOneBatch, long upToOffset) {
     RemoteSegments known = loaded();
     RemoteLogSegmentMetadata segment = segmentWith(known, offset);
+    LogView log = partition.view().log();
+    if (log == null || !known.isStillOf(log, segment)) {
+      throw notKnown();
+    }
     long end = Math.min(upToOffset, known.abandonedFrom(segment));
     LogRead read = reader.read(segment, offset, maxBytes, atLeastOneBatch, end);
     if (read != null) {
@@ -100,7 +151,17 @@ final class TieredLog implements RemoteLog {
     return LogRead.empty(offset);
   }
 
-  private RemoteSegments loaded() {
+  @Override
+  public CompletionStage<Verification> verify() {
+    return scrubber.verify(this);
+  }
+
+  /**
+   * The segments.
+   *
+   * @throws WireException REPLICA_NOT_AVAILABLE while the metadata is not loaded
+   */
+  RemoteSegments loaded() {
     RemoteSegments known = segments;
     if (known == null) {
       throw notKnown();
@@ -130,7 +191,11 @@ final class TieredLog implements RemoteLog {
     return download
         .handle(
             (part, failure) -> {
-              lastFailure = failure == null ? null : new Failure(offset, failure);
+              if (failure != null) {
+                updateDamage();
+              }
+              lastFailure =
+                  failure == null ? null : new Failure(offset, CompletionCause.of(failure));
               return (Void) null;
             })
         .completeOnTimeout(null, waitMsMax.getAsInt(), TimeUnit.MILLISECONDS)

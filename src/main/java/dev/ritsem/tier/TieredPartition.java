@@ -6,7 +6,7 @@ import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteLogState;
 import dev.ritsem.log.RemoteLogState.Delay;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.protocol.WireIds;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.replication.DeleteRecordsResult;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
@@ -68,11 +68,7 @@ final class TieredPartition {
     this.log = log;
     this.metadata = metadata;
     this.transfer = transfer;
-    this.name =
-        new TopicIdPartition(
-            WireIds.uuid(partition.id().topicId()),
-            partition.id().partition(),
-            partition.id().topic());
+    this.name = log.name();
   }
 
   Partition partition() {
@@ -95,8 +91,7 @@ final class TieredPartition {
     }
     List<RemoteLogSegmentMetadata> all = known();
     RemoteSegments readable =
-        RemoteSegments.of(all.stream().filter(one -> !isOfEarlierEpoch(one)).toList(), view);
-    log.changed(readable);
+        log.changed(all.stream().filter(one -> !isOfEarlierEpoch(one)).toList(), view);
     Upload last = unlisted;
     if (last != null
         && all.stream()
@@ -119,7 +114,8 @@ final class TieredPartition {
     for (RemoteLogSegmentMetadata segment : readable.all()) {
       bytes += segment.segmentSizeInBytes();
     }
-    return new RemoteLogState(all.size(), bytes, RemoteLogState.Part.NONE, toDelete, null);
+    return new RemoteLogState(
+        all.size(), bytes, RemoteLogState.Part.NONE, toDelete, null, List.of());
   }
 
   private boolean isExpired(RemoteLogSegmentMetadata segment, long logStartOffset) {
@@ -145,7 +141,21 @@ final class TieredPartition {
   RemoteLogState state(@Nullable Delay delay) {
     RemoteLogState known = inStorage;
     return new RemoteLogState(
-        known.segments(), known.bytes(), notCopied(), known.toDelete(), delay);
+        known.segments(), known.bytes(), notCopied(), known.toDelete(), delay, damaged());
+  }
+
+  /** Without the offsets that were deleted since the segments were looked up. */
+  private List<OffsetRange> damaged() {
+    RemoteSegments segments = log.segments();
+    LogView now = partition.view().log();
+    if (segments == null || now == null) {
+      return List.of();
+    }
+    long start = now.logStartOffset();
+    return segments.damaged().stream()
+        .filter(range -> range.to() > start)
+        .map(range -> new OffsetRange(Math.max(start, range.from()), range.to()))
+        .toList();
   }
 
   private RemoteLogState.Part notCopied() {

@@ -20,6 +20,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,6 +60,7 @@ public final class TieredStorage {
   private final RemoteReader reader;
   private final RemoteIndexes indexes;
   private final ObjectScans scans;
+  private final RemoteScrubber scrubber;
   private final RemoteTimeSearches searches;
   private final TransferLimit copyLimit;
   private final DeletedTieredTopics deletedTopics;
@@ -108,7 +110,9 @@ public final class TieredStorage {
             parts.storage(),
             parts.sources().clock(),
             (int) Math.max(1, memory / STREAMS_PART / RemoteBatchCache.PART_BYTES));
-    this.scans = new ObjectScans(parts.storage(), threads.calls());
+    this.scans = new ObjectScans(parts.storage(), threads.calls(), indexes);
+    this.scrubber =
+        new RemoteScrubber(scans, threads.scrubber(), parts.settings(), parts.sources().clock());
     this.reader =
         new RemoteReader(
             streams,
@@ -130,6 +134,7 @@ public final class TieredStorage {
         new SegmentTransfer(
             parts.storage(),
             threads.calls(),
+            scans,
             parts.metadata(),
             parts.self(),
             parts.sources(),
@@ -179,6 +184,7 @@ public final class TieredStorage {
   public void close() {
     threads.close();
     reader.close();
+    scrubber.close();
     close(parts.metadata());
     close(parts.storage());
   }
@@ -235,6 +241,7 @@ public final class TieredStorage {
     endWithout(present);
     deletedTopics.check(parts.replicas().all());
     work.values().forEach(PartitionWork::runDue);
+    scrubber.runDue(() -> work.values().stream().flatMap(one -> one.ledLog().stream()).toList());
   }
 
   /** As in Kafka, the setting has no effect on the node's own topics. */
@@ -245,8 +252,11 @@ public final class TieredStorage {
   private PartitionWork begin(Partition partition, int tieredEpoch) {
     TieredLog log =
         new TieredLog(
+            partition,
             reader,
             searches,
+            scans,
+            scrubber,
             () -> parts.settings().get().get(TierSettings.FETCH_MAX_WAIT_MS),
             tieredEpoch);
     PartitionWork begun =
@@ -275,14 +285,19 @@ public final class TieredStorage {
       if (tiered || !one.wasLeader()) {
         all.remove();
         one.partition().serveRemote(RemoteLog.UNKNOWN);
-        parts.metadata().onStopPartitions(Set.of(one.name()));
+        forget(one);
       } else if (one.isDeleted()) {
         all.remove();
-        parts.metadata().onStopPartitions(Set.of(one.name()));
+        forget(one);
       } else {
         one.partition().serveRemote(RemoteLog.UNKNOWN);
         one.deleteAll();
       }
     }
+  }
+
+  private void forget(PartitionWork ended) {
+    parts.metadata().onStopPartitions(Set.of(ended.name()));
+    scans.retain(ended.name(), List.of());
   }
 }

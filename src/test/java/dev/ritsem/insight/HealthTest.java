@@ -11,6 +11,7 @@ import dev.ritsem.insight.Health.Status;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
 import dev.ritsem.metadata.balance.BalancerStatus;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.server.BalanceReport;
 import dev.ritsem.server.LogDirectoryDetails;
 import dev.ritsem.server.LogDirectoryDetails.OpenFiles;
@@ -23,6 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.junit.jupiter.api.Test;
 
 class HealthTest {
@@ -157,8 +159,10 @@ class HealthTest {
   void copiesThatAreLateHaveTheirReasonAndTheNextStep() {
     TopicPartition name = new TopicPartition("orders", 0);
     RemoteCopy late =
-        new RemoteCopy(2_000_000, 1_000_000, 720, "the bucket is gone", "Create the bucket");
-    RemoteCopy soon = new RemoteCopy(0, 1_000_000, 60, "the bucket is gone", "Create the bucket");
+        new RemoteCopy(
+            2_000_000, 1_000_000, 720, "the bucket is gone", "Create the bucket", List.of());
+    RemoteCopy soon =
+        new RemoteCopy(0, 1_000_000, 60, "the bucket is gone", "Create the bucket", List.of());
     ClusterState state = cluster(ALL, partition(1, 1, 2, 3));
 
     Health health = Health.of(state, withCopy(name, late), GroupLags.NONE);
@@ -180,6 +184,28 @@ class HealthTest {
 
     assertThat(Health.of(state, withCopy(name, soon), GroupLags.NONE).problems()).isEmpty();
     assertThat(PartitionReport.of(state, "orders", withCopy(name, soon))).isEmpty();
+  }
+
+  @Test
+  void damagedRemoteSegmentsAreReportedWithTheirOffsets() {
+    DescribeLogDirsPartition sent = new DescribeLogDirsPartition();
+    new RemoteCopy(
+            2_000_000, 0, 0, "", "", List.of(new OffsetRange(100, 120), new OffsetRange(300, 301)))
+        .addTo(sent);
+    LogDirectories directories =
+        withCopy(new TopicPartition("orders", 0), Objects.requireNonNull(RemoteCopy.in(sent)));
+    ClusterState state = cluster(ALL, partition(1, 1, 2, 3));
+
+    Health health = Health.of(state, directories, GroupLags.NONE);
+
+    assertThat(health.status()).isEqualTo(Status.DEGRADED);
+    assertThat(health.problems().get(0).examples())
+        .containsExactly("orders-0 offsets 100-119, 300");
+    assertThat(PartitionReport.of(state, "orders", directories))
+        .singleElement()
+        .extracting(PartitionReport::remote)
+        .asString()
+        .contains("Offsets 100-119, 300 are damaged or missing");
   }
 
   private static LogDirectories withCopy(TopicPartition name, RemoteCopy copy) {

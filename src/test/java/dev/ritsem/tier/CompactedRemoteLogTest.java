@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.tier.config.TierSettings;
@@ -46,12 +47,15 @@ class CompactedRemoteLogTest {
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private final StorageCalls calls = new StorageCalls(timer);
+  private final RemoteIndexes indexes =
+      new RemoteIndexes(remote.storage, calls, clock, () -> 1 << 20);
+  private final ObjectScans scans = new ObjectScans(remote.storage, calls, indexes);
   private final RemoteReader reader =
       new RemoteReader(
           new SegmentStreams(remote.storage, clock, 4),
           calls,
-          new RemoteIndexes(remote.storage, calls, clock, () -> 1 << 20),
-          new ObjectScans(remote.storage, calls),
+          indexes,
+          scans,
           new RemoteBatchCache(8L * RemoteBatchCache.PART_BYTES),
           new Downloads(
               Runnable::run,
@@ -123,6 +127,26 @@ class CompactedRemoteLogTest {
     assertThat(firstFrom(segments, 5)).as("between two parts").isEqualTo(10);
     assertThat(firstFrom(segments, 15)).as("at the end of a segment").isEqualTo(20);
     assertThat(firstFrom(segments, 20)).isEqualTo(20);
+  }
+
+  @Test
+  void gapsAreNoDamage() throws Exception {
+    assertThat(scans.scan(segment(0, 19, 3, 10)).damaged()).isEmpty();
+  }
+
+  /** The batches are larger than the buffer of a scan. */
+  @Test
+  void aScanResumesAfterALargeBatchWithAWrongLength() throws Exception {
+    RemoteLogSegmentMetadata segment = segment(0, 2, 0, 1, 2);
+    remote.damageRecords(
+        segment,
+        records -> {
+          records[records.length / 3 + RecordBatch.LENGTH_AT + 2] ^= 1;
+          return records;
+        });
+
+    assertThat(scans.scan(segment).damaged()).containsExactly(new OffsetRange(1, 2));
+    assertThat(firstFrom(RemoteSegments.of(List.of(segment), log(3)), 2)).isEqualTo(2);
   }
 
   private long firstFrom(RemoteSegments segments, long offset) throws IOException {

@@ -99,7 +99,8 @@ class DamagedObjectTest extends TieredPartitionInMemory {
       for (int field : fields) {
         for (int bits : new int[] {1, 2, 128}) {
           flip(batch * batchBytes + field, bits);
-          assertThat(lead(log, 2, newReader()).refresh()).isTrue();
+          restartNode();
+          assertThat(lead(log, 2).refresh()).isTrue();
 
           assertThat(unreadable(bits == 2))
               .as("bits %d of byte %d of batch %d", bits, field, batch)

@@ -41,6 +41,7 @@ class DeletedTieredTopicsTest {
 
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+  private final StorageCalls calls = new StorageCalls(timer);
   private final RemoteCopies remote = new RemoteCopies();
   private final List<TopicId> asked = new ArrayList<>();
   private final DeletedTieredTopics topics =
@@ -49,7 +50,9 @@ class DeletedTieredTopicsTest {
           new KnowsOneTopic(),
           new SegmentTransfer(
               remote.storage,
-              new StorageCalls(timer),
+              calls,
+              new ObjectScans(
+                  remote.storage, calls, new RemoteIndexes(remote.storage, calls, clock, () -> 0)),
               remote.metadata,
               new BrokerId(1),
               Sources.of(clock, Seeds.random(1)),

@@ -3,20 +3,18 @@ package dev.ritsem.tier;
 import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.config.Settings;
 import dev.ritsem.log.Log;
+import dev.ritsem.log.RemoteLogState;
 import dev.ritsem.model.Sources;
-import dev.ritsem.node.NodeSettings;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.tier.config.TierSettings;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PartitionWorkTest extends TieredPartitionInMemory {
-  private final Settings settings = NodeSettings.of(Map.of());
 
   @Test
   void copiesGoOnWhileTheStorageRefusesToDelete(@TempDir Path directory) throws Exception {
@@ -28,14 +26,7 @@ class PartitionWorkTest extends TieredPartitionInMemory {
       assertThat(partition.copy(partition.nextToCopy(clock.nowMs()).orElseThrow())).isTrue();
       log.deleteRecordsBefore(log.view().remote().endOffset());
       remote.refuseDeletions();
-      PartitionWork work =
-          new PartitionWork(
-              partition,
-              threads,
-              new TransferLimit(clock, () -> settings, TierSettings.COPY_MAX_BYTES_PER_SECOND),
-              () -> settings,
-              Sources.of(clock, Seeds.random(1)));
-      assertThat(work.changedTo(partition.partition().view())).isTrue();
+      PartitionWork work = start(partition, threads);
 
       await(
           () -> {
@@ -49,5 +40,47 @@ class PartitionWorkTest extends TieredPartitionInMemory {
       threads.close();
       log.close();
     }
+  }
+
+  @Tag("pre-merge")
+  @Test
+  void uploadsThatArriveDamagedAreRepeatedLessAndLessOften(@TempDir Path directory) {
+    TierThreads threads = new TierThreads(() -> settings);
+    Log log = fill(directory);
+    try {
+      remote.damage(content -> new byte[content.length]);
+      PartitionWork work = start(lead(log, 1), threads);
+
+      for (int minute = 0; minute < 60; minute++) {
+        clock.advanceMs(60_000);
+        CompletableFuture.runAsync(work::runDue, threads.timer()).join();
+        awaitIdle(work, threads);
+      }
+
+      assertThat(remote.requests()).isBetween(5, 15);
+      assertThat(work.state().delay())
+          .extracting(RemoteLogState.Delay::reason)
+          .asString()
+          .contains("read back");
+    } finally {
+      threads.close();
+      log.close();
+    }
+  }
+
+  private static void awaitIdle(PartitionWork work, TierThreads threads) {
+    await(() -> !CompletableFuture.supplyAsync(work::isBusy, threads.timer()).join());
+  }
+
+  private PartitionWork start(TieredPartition partition, TierThreads threads) {
+    PartitionWork work =
+        new PartitionWork(
+            partition,
+            threads,
+            new TransferLimit(clock, () -> settings, TierSettings.COPY_MAX_BYTES_PER_SECOND),
+            () -> settings,
+            Sources.of(clock, Seeds.random(1)));
+    assertThat(work.changedTo(partition.partition().view())).isTrue();
+    return work;
   }
 }

@@ -82,7 +82,7 @@ class ReadAheadTest extends TieredPartitionInMemory {
               streams,
               calls,
               indexes,
-              new ObjectScans(remote.storage, calls),
+              scans,
               new RemoteBatchCache(16L * RemoteBatchCache.PART_BYTES),
               downloads,
               new TierMetrics());
@@ -126,7 +126,7 @@ class ReadAheadTest extends TieredPartitionInMemory {
     TieredPartition partition = lead(fill(directory), 1);
     work(partition);
     RemoteSegments segments = Objects.requireNonNull(partition.log().segments());
-    assertThat(segments.isEmpty()).isFalse();
+    assertThat(segments.all()).isNotEmpty();
     List<Runnable> waiting = new ArrayList<>();
     RemoteTimeSearches searches =
         new RemoteTimeSearches(reader, indexes, waiting::add, timer, () -> 1);

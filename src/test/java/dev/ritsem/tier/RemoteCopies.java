@@ -162,6 +162,7 @@ final class RemoteCopies {
    */
   void delayReads(ManualClock clock, int ms) {
     mostAtOnce.set(0);
+    requests.set(0);
     delay =
         () -> {
           mostAtOnce.accumulateAndGet(reads.incrementAndGet(), Math::max);
@@ -178,7 +179,7 @@ final class RemoteCopies {
     return mostAtOnce.get();
   }
 
-  /** How often records were requested. */
+  /** How often records were requested; {@link #delayReads} resets it. */
   int requests() {
     return requests.get();
   }

@@ -51,12 +51,13 @@ class SegmentStreamsTest extends TieredPartitionInMemory {
   @Test
   void allPartsOfASegmentComeFromOneRequest() throws Exception {
     RemoteLogSegmentMetadata segment = segments.get(0);
+    int readBack = remote.requests();
     int parts = 0;
     for (int at = 0; at < segment.segmentSizeInBytes(); parts++) {
       at = read(segment, at, true);
     }
     assertThat(parts).isGreaterThan(2);
-    assertThat(remote.requests()).isOne();
+    assertThat(remote.requests() - readBack).isOne();
     assertThat(remote.openStreams()).isZero();
   }
 

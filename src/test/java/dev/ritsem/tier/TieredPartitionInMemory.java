@@ -2,6 +2,7 @@ package dev.ritsem.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.config.Settings;
 import dev.ritsem.log.ClosedSegment;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogRead;
@@ -53,15 +54,24 @@ abstract class TieredPartitionInMemory {
   final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   final StorageCalls calls = new StorageCalls(timer);
   final RemoteIndexes indexes = new RemoteIndexes(remote.storage, calls, clock, () -> 1 << 20);
-  final RemoteReader reader = newReader();
+  Settings settings = Settings.defaults();
+  ObjectScans scans = new ObjectScans(remote.storage, calls, indexes);
+  RemoteScrubber scrubber = new RemoteScrubber(scans, Runnable::run, () -> settings, clock);
+  RemoteReader reader = newReader();
 
-  /** A reader with an empty cache. */
-  final RemoteReader newReader() {
+  /** From now on the leaders are on a node that has nothing in memory. */
+  final void restartNode() {
+    scans = new ObjectScans(remote.storage, calls, indexes);
+    scrubber = new RemoteScrubber(scans, Runnable::run, () -> settings, clock);
+    reader = newReader();
+  }
+
+  private RemoteReader newReader() {
     return new RemoteReader(
         new SegmentStreams(remote.storage, clock, 4),
         calls,
         indexes,
-        new ObjectScans(remote.storage, calls),
+        scans,
         new RemoteBatchCache(1 << 20),
         new Downloads(
             Runnable::run,
@@ -105,6 +115,7 @@ abstract class TieredPartitionInMemory {
     return new SegmentTransfer(
         remote.storage,
         calls,
+        scans,
         remote.metadata,
         new BrokerId(1),
         Sources.of(clock, Seeds.random(seed)),
@@ -119,8 +130,11 @@ abstract class TieredPartitionInMemory {
   TieredPartition lead(Log log, int seed, RemoteReader reader) {
     TieredLog tiered =
         new TieredLog(
+            new LeaderOfLog(log),
             reader,
             new RemoteTimeSearches(reader, indexes, Runnable::run, timer, () -> 1_000),
+            scans,
+            scrubber,
             () -> 1_000,
             log.config().tieredEpoch());
     log.serveRemote(tiered);

@@ -4,10 +4,11 @@ import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The node's settings for tiered storage. Names, defaults and ranges are Kafka's, except for {@link
- * #TIER}, which selects a built-in storage.
+ * #TIER}, which selects a built-in storage, and those of the scrubber.
  */
 public final class TierSettings {
   private static final List<Setting<?>> DECLARED = new ArrayList<>();
@@ -263,6 +264,25 @@ public final class TierSettings {
               "Whether a new replica copies only records that are not in the remote storage yet"
                   + " (KIP-1023).")
           .withoutEffect("new replicas always begin after the records in the remote storage")
+          .addTo(DECLARED);
+
+  public static final Setting<Long> SCRUB_INTERVAL_MS =
+      Setting.ofLong("ritsem.tier.scrub.interval.ms", TimeUnit.DAYS.toMillis(30))
+          .dynamic()
+          .atLeast(0L)
+          .documentation(
+              "How often the leader of a partition downloads each remote segment to verify it; 0"
+                  + " for never. A segment is also verified when it is uploaded.")
+          .addTo(DECLARED);
+
+  public static final Setting<Long> SCRUB_BYTES_PER_SECOND =
+      Setting.ofLong("ritsem.tier.scrub.bytes.per.second", 1L << 20)
+          .dynamic()
+          .atLeast(1L)
+          .unit("bytes/s")
+          .documentation(
+              "Rate limit of this node for the downloads of ritsem.tier.scrub.interval.ms. Each"
+                  + " segment delays the next one until both conform to it.")
           .addTo(DECLARED);
 
   private TierSettings() {}

@@ -167,8 +167,8 @@ final class LogLoader {
   }
 
   /**
-   * The start of a tiered log is that of the checkpoint, or lower: its leader raises it to the
-   * first remote record. One that is too high would have remote records deleted.
+   * The start of a tiered log is that of the journal: its first local segment says nothing about
+   * it.
    */
   private long firstReadable() {
     return config.isTiered() ? 0 : segments.get(0).baseOffset();

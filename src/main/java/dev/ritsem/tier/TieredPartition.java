@@ -218,6 +218,11 @@ final class TieredPartition {
   /** Copies a segment; returns whether the metadata is still loaded afterwards. */
   boolean copy(ClosedSegment segment)
       throws RemoteStorageException, IOException, InterruptedException {
+    LogTiering tiering = partition.tiering();
+    if (tiering == null) {
+      return false;
+    }
+    tiering.verify(segment);
     RemoteLogSegmentMetadata copied = transfer.copy(name, segment, log.tieredEpoch());
     unlisted = new Upload(copied.remoteLogSegmentId(), copied.eventTimestampMs());
     return refresh();

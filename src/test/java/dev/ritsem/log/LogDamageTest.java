@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.ErrorCode;
@@ -175,6 +176,18 @@ class LogDamageTest extends LogFixture {
 
     long offset = log.published().endOffsetOf(0);
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(offset, offset + 1));
+  }
+
+  @Test
+  void aDamagedSegmentIsNotUploadedButRepaired() throws IOException {
+    ClosedSegment first = log.tiering().closedSegments(0).get(0);
+    disk.corrupt(first.records(), RecordBatch.HEADER_BYTES + 3);
+
+    assertThatThrownBy(() -> log.tiering().verify(first))
+        .hasMessageContaining("damaged offsets [0]");
+    repair();
+
+    log.tiering().verify(first);
   }
 
   @Test

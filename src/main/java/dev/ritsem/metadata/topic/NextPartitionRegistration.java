@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>If no replica is known to have all committed records, the replicas report their logs, and
- *       the {@linkplain LogComparison best log} becomes the ISR. Until then there is no leader.
+ *       the {@linkplain LogSelection best log} becomes the ISR. Until then there is no leader.
  *   <li>Replicas on fenced brokers, brokers in controlled shutdown and failed log directories leave
  *       the ISR. The last in-sync replicas stay in it, because they have all acknowledged records.
  *       Damaged logs leave it if an intact one remains.
@@ -245,8 +245,8 @@ final class NextPartitionRegistration {
    */
   private void compareLogs() {
     List<LogReport> current = currentReports();
-    LogReport best = LogComparison.best(current, candidates).orElse(null);
-    OffsetRange missing = best == null ? null : LogComparison.missingFrom(best, current);
+    LogReport best = LogSelection.best(current, candidates).orElse(null);
+    OffsetRange missing = best == null ? null : LogSelection.missingFrom(best, current);
     boolean needsAll =
         best == null ? reports.stream().anyMatch(LogReport::isShort) : missing != null;
     List<BrokerId> awaited =
@@ -262,13 +262,13 @@ final class NextPartitionRegistration {
     if (best != null && silent.isEmpty()) {
       lost = missing == null ? lost : missing;
       choose(best.broker());
-      long startOffset = LogComparison.startOffset(current);
+      long startOffset = LogSelection.startOffset(current);
       deletedBefore = startOffset > best.startOffset() ? startOffset : 0;
     } else if (!needsAll && awaited.equals(isr) && isr.stream().anyMatch(this::mayLead)) {
       // There is no other log to compare with.
       choose(isr.get(0));
     } else if (lossAccepted || (uncleanAllowed && silent.stream().noneMatch(this::isOnline))) {
-      LogComparison.best(
+      LogSelection.best(
               current.stream().filter(report -> mayLead(report.broker())).toList(), candidates)
           .map(LogReport::broker)
           .or(() -> byRecords().stream().filter(this::mayLead).findFirst())

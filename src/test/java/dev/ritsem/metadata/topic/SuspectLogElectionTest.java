@@ -68,9 +68,8 @@ class SuspectLogElectionTest {
     LogReport longer = logWithEpochs(2, 110, new OffsetAndEpoch(0, 3), new OffsetAndEpoch(100, 5));
     List<BrokerId> candidates = List.of(committed.broker());
 
-    assertThat(LogComparison.best(List.of(deposed, committed), candidates)).contains(committed);
-    assertThat(LogComparison.best(List.of(deposed, committed, longer), candidates))
-        .contains(longer);
+    assertThat(LogSelection.best(List.of(deposed, committed), candidates)).contains(committed);
+    assertThat(LogSelection.best(List.of(deposed, committed, longer), candidates)).contains(longer);
   }
 
   @Test

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * of them. Any other replica may still have a deposed leader's records in a newer epoch, so it wins
  * only if its log continues that of the best candidate.
  */
-final class LogComparison {
+final class LogSelection {
   private static final Comparator<LogReport> BY_RECORDS =
       Comparator.comparingInt(LogReport::lastEpoch)
           .thenComparingLong(LogReport::endOffset)
           .thenComparingLong(report -> -report.damagedOffsets());
 
-  private LogComparison() {}
+  private LogSelection() {}
 
   /**
    * The best log; empty without reports.

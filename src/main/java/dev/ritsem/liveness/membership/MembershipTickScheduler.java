@@ -97,6 +97,10 @@ final class MembershipTickScheduler extends AbstractActorWithTimers {
     for (Member member : state.getMembers()) {
       MemberDetector detector = watched.detectorOf(member.address());
       if (detector != null) {
+        if (member.status().equals(MemberStatus.down())) {
+          // Akka removes it only when it is unreachable, and a slow member may respond again.
+          detector.end();
+        }
         stable &= detector.isAvailable();
         quiet |= detector.isQuiet();
       } else {

@@ -14,6 +14,7 @@ import dev.ritsem.liveness.ControllerSingleton;
 import dev.ritsem.liveness.VoterCandidates;
 import dev.ritsem.liveness.membership.DowningByMajority;
 import dev.ritsem.liveness.membership.LastToLeave;
+import dev.ritsem.liveness.membership.RemovalNotice;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.log.disk.Disk;
@@ -204,6 +205,7 @@ public final class ClusteredControl implements NodeControl {
     Consumer<List<Voter>> journal = unused -> {};
     CompletionStage<Done> usable = CompletableFuture.completedFuture(Done.getInstance());
     if (cluster.controls()) {
+      RemovalNotice.sendToDownedMembers(system);
       QuorumNode quorum = QuorumNode.start(system);
       quorum.findOthersBy(new VoterCandidates(system)::find);
       journal = quorum::votersAre;

@@ -10,6 +10,10 @@ import java.util.function.LongSupplier;
  * The failure detector of one member for Akka Cluster: the member is unreachable after a time
  * without heartbeats or when its process is known to have ended. Thread-safe. Akka creates it by
  * its name in the configuration.
+ *
+ * <p>A pause of this process is no evidence against the member, whose messages may be waiting in a
+ * socket. {@link MembershipTickScheduler} calls {@link #isAvailable} several times a second, so a
+ * longer time between two calls is such a pause, and counts only as {@link #QUIET}.
  */
 public final class MemberDetector implements FailureDetector {
   /** The time without a heartbeat after which a member is unreachable. */
@@ -21,9 +25,13 @@ public final class MemberDetector implements FailureDetector {
   private final LongSupplier nanoTime;
   private final long silenceNanos;
   private final long quietNanos;
-  private volatile long heartbeatNanos;
-  private volatile boolean monitored;
-  private volatile boolean ended;
+
+  /** The time since the last heartbeat, up to {@link #observedAt} and without pauses. */
+  private long silentNanos;
+
+  private long observedAt;
+  private boolean monitored;
+  private boolean ended;
 
   public MemberDetector(Config config, EventStream events) {
     this(config, SystemClock.INSTANCE::nanoTime);
@@ -36,35 +44,43 @@ public final class MemberDetector implements FailureDetector {
   }
 
   @Override
-  public boolean isAvailable() {
-    return !monitored || (!ended && sinceHeartbeatNanos() < silenceNanos);
+  public synchronized boolean isAvailable() {
+    return !monitored || (!ended && observeSilence() < silenceNanos);
   }
 
   /** Whether a heartbeat was ever received. */
   @Override
-  public boolean isMonitoring() {
+  public synchronized boolean isMonitoring() {
     return monitored;
   }
 
   /** Records any message of the member as a heartbeat; this overrides {@link #end}. */
   @Override
-  public void heartbeat() {
-    heartbeatNanos = nanoTime.getAsLong();
+  public synchronized void heartbeat() {
+    observedAt = nanoTime.getAsLong();
+    silentNanos = 0;
     ended = false;
     monitored = true;
   }
 
   /** Whether a heartbeat should be requested. */
-  boolean isQuiet() {
-    return monitored && sinceHeartbeatNanos() >= quietNanos;
+  synchronized boolean isQuiet() {
+    return monitored && observeSilence() >= quietNanos;
   }
 
-  /** Records that the member's process has ended. */
-  void end() {
+  /** Records that the member has ended: its process has exited, or it was downed. */
+  synchronized void end() {
     ended = true;
   }
 
-  private long sinceHeartbeatNanos() {
-    return nanoTime.getAsLong() - heartbeatNanos;
+  synchronized boolean hasEnded() {
+    return ended;
+  }
+
+  private long observeSilence() {
+    long now = nanoTime.getAsLong();
+    silentNanos += Math.min(now - observedAt, quietNanos);
+    observedAt = now;
+    return silentNanos;
   }
 }

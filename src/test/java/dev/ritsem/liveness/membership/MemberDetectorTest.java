@@ -22,12 +22,25 @@ class MemberDetectorTest {
     assertThat(detector.isQuiet()).isTrue();
     assertThat(detector.isAvailable()).isTrue();
 
-    clock.advanceMs(1_600);
+    runFor(1_500);
+    assertThat(detector.isAvailable()).isTrue();
+    runFor(100);
     assertThat(detector.isAvailable()).isFalse();
 
     detector.heartbeat();
     assertThat(detector.isQuiet()).isFalse();
     assertThat(detector.isAvailable()).isTrue();
+  }
+
+  @Test
+  void aPauseOfThisProcessIsNotTheSilenceOfTheMember() {
+    detector.heartbeat();
+    clock.advanceMs(30_000);
+    assertThat(detector.isAvailable()).isTrue();
+    assertThat(detector.isQuiet()).isTrue();
+
+    runFor(1_600);
+    assertThat(detector.isAvailable()).isFalse();
   }
 
   @Test
@@ -46,5 +59,13 @@ class MemberDetectorTest {
 
     detector.heartbeat();
     assertThat(detector.isAvailable()).isTrue();
+  }
+
+  /** Advances the time while this process checks the member. */
+  private void runFor(int ms) {
+    for (int elapsed = 0; elapsed < ms; elapsed += 100) {
+      clock.advanceMs(100);
+      var unused = detector.isAvailable();
+    }
   }
 }

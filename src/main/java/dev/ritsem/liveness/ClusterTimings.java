@@ -43,6 +43,17 @@ public record ClusterTimings(
                   + " on all nodes.")
           .build();
 
+  private static final Setting<Integer> REMOVAL_TIMEOUT_MS =
+      Setting.ofInt("ritsem.cluster.removal.timeout.ms", 60_000)
+          .atLeast(0)
+          .documentation(
+              "How long a node may be unreachable before the cluster removes it. A node that"
+                  + " continues earlier serves again without a restart. Its leaderships move long"
+                  + " before, as ritsem.cluster.profile determines. A node is removed at once if it"
+                  + " runs the controller, or if another node joins or leaves. The same on all"
+                  + " nodes.")
+          .build();
+
   public ClusterTimings {
     if (lease.plus(heartbeat).compareTo(session) >= 0) {
       throw new IllegalArgumentException(
@@ -60,7 +71,12 @@ public record ClusterTimings(
     return new SettingsCatalogue.Section(
         "Failure detection",
         "Without effect on a node without peers.",
-        List.of(PROFILE, VoterReplacement.LOST_VOTER_MS));
+        List.of(PROFILE, REMOVAL_TIMEOUT_MS, VoterReplacement.LOST_VOTER_MS));
+  }
+
+  /** How long a node may be unreachable before it is removed from the cluster. */
+  public static Duration removalTimeout(Settings settings) {
+    return Duration.ofMillis(settings.get(REMOVAL_TIMEOUT_MS));
   }
 
   /** How long a voter may be down until another node replaces it; zero for ever. */

@@ -6,6 +6,7 @@ import akka.cluster.Cluster;
 import akka.cluster.DowningProvider;
 import com.typesafe.config.Config;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.SystemClock;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -19,6 +20,9 @@ import scala.jdk.javaapi.DurationConverters;
  * configuration.
  */
 public final class DowningByMajority extends DowningProvider {
+  /** The path of {@link MembershipTimings#removal} in the configuration. */
+  static final String REMOVAL_TIMEOUT = "akka.cluster.split-brain-resolver.removal-timeout";
+
   private final ActorSystem system;
 
   /** Replaced once, after Akka has created this. */
@@ -48,11 +52,17 @@ public final class DowningByMajority extends DowningProvider {
   @Override
   public Option<Props> downingActorProps() {
     Cluster cluster = Cluster.get(system);
+    DowningDelay delay =
+        new DowningDelay(
+            cluster.selfUniqueAddress(),
+            system.settings().config().getDuration(REMOVAL_TIMEOUT),
+            WatchedMembers.of(cluster)::hasEnded,
+            SystemClock.INSTANCE::nanoTime);
     return Option.apply(
         MembershipTickScheduler.props(
             duration("akka.cluster.split-brain-resolver.stable-after"),
             new VoterMajority(
-                cluster.selfDataCenter(), cluster.selfUniqueAddress(), () -> voters.get())));
+                cluster.selfDataCenter(), cluster.selfUniqueAddress(), () -> voters.get(), delay)));
   }
 
   private FiniteDuration duration(String path) {

@@ -2,6 +2,7 @@ package dev.ritsem.liveness.membership;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.config.Settings;
 import dev.ritsem.liveness.ClusterTimings;
 import java.time.Duration;
 import java.util.Map;
@@ -13,9 +14,12 @@ import java.util.Map;
  *
  * @param quiet time without a message after which a heartbeat is requested
  * @param silence time without a message after which a member is unreachable
- * @param stable time after which an unreachable member is downed
+ * @param stable time without a change of reachability before any member is downed
+ * @param removal time after which an unreachable member is downed even if nothing waits for that,
+ *     see {@link DowningDelay}
  */
-public record MembershipTimings(Duration quiet, Duration silence, Duration stable) {
+public record MembershipTimings(
+    Duration quiet, Duration silence, Duration stable, Duration removal) {
   /**
    * The interval of Akka's periodic tasks, which {@link MembershipTickScheduler} triggers on
    * demand.
@@ -25,47 +29,49 @@ public record MembershipTimings(Duration quiet, Duration silence, Duration stabl
   /** The initial delay of Akka's periodic tasks. */
   private static final Duration AT_FIRST = Duration.ofMillis(250);
 
-  /** Fast failover, for machines with spare CPU capacity. */
-  public static final MembershipTimings FAST =
-      new MembershipTimings(
-          Duration.ofMillis(500), Duration.ofMillis(1_600), Duration.ofMillis(1_000));
+  private static final Duration STABLE = Duration.ofSeconds(1);
 
-  /** Tolerates pauses of about three seconds, for busy machines. */
-  public static final MembershipTimings SAFE =
-      new MembershipTimings(
-          Duration.ofMillis(800), Duration.ofMillis(2_400), Duration.ofMillis(1_000));
-
-  public static MembershipTimings of(ClusterTimings.Profile profile) {
-    return switch (profile) {
-      case FAST -> FAST;
-      case SAFE -> SAFE;
+  public static MembershipTimings of(Settings settings) {
+    Duration removal = ClusterTimings.removalTimeout(settings);
+    return switch (ClusterTimings.of(settings).profile()) {
+      case FAST ->
+          new MembershipTimings(Duration.ofMillis(500), Duration.ofMillis(1_600), STABLE, removal);
+      case SAFE ->
+          new MembershipTimings(Duration.ofMillis(800), Duration.ofMillis(2_400), STABLE, removal);
     };
   }
 
   public Config config() {
-    String detector = "akka.cluster.failure-detector.";
+    return ConfigFactory.parseMap(
+            Map.of(
+                "akka.cluster.split-brain-resolver.stable-after",
+                stable,
+                DowningByMajority.REMOVAL_TIMEOUT,
+                removal,
+                "akka.cluster.gossip-interval",
+                AT_REST,
+                "akka.cluster.leader-actions-interval",
+                AT_REST,
+                "akka.cluster.unreachable-nodes-reaper-interval",
+                AT_REST,
+                "akka.cluster.periodic-tasks-initial-delay",
+                AT_FIRST))
+        .withFallback(detectorConfig().atPath("akka.cluster.failure-detector"));
+  }
+
+  private Config detectorConfig() {
     return ConfigFactory.parseMap(
         Map.of(
-            detector + "implementation-class",
+            "implementation-class",
             MemberDetector.class.getName(),
-            detector + MemberDetector.QUIET,
+            MemberDetector.QUIET,
             quiet,
-            detector + MemberDetector.SILENCE,
+            MemberDetector.SILENCE,
             silence,
-            detector + "heartbeat-interval",
+            "heartbeat-interval",
             AT_REST,
             // For a member that has never sent a heartbeat.
-            detector + "expected-response-after",
-            quiet,
-            "akka.cluster.split-brain-resolver.stable-after",
-            stable,
-            "akka.cluster.gossip-interval",
-            AT_REST,
-            "akka.cluster.leader-actions-interval",
-            AT_REST,
-            "akka.cluster.unreachable-nodes-reaper-interval",
-            AT_REST,
-            "akka.cluster.periodic-tasks-initial-delay",
-            AT_FIRST));
+            "expected-response-after",
+            quiet));
   }
 }

@@ -29,7 +29,10 @@ import scala.jdk.javaapi.CollectionConverters;
  * <p>A member that is starved of processor time, for example while it joins, reports all others as
  * unreachable, and Akka would down the whole cluster. So Akka's decision ignores the reports of a
  * member that does not reach a majority of the voters, or is down already, or has no vote, unless
- * many such members make the same one. A member without a majority downs only itself.
+ * many such members make the same one. It also ignores the reports of a member that has fallen
+ * silent since. A member without a majority downs only itself.
+ *
+ * <p>This class decides which members are downed, and {@link DowningDelay} decides when.
  */
 final class VoterMajority extends DowningStrategy {
   /**
@@ -41,6 +44,7 @@ final class VoterMajority extends DowningStrategy {
 
   private final UniqueAddress self;
   private final Supplier<java.util.Set<BrokerId>> currentVoters;
+  private final DowningDelay delay;
 
   /** Its members have the role of a voter only if they are among {@link #voters}. */
   private final KeepMajority majority;
@@ -52,10 +56,14 @@ final class VoterMajority extends DowningStrategy {
    * @param currentVoters empty while they are unknown
    */
   VoterMajority(
-      String selfDataCenter, UniqueAddress self, Supplier<java.util.Set<BrokerId>> currentVoters) {
+      String selfDataCenter,
+      UniqueAddress self,
+      Supplier<java.util.Set<BrokerId>> currentVoters,
+      DowningDelay delay) {
     super(selfDataCenter, self);
     this.self = self;
     this.currentVoters = currentVoters;
+    this.delay = delay;
     this.majority = new KeepMajority(selfDataCenter, Option.apply(ClusterRoles.VOTER), self);
   }
 
@@ -65,21 +73,29 @@ final class VoterMajority extends DowningStrategy {
   }
 
   /**
-   * The unreachable members, unless the decision about them downs no member. The resolver repeats
-   * and logs its decision as long as there are any.
+   * The unreachable members, unless no member is to be downed now. The resolver carries out and
+   * logs its decision as long as there are any.
    */
   @Override
   public Set<UniqueAddress> unreachable() {
     followVoters();
     Set<UniqueAddress> unreachable = majority.unreachable();
-    return unreachable.isEmpty() || downsNobody() ? Set$.MODULE$.empty() : unreachable;
+    return !unreachable.isEmpty() && isDowningDue() ? unreachable : Set$.MODULE$.empty();
   }
 
-  private boolean downsNobody() {
+  private boolean isDowningDue() {
     try {
-      return nodesToDown(decide()).isEmpty();
+      Decision decision = decide();
+      Set<UniqueAddress> toDown = nodesToDown(decision);
+      if (decision.isIndirectlyConnected() && reachesMajority(self)) {
+        // Members that only lost each other are no reason to hurry.
+        toDown = toDown.intersect(majority.unreachableButNotIndirectlyConnected()).toSet();
+      }
+      return !toDown.isEmpty()
+          && delay.isOver(
+              CollectionConverters.asJava(toDown), CollectionConverters.asJava(allMembersInDC()));
     } catch (IllegalStateException contradiction) {
-      return false; // the resolver downs all members then
+      return true; // the resolver downs all members then
     }
   }
 
@@ -124,18 +140,18 @@ final class VoterMajority extends DowningStrategy {
   }
 
   /**
-   * A member for Akka's strategy. Roles never change, so a spare controller has that of a voter.
+   * A member for Akka's strategy. Roles never change, so a spare controller has that of a voter. A
+   * leaving member counts as up: Akka would down all members if the majority depended on it.
    */
   private Member counted(Member member) {
-    if (voters.isEmpty()
-        || ClusterRoles.broker(member.getRoles()).filter(voters::contains).isPresent()) {
-      return member;
-    }
+    boolean votes =
+        voters.isEmpty()
+            || ClusterRoles.broker(member.getRoles()).filter(voters::contains).isPresent();
     return new Member(
         member.uniqueAddress(),
         member.upNumber(),
-        member.status(),
-        member.roles().excl(ClusterRoles.VOTER),
+        member.status().equals(MemberStatus.leaving()) ? MemberStatus.up() : member.status(),
+        votes ? member.roles() : member.roles().excl(ClusterRoles.VOTER),
         member.appVersion());
   }
 
@@ -161,10 +177,28 @@ final class VoterMajority extends DowningStrategy {
   }
 
   private boolean counts(Reachability.Record report) {
-    return report.observer().equals(self)
-        || (isActiveVoter(report.observer()) && reachesMajority(report.observer()))
-        || reachability().records().count(other -> other.subject().equals(report.subject()))
-            >= OBSERVERS_WITHOUT_VOTER_MIN;
+    UniqueAddress observer = report.observer();
+    if (observer.equals(self)) {
+      return true;
+    }
+    return !isSilent(observer)
+        && ((isActiveVoter(observer) && reachesMajority(observer))
+            || isMissedByMany(report.subject()));
+  }
+
+  /**
+   * Whether a member is unreachable for the cluster, and not only for one of its peers. It cannot
+   * withdraw its reports then, and would pass for indirectly connected as long as it has any.
+   */
+  private boolean isSilent(UniqueAddress member) {
+    SortedSet<Member> voting = majority.membersWithRole();
+    int missing = voting.count(voter -> !reachability().isReachable(voter.uniqueAddress(), member));
+    return 2 * missing > voting.size() || isMissedByMany(member);
+  }
+
+  private boolean isMissedByMany(UniqueAddress member) {
+    return reachability().records().count(report -> report.subject().equals(member))
+        >= OBSERVERS_WITHOUT_VOTER_MIN;
   }
 
   private boolean isActiveVoter(UniqueAddress address) {
@@ -189,11 +223,13 @@ final class VoterMajority extends DowningStrategy {
   public void remove(Member member) {
     super.remove(member);
     majority.remove(member);
+    delay.forget(member.uniqueAddress());
   }
 
   @Override
   public void addUnreachable(Member member) {
     super.addUnreachable(member);
+    delay.unreachable(member.uniqueAddress());
     majority.addUnreachable(counted(member));
     updateMajority();
   }
@@ -201,6 +237,7 @@ final class VoterMajority extends DowningStrategy {
   @Override
   public void addReachable(Member member) {
     super.addReachable(member);
+    delay.forget(member.uniqueAddress());
     majority.addReachable(counted(member));
   }
 

@@ -22,4 +22,10 @@ record WatchedMembers(DefaultFailureDetectorRegistry<Address> detectors) {
         ? detector
         : null;
   }
+
+  /** Whether a member is known to have ended. */
+  boolean hasEnded(Address member) {
+    MemberDetector detector = detectorOf(member);
+    return detector != null && detector.hasEnded();
+  }
 }

@@ -1,6 +1,7 @@
 /**
  * Failure detection for Akka Cluster: when a member is unreachable, and which members are then
- * downed. That decides where the controller runs and which nodes restart, not which broker leads.
+ * downed, and when. That decides where the controller runs and which nodes restart, not which
+ * broker leads.
  *
  * <p>{@link dev.ritsem.liveness.membership.MemberDetector} and {@link
  * dev.ritsem.liveness.membership.DowningByMajority} are created by Akka, by their names in the

@@ -7,7 +7,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import dev.ritsem.config.Settings;
-import dev.ritsem.liveness.ClusterTimings;
 import dev.ritsem.liveness.membership.MembershipTimings;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.quorum.QuorumSetup;
@@ -169,9 +168,7 @@ public final class NodeActorSystem {
 
   private static Config clusterConfig(
       Parts parts, ClusterSettings cluster, Optional<RemotingTls> tls) {
-    Config config =
-        ClusterAkkaConfig.of(
-            cluster, MembershipTimings.of(ClusterTimings.of(parts.settings()).profile()));
+    Config config = ClusterAkkaConfig.of(cluster, MembershipTimings.of(parts.settings()));
     return tls.isPresent() ? RemotingTls.TRANSPORT.withFallback(config) : config;
   }
 }

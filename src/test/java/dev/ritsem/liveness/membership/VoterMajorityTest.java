@@ -10,6 +10,9 @@ import akka.cluster.UniqueAddress;
 import akka.util.Version;
 import dev.ritsem.liveness.ClusterRoles;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.testing.ManualClock;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,10 +31,19 @@ class VoterMajorityTest {
 
   private static final UniqueAddress FIFTH = address(5);
 
+  private static final int TIMEOUT_MS = 60_000;
+
   /** Empty until they are known. */
   private Set<BrokerId> voters = Set.of();
 
-  private final VoterMajority majority = new VoterMajority("default", SELF, () -> voters);
+  private final ManualClock clock = new ManualClock(0);
+  private final Set<Address> ended = new HashSet<>();
+  private final VoterMajority majority =
+      new VoterMajority(
+          "default",
+          SELF,
+          () -> voters,
+          new DowningDelay(SELF, Duration.ofMillis(TIMEOUT_MS), ended::contains, clock::nanoTime));
 
   @BeforeEach
   void join() {
@@ -44,6 +56,7 @@ class VoterMajorityTest {
   void anUnreachableMemberIsDownedOnce() {
     majority.addUnreachable(member(THIRD, MemberStatus.up()));
     majority.setReachability(Reachability.empty().unreachable(SELF, THIRD));
+    clock.advanceMs(TIMEOUT_MS);
     assertThat(unreachable()).containsExactly(THIRD);
     assertThat(downed()).containsExactly(THIRD);
 
@@ -57,6 +70,7 @@ class VoterMajorityTest {
     majority.addUnreachable(member(THIRD, MemberStatus.up()));
     majority.setReachability(
         Reachability.empty().unreachable(SECOND, THIRD).unreachable(THIRD, SECOND));
+    clock.advanceMs(TIMEOUT_MS);
 
     assertThat(downed()).isEmpty();
     assertThat(unreachable()).isEmpty();
@@ -80,6 +94,7 @@ class VoterMajorityTest {
     majority.addUnreachable(member(SECOND, MemberStatus.up()));
     majority.setReachability(
         Reachability.empty().unreachable(THIRD, FOURTH).unreachable(FOURTH, SECOND));
+    clock.advanceMs(TIMEOUT_MS);
 
     assertThat(downed()).containsExactly(FOURTH);
     assertThat(unreachable()).containsExactly(FOURTH);
@@ -92,6 +107,7 @@ class VoterMajorityTest {
         Reachability.empty().unreachable(FOURTH, SECOND).unreachable(FOURTH, THIRD));
     majority.addUnreachable(member(SECOND, MemberStatus.up()));
     majority.addUnreachable(member(THIRD, MemberStatus.up()));
+    clock.advanceMs(TIMEOUT_MS);
     assertThat(downed()).isEmpty();
     assertThat(unreachable()).isEmpty();
 
@@ -211,6 +227,155 @@ class VoterMajorityTest {
     majority.setReachability(Reachability.empty().unreachable(FOURTH, SECOND));
 
     assertThat(downed()).isEmpty();
+  }
+
+  @Test
+  void aSilentMemberRemainsUntilTheTimeout() {
+    miss(THIRD);
+    clock.advanceMs(TIMEOUT_MS - 1);
+    assertThat(downedNow()).isEmpty();
+
+    clock.advanceMs(1);
+    assertThat(downedNow()).containsExactly(THIRD);
+  }
+
+  @Test
+  void theTimeoutStartsAgainAfterAMemberWasReachable() {
+    miss(THIRD);
+    clock.advanceMs(TIMEOUT_MS - 1);
+    majority.addReachable(member(THIRD, MemberStatus.up()));
+    majority.setReachability(Reachability.empty());
+
+    miss(THIRD);
+    clock.advanceMs(TIMEOUT_MS - 1);
+    assertThat(downedNow()).isEmpty();
+  }
+
+  @Test
+  void aMemberWhoseProcessHasEndedIsDownedAtOnce() {
+    ended.add(THIRD.address());
+    miss(THIRD);
+
+    assertThat(downedNow()).containsExactly(THIRD);
+  }
+
+  @Test
+  void aCrashRemovesASlowMemberOnlyWhenTheCrashedNodeReturns() {
+    majority.add(broker(FOURTH));
+    ended.add(FOURTH.address());
+    majority.addUnreachable(member(THIRD, MemberStatus.up()));
+    majority.addUnreachable(broker(FOURTH));
+    majority.setReachability(
+        Reachability.empty().unreachable(SELF, THIRD).unreachable(SELF, FOURTH));
+    assertThat(downedNow()).isEmpty();
+
+    // Akka downs a member when its next incarnation asks to join.
+    majority.addUnreachable(broker(FOURTH).copy(MemberStatus.down()));
+    assertThat(downedNow()).containsExactly(THIRD);
+  }
+
+  @Test
+  void aSilentMemberDoesNotBlockAJoin() {
+    miss(THIRD);
+    majority.add(member(FOURTH, MemberStatus.joining(), Set.of("dc-default")));
+
+    assertThat(downedNow()).containsExactly(THIRD);
+  }
+
+  @Test
+  void aSilentMemberDoesNotBlockALeave() {
+    majority.add(broker(FOURTH));
+    miss(THIRD);
+    majority.add(broker(FOURTH).copy(MemberStatus.leaving()));
+
+    assertThat(downedNow()).containsExactly(THIRD);
+  }
+
+  @Test
+  void theControllersNodeIsDownedAtOnce() {
+    majority.add(withAge(broker(FOURTH), -1));
+    miss(SECOND);
+    assertThat(downedNow()).isEmpty();
+
+    majority.addUnreachable(withAge(member(SECOND, MemberStatus.up()), 0));
+    assertThat(downedNow()).containsExactly(SECOND);
+  }
+
+  @Test
+  void theNodeOfTheShardCoordinatorIsDownedAtOnce() {
+    majority.addUnreachable(withAge(broker(FOURTH), 0));
+    majority.setReachability(Reachability.empty().unreachable(SELF, FOURTH));
+
+    assertThat(downedNow()).containsExactly(FOURTH);
+  }
+
+  @Test
+  void aMemberInTheMinorityDownsItselfAtOnce() {
+    majority.addUnreachable(withAge(member(SECOND, MemberStatus.up()), 0));
+    majority.addUnreachable(member(THIRD, MemberStatus.up()));
+    majority.setReachability(
+        Reachability.empty().unreachable(SELF, SECOND).unreachable(SELF, THIRD));
+
+    assertThat(downedNow()).containsExactly(SELF);
+  }
+
+  @Test
+  void aLeavingVoterStillCountsForTheMajority() {
+    VoterMajority ofSecond =
+        new VoterMajority(
+            "default",
+            SECOND,
+            () -> voters,
+            new DowningDelay(SECOND, Duration.ZERO, ended::contains, clock::nanoTime));
+    ofSecond.add(member(SECOND, MemberStatus.up()));
+    ofSecond.add(member(THIRD, MemberStatus.leaving()));
+    ofSecond.addUnreachable(member(SELF, MemberStatus.up()));
+    ofSecond.setReachability(Reachability.empty().unreachable(SECOND, SELF));
+
+    assertThat(CollectionConverters.asJava(ofSecond.nodesToDown(ofSecond.decide())))
+        .containsExactly(SELF);
+  }
+
+  @Test
+  void theLastReportOfASilentVoterIsIgnored() {
+    // The third voter was paused and has continued. The second one fell silent meanwhile.
+    majority.addUnreachable(member(SECOND, MemberStatus.up()));
+    majority.addUnreachable(member(THIRD, MemberStatus.up()));
+    majority.setReachability(
+        Reachability.empty()
+            .unreachable(SECOND, THIRD)
+            .unreachable(SELF, SECOND)
+            .unreachable(THIRD, SECOND));
+    majority.setSeenBy(
+        CollectionConverters.asScala(Set.of(SELF.address(), THIRD.address())).toSet());
+    clock.advanceMs(TIMEOUT_MS);
+
+    assertThat(downedNow()).containsExactly(SECOND);
+  }
+
+  @Test
+  void votersThatLoseEachOtherRemainWhileASilentMemberDoes() {
+    majority.add(broker(FOURTH));
+    majority.addUnreachable(broker(FOURTH));
+    majority.addUnreachable(member(SECOND, MemberStatus.up()));
+    majority.setReachability(
+        Reachability.empty()
+            .unreachable(THIRD, FOURTH)
+            .unreachable(SELF, SECOND)
+            .unreachable(SECOND, SELF));
+
+    assertThat(downedNow()).isEmpty();
+  }
+
+  /** The members that the resolver would down at its next tick. */
+  private Set<UniqueAddress> downedNow() {
+    return unreachable().isEmpty() ? Set.of() : downed();
+  }
+
+  /** The member with the lowest number is the oldest. */
+  private static Member withAge(Member member, int upNumber) {
+    return new Member(
+        member.uniqueAddress(), upNumber, member.status(), member.roles(), member.appVersion());
   }
 
   private void votersAre(UniqueAddress... addresses) {

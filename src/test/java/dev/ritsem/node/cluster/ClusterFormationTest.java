@@ -14,11 +14,13 @@ import com.typesafe.config.ConfigFactory;
 import dev.ritsem.liveness.membership.MembershipTimings;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.node.NodeSettings;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +101,7 @@ class ClusterFormationTest {
   private CompletionStage<Done> start(int id, NodeAddress address, @Nullable String clusterId) {
     ClusterSettings settings = new ClusterSettings(new BrokerId(id), address, address, voters);
     Config config =
-        ClusterAkkaConfig.of(settings, MembershipTimings.SAFE)
+        ClusterAkkaConfig.of(settings, MembershipTimings.of(NodeSettings.of(Map.of())))
             .withFallback(ConfigFactory.parseString("akka.loglevel = ERROR"))
             .withFallback(ConfigFactory.load());
     ActorSystem<Void> system =

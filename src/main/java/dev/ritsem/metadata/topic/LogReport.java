@@ -57,6 +57,11 @@ public record LogReport(
     return !damaged.isEmpty();
   }
 
+  /** Whether the log has committed records that the leader lacks, and nobody has given them up. */
+  boolean keepsLastCopy() {
+    return diverged != null && !lossAccepted;
+  }
+
   /** Whether something is wrong with the log. */
   public boolean isSuspect() {
     return isShort() || isDamaged() || diverged != null;

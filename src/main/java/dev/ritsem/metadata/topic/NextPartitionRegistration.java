@@ -247,24 +247,15 @@ final class NextPartitionRegistration {
     List<LogReport> current = currentReports();
     LogReport best = LogSelection.best(current, candidates).orElse(null);
     OffsetRange missing = best == null ? null : LogSelection.missingFrom(best, current);
-    boolean needsAll =
-        best == null ? reports.stream().anyMatch(LogReport::isShort) : missing != null;
-    List<BrokerId> awaited =
-        only(
-            replicas,
-            id ->
-                isr.contains(id)
-                    || isOnline(id)
-                    || (isRegistered(id)
-                        && (candidates.contains(id) || (needsAll && !adding.contains(id)))));
-    List<BrokerId> silent =
-        only(awaited, id -> current.stream().noneMatch(report -> report.broker().equals(id)));
+    List<BrokerId> silent = silentReplicas();
     if (best != null && silent.isEmpty()) {
       lost = missing == null ? lost : missing;
       choose(best.broker());
       long startOffset = LogSelection.startOffset(current);
       deletedBefore = startOffset > best.startOffset() ? startOffset : 0;
-    } else if (!needsAll && awaited.equals(isr) && isr.stream().anyMatch(this::mayLead)) {
+    } else if (!needsAllLogs()
+        && comparedReplicas().equals(isr)
+        && isr.stream().anyMatch(this::mayLead)) {
       // There is no other log to compare with.
       choose(isr.get(0));
     } else if (lossAccepted || (uncleanAllowed && silent.stream().noneMatch(this::isOnline))) {
@@ -274,6 +265,31 @@ final class NextPartitionRegistration {
           .or(() -> byRecords().stream().filter(this::mayLead).findFirst())
           .ifPresent(this::chooseUncleanly);
     }
+  }
+
+  private boolean needsAllLogs() {
+    List<LogReport> current = currentReports();
+    return LogSelection.best(current, candidates)
+        .map(best -> LogSelection.missingFrom(best, current) != null)
+        .orElseGet(() -> reports.stream().anyMatch(LogReport::isShort));
+  }
+
+  private List<BrokerId> comparedReplicas() {
+    boolean needsAll = needsAllLogs();
+    return only(
+        replicas,
+        id ->
+            isr.contains(id)
+                || isOnline(id)
+                || (isRegistered(id)
+                    && (candidates.contains(id) || (needsAll && !adding.contains(id)))));
+  }
+
+  /** The replicas whose reports the comparison still needs. */
+  List<BrokerId> silentReplicas() {
+    List<LogReport> current = currentReports();
+    return only(
+        comparedReplicas(), id -> current.stream().noneMatch(report -> report.broker().equals(id)));
   }
 
   /** In the order of the replicas, so that the preferred leader wins among equal logs. */
@@ -365,7 +381,10 @@ final class NextPartitionRegistration {
         adding.size() < removing.size()
             ? only(replicas, replica -> !removing.contains(replica))
             : adding;
-    if (isr.containsAll(awaited) && staying.stream().anyMatch(id -> mayLead(id) && isIntact(id))) {
+    if (isr.containsAll(awaited)
+        && staying.stream().anyMatch(id -> mayLead(id) && isIntact(id))
+        && reports.stream()
+            .noneMatch(report -> removing.contains(report.broker()) && report.keepsLastCopy())) {
       replicas = only(replicas, replica -> !removing.contains(replica));
       isr = staying;
       adding = List.of();

@@ -3,6 +3,7 @@ package dev.ritsem.metadata.topic;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.image.CborFields;
+import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.Stored;
 import dev.ritsem.model.BrokerId;
 import java.util.Collections;
@@ -225,6 +226,13 @@ public record PartitionRegistration(
         && report.leaderEpoch() == leaderEpoch
         && broker != null
         && broker.epoch() == report.brokerEpoch();
+  }
+
+  /** The replicas that must report before the partition gets a leader, if it compares logs. */
+  public List<BrokerId> awaitedReplicas(ClusterImage image) {
+    return recovery().comparing()
+        ? new NextPartitionRegistration(image, this, /* minInSyncReplicas= */ 1).silentReplicas()
+        : List.of();
   }
 
   /** Whether a reassignment is in progress. */

@@ -118,7 +118,29 @@ final class Reassignments {
           "Unable to revert partition assignment for %s:%d because it would require an unclean leader election."
               .formatted(wanted.partition().topic(), wanted.partition().partition()));
     }
+    if (!election.uncleanAllowed(image, topic) && dropsLastGoodCopy(before, replicas)) {
+      throw new WireException(
+          ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+          "Unable to revert partition assignment for %s:%d because an added replica may have the last good copy of some records."
+              .formatted(wanted.partition().topic(), wanted.partition().partition()));
+    }
     return election.next(image, topic, before).withReplicas(replicas, adding, removing);
+  }
+
+  /** A cancelled or replaced reassignment removes its added replicas without waiting for a copy. */
+  private static boolean dropsLastGoodCopy(PartitionRegistration before, List<BrokerId> kept) {
+    PartitionRecovery recovery = before.recovery();
+    List<BrokerId> dropped = without(before.replicas(), kept);
+    boolean intactRemains =
+        kept.stream().anyMatch(id -> before.isComplete(id) && !recovery.isDamaged(id));
+    return recovery.reports().stream()
+            .anyMatch(report -> dropped.contains(report.broker()) && report.keepsLastCopy())
+        || (!intactRemains
+            && dropped.stream()
+                .anyMatch(
+                    id ->
+                        before.isComplete(id)
+                            || (recovery.comparing() && recovery.candidates().contains(id))));
   }
 
   private static void checkFactor(

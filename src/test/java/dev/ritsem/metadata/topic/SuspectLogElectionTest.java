@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.metadata.broker.RecordLoss;
 import dev.ritsem.metadata.controller.ClusterFixture;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
+import dev.ritsem.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +116,7 @@ class SuspectLogElectionTest {
 
     cluster.reportEnds("a", -1, 500);
     assertThat(partition().leader()).isNull();
+    assertThat(partition().awaitedReplicas(cluster.image)).containsExactly(new BrokerId(2));
 
     crash(2);
     cluster.reportEnds("a", -1, -1, 600);
@@ -168,6 +172,58 @@ class SuspectLogElectionTest {
     report(0, 900, 0, List.of(DAMAGE, new OffsetRange(60, 80)));
 
     assertThat(partition().recovery().reports()).noneMatch(LogReport::lossAccepted);
+  }
+
+  @Test
+  void aReassignmentKeepsAReplicaWithRecordsThatTheLeaderLacks() {
+    cluster.fence(2);
+    cluster.unfence(cluster.broker(2));
+    cluster.report(
+        cluster.topic("a"),
+        0,
+        new LogReport(
+            new BrokerId(2),
+            cluster.broker(2).epoch(),
+            partition().leaderEpoch(),
+            0,
+            40,
+            List.of(),
+            0,
+            List.of(),
+            DAMAGE,
+            false));
+
+    reassign(List.of(0, 1));
+    assertThat(partition().replicas()).hasSize(3);
+
+    acceptLoss();
+    assertThat(partition().replicas()).hasSize(2);
+  }
+
+  @Test
+  void aReassignmentIsNotCancelledWhileDamagedReplicasNeedTheAddedOne() {
+    cluster.start(3, null);
+    cluster.start(4, null);
+    reassign(List.of(0, 3, 4));
+    cluster.joins("a", 3);
+    cluster.fence(1);
+    cluster.fence(2);
+    cluster.fence(3);
+    report(0, 900, 0, List.of(DAMAGE));
+
+    assertThat(reassign(null).error()).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+
+    report(0, 900, 0, List.of());
+    assertThat(reassign(null).error()).isEqualTo(ErrorCode.NONE);
+  }
+
+  private PartitionResult reassign(@Nullable List<Integer> brokers) {
+    NewReassignment wanted = new NewReassignment(new TopicPartition("a", 0), brokers);
+    return cluster
+        .commit(
+            cluster.core.decide(
+                cluster.image, new TopicRequest.AlterReassignments(List.of(wanted), true)))
+        .get(0);
   }
 
   private void crashAll() {

@@ -202,7 +202,7 @@ public final class ConsolePaths {
               change.subject().contains(" ")
                   || maySee(access, AclOperation.DESCRIBE_CONFIGS, change.subject()));
       // The subject has some partitions by name, or only their number.
-      case "leader" ->
+      case "leader", "damage" ->
           only(
               change,
               change.subject().endsWith(" partitions")

@@ -9,6 +9,7 @@ import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.config.BrokerConfigsImage;
 import dev.ritsem.metadata.config.DynamicBrokerSettings;
+import dev.ritsem.metadata.history.RecoveryChanges.Change;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.quorum.Voter;
@@ -39,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 // Images share the objects that have not changed, of which there can be very many.
 @SuppressWarnings("ReferenceEquality")
 public final class ImageChanges {
-  /** Single leaders that one change names; more are counted. */
-  private static final int LEADERS_NAMED = 3;
+  /** Single partitions that one change names; more are counted. */
+  private static final int PARTITIONS_NAMED = 3;
 
   private final long version;
   private final long nowMs;
@@ -51,6 +52,9 @@ public final class ImageChanges {
   private final List<MetadataEvent> events;
 
   private final List<RecordedChange> changes = new ArrayList<>();
+
+  /** Changes of suspect logs by their text, then by partition. */
+  private final Map<String, Map<String, Change>> damage = new TreeMap<>();
 
   private ImageChanges(
       long version,
@@ -79,6 +83,7 @@ public final class ImageChanges {
     if (topicsBefore != topics) {
       found.topics(topicsBefore, topics);
     }
+    found.addDamage();
     return found.changes;
   }
 
@@ -104,12 +109,46 @@ public final class ImageChanges {
         topics.add(grown.topicId());
       } else if (event instanceof TopicEvent.TopicConfigsChanged changed) {
         topics.add(changed.topicId());
+      } else if (event instanceof TopicEvent.PartitionsChanged changed) {
+        changed.changes().forEach(change -> found.recovery(TopicsImage.of(before), change));
       }
     }
     for (TopicId id : topics) {
       found.topic(TopicsImage.of(before).find(id), TopicsImage.of(image).find(id), new TreeMap<>());
     }
+    found.addDamage();
     return found.changes;
+  }
+
+  private void recovery(TopicsImage before, TopicEvent.PartitionChange change) {
+    TopicImage topic = before.find(change.topicId());
+    PartitionRegistration was = topic == null ? null : topic.partition(change.partition());
+    if (topic != null && was != null) {
+      noteDamage(
+          topic,
+          change.partition(),
+          RecoveryChanges.requested(was.recovery(), change.registration().recovery()));
+    }
+  }
+
+  private void noteDamage(TopicImage topic, int partition, List<Change> found) {
+    for (Change change : found) {
+      damage
+          .computeIfAbsent(change.text(), text -> new TreeMap<>())
+          .put(topic.name() + "-" + partition, change);
+    }
+  }
+
+  private void addDamage() {
+    damage.forEach(
+        (text, partitions) -> {
+          if (partitions.size() > PARTITIONS_NAMED) {
+            add(RecordedChange.DAMAGE, partitions.size() + " partitions", text);
+          } else {
+            partitions.forEach(
+                (name, change) -> add(RecordedChange.DAMAGE, name, change.withOffsets()));
+          }
+        });
   }
 
   private void compare(ClusterImage before, ClusterImage image) {
@@ -176,7 +215,7 @@ public final class ImageChanges {
         (way, partitions) ->
             add(
                 "leader",
-                partitions.size() <= LEADERS_NAMED
+                partitions.size() <= PARTITIONS_NAMED
                     ? String.join(", ", partitions)
                     : partitions.size() + " partitions",
                 way));
@@ -214,6 +253,7 @@ public final class ImageChanges {
     for (int i = 0; i < old.partitions().size(); i++) {
       PartitionRegistration was = old.partitions().get(i);
       PartitionRegistration is = topic.partitions().get(i);
+      noteDamage(topic, i, RecoveryChanges.lost(was.recovery(), is.recovery()));
       if (was != is && !Objects.equals(was.leader(), is.leader())) {
         moved
             .computeIfAbsent(way(was.leader(), is.leader()), key -> new ArrayList<>())

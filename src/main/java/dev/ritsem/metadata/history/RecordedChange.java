@@ -7,12 +7,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version of the first image in which it was seen
  * @param time in ms
- * @param kind {@code node}, {@code topic}, {@code config}, {@code leader} or {@code access}
+ * @param kind {@code node}, {@code topic}, {@code config}, {@code leader}, {@code damage} or {@code
+ *     access}
  * @param subject the topic or node
  * @param client that has requested it; null if none has, or if it is not known
  */
 public record RecordedChange(
     long version, long time, String kind, String subject, String text, @Nullable String client) {
+  /** The kind of changes about suspect logs, of which nodes and clients record different ones. */
+  static final String DAMAGE = "damage";
+
   private static final int TEXT_MAX = 500;
 
   public RecordedChange {
@@ -41,6 +45,6 @@ public record RecordedChange(
   boolean covers(RecordedChange seen) {
     return kind.equals(seen.kind)
         && subject.equals(seen.subject)
-        && (client != null || text.equals(seen.text));
+        && ((client != null && !kind.equals(DAMAGE)) || text.equals(seen.text));
   }
 }

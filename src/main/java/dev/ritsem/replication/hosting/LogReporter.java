@@ -113,7 +113,11 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
     if (busy) {
       getContext()
           .pipeToSelf(
-              parts.controller().ask(new ReportLogs(parts.self(), epoch, logs)),
+              // The history of changes then has each report, however soon it is withdrawn.
+              parts
+                  .controller()
+                  .onBehalfOf("node " + parts.self())
+                  .ask(new ReportLogs(parts.self(), epoch, logs)),
               (registration, fault) -> new Answered(fault));
     } else if (!unsettled.isEmpty() || !reported.isEmpty()) {
       timers.startSingleTimer(

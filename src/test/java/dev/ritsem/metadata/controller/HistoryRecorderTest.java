@@ -14,10 +14,15 @@ import dev.ritsem.metadata.history.HistoryImage;
 import dev.ritsem.metadata.history.HistoryRecorder;
 import dev.ritsem.metadata.history.HistoryRequest.RecordChanges;
 import dev.ritsem.metadata.history.RecordedChange;
+import dev.ritsem.metadata.topic.LogReport;
 import dev.ritsem.metadata.topic.NewTopic;
+import dev.ritsem.metadata.topic.PartitionRef;
+import dev.ritsem.metadata.topic.ReportedLog;
 import dev.ritsem.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.metadata.topic.TopicRequest.ReportLogs;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.testing.ManualClock;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -122,6 +127,30 @@ class HistoryRecorderTest {
             ConfigAlteration.incremental(
                 "orders", List.of(ConfigOperation.set("retention.ms", ms)))),
         false);
+  }
+
+  @Test
+  void damageIsRecordedEvenIfItIsRepairedBetweenTwoComparisons() {
+    cluster.assigned("orders", 0, 1);
+    record(first.update(cluster.image));
+
+    report(List.of(new OffsetRange(20, 40)));
+    report(List.of());
+    record(first.update(cluster.image));
+
+    assertThat(recorded())
+        .containsExactly(
+            "orders created with 1 partition",
+            "orders-0 damaged records found on node 1: offsets 20-39",
+            "orders-0 damaged records repaired or deleted on node 1: offsets 20-39");
+  }
+
+  private void report(List<OffsetRange> damaged) {
+    BrokerId node = new BrokerId(1);
+    long epoch = cluster.broker(1).epoch();
+    LogReport log = new LogReport(node, epoch, 0, 0, 90, List.of(), 0, damaged, null, false);
+    PartitionRef partition = new PartitionRef(cluster.topic("orders").id(), 0);
+    by("node 1", new ReportLogs(node, epoch, List.of(new ReportedLog(partition, log))));
   }
 
   private void by(String client, ControllerRequest<?> request) {

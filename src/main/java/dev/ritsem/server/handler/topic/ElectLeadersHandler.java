@@ -58,7 +58,10 @@ public final class ElectLeadersHandler implements RequestHandler<ElectLeadersReq
     ResponseSender.sendWhenDone(
         ControllerTimeout.within(
             request.timeoutMs(),
-            timeout -> controller.ask(new ElectLeaders(type, partitions), timeout)),
+            timeout ->
+                controller
+                    .onBehalfOf(context.access().client())
+                    .ask(new ElectLeaders(type, partitions), timeout)),
         results ->
             answer(
                 ErrorCode.NONE,

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,7 +156,16 @@ public final class LogIntegrity {
    * @param suspectOnly whether to read only those that {@link #needsVerification} is about
    */
   public LogVerification verification(boolean suspectOnly) {
-    return new LogVerification(log, suspectOnly);
+    return new LogVerification(log, suspectOnly, 0, bytes -> {});
+  }
+
+  /**
+   * Begins to verify all segments from the one that contains an offset.
+   *
+   * @param onRead receives the bytes of each step, on any thread
+   */
+  public LogVerification verification(long fromOffset, LongConsumer onRead) {
+    return new LogVerification(log, /* suspectOnly= */ false, fromOffset, onRead);
   }
 
   /** An empty patch for each damaged range. */

@@ -2,7 +2,7 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.disk.LogIoException;
 import java.io.IOException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the segments of a log step by step, and notes their damage in the log. */
@@ -15,17 +15,20 @@ public final class LogVerification implements LogWork {
 
   private int index = -1;
   private @Nullable SegmentVerifier verifier;
-  private final AtomicLong verifiedBytes = new AtomicLong();
+  private final LongConsumer onRead;
+  private volatile long nextOffset;
 
-  LogVerification(Log log, boolean suspectOnly) {
+  LogVerification(Log log, boolean suspectOnly, long fromOffset, LongConsumer onRead) {
+    this.nextOffset = fromOffset;
+    this.onRead = onRead;
     this.log = log;
     this.view = log.published();
     this.suspectOnly = suspectOnly;
   }
 
-  /** The bytes that were read so far. Any thread. */
-  public long verifiedBytes() {
-    return verifiedBytes.get();
+  /** Where another verification continues if this one was overtaken. Any thread. */
+  public long nextOffset() {
+    return nextOffset;
   }
 
   @Override
@@ -42,10 +45,11 @@ public final class LogVerification implements LogWork {
     view.source().recentFiles().touch();
     try {
       int bytes = segment.health().isRemoved() ? 0 : current.verify(STEP_BYTES);
-      verifiedBytes.addAndGet(bytes);
+      onRead.accept(bytes);
       verifier = current.isDone() || segment.health().isRemoved() ? null : current;
       if (current.isDone()) {
         view.verified(index, current);
+        nextOffset = view.endOffsetOf(index);
       }
       return new More(bytes);
     } catch (IOException e) {
@@ -55,7 +59,8 @@ public final class LogVerification implements LogWork {
 
   private @Nullable SegmentVerifier nextVerifier() {
     while (++index < view.segmentCount()) {
-      if (!suspectOnly || view.segments().get(index).health().isSuspect()) {
+      if (index >= view.floor(nextOffset)
+          && (!suspectOnly || view.segments().get(index).health().isSuspect())) {
         return view.verifier(index);
       }
     }

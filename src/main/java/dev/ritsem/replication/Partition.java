@@ -40,6 +40,11 @@ public interface Partition {
     return false;
   }
 
+  /** Whether its log is short or damaged, or has committed records that the leader lacks. */
+  default boolean isSuspect() {
+    return false;
+  }
+
   /** Whether its log is not open, because nothing has used its records for long. */
   default boolean isIdle() {
     return false;

@@ -181,6 +181,12 @@ public final class PartitionHandle implements Partition {
   }
 
   @Override
+  public boolean isSuspect() {
+    Log open = log;
+    return open != null && open.integrity().isSuspect();
+  }
+
+  @Override
   public boolean isIdle() {
     IdleReplica resting = idle();
     return resting != null && !resting.isNeeded();

@@ -89,6 +89,19 @@ public final class ReplicaMetrics implements MetricsSource {
       return registration != null && leads && spareReplicas(registration) < 0;
     }
 
+    boolean hasLostRecords() {
+      LogView log = view.log();
+      return registration != null
+          && leads
+          && (registration.recovery().lost() != null || (log != null && lacksRemoteRecords(log)));
+    }
+
+    private static boolean lacksRemoteRecords(LogView log) {
+      return log.localLogStartOffset() > log.logStartOffset()
+          && log.remote().state().damaged().stream()
+              .anyMatch(range -> range.from() < log.localLogStartOffset());
+    }
+
     boolean isAtMinIsr() {
       return registration != null && leads && spareReplicas(registration) == 0;
     }
@@ -139,7 +152,13 @@ public final class ReplicaMetrics implements MetricsSource {
     this.offlineDirectories = offlineDirectories;
     this.cordonedDirectories = cordonedDirectories;
     this.lateTransactionNanos = TimeUnit.MILLISECONDS.toNanos(lateTransactionMs);
-    this.tables = List.of(ofAllTopics(), ofTopics(), ofBroker(), ofPartitions());
+    this.tables =
+        List.of(
+            ofAllTopics(),
+            ofTopics(),
+            ofBroker(),
+            ofPartitions(),
+            replicas.repairMetrics().table());
     this.subscription = images.subscribe(image -> differences.follow(image, this::count));
   }
 
@@ -164,6 +183,7 @@ public final class ReplicaMetrics implements MetricsSource {
     long now = clock.nanoTime();
     replicas.metrics().sample(now);
     topicsWithTraffic().values().forEach(topic -> topic.sample(now));
+    replicas.repairMetrics().sample(now);
     shrinkRate.sample(now);
     expandRate.sample(now);
   }
@@ -277,6 +297,12 @@ public final class ReplicaMetrics implements MetricsSource {
         .gauge(
             bean("kafka.log", "LogCleanerManager", "uncleanable-partitions-count"),
             rows -> rows.count(row -> row.partition().isUncleanable()))
+        .gauge(
+            RepairMetrics.bean("SuspectReplicas"),
+            rows -> rows.count(row -> row.partition().isSuspect()))
+        .gauge(
+            RepairMetrics.bean("PartitionsWithLostRecords"),
+            rows -> rows.count(Row::hasLostRecords))
         .gauge(
             bean("kafka.log", "LogManager", "OfflineLogDirectoryCount"),
             snapshot -> offlineDirectories.getAsInt())

@@ -33,6 +33,18 @@ public interface Replicas {
   /** Counts the traffic of all topics. */
   BrokerTopicMetrics metrics();
 
+  /** Counts verified bytes, damage and repairs. */
+  RepairMetrics repairMetrics();
+
+  /**
+   * Reports on the requested verification of a topic's replicas. A broker verifies one log at a
+   * time. While it does, a request adds only replicas that earlier requests did not include.
+   *
+   * @param topic null for all
+   * @param start whether to request the verification first
+   */
+  CompletionStage<VerificationStatus> verify(@Nullable String topic, boolean start);
+
   /** Whether a log directory of this broker has failed: nothing in it is served or written. */
   boolean isOffline(Path logDirectory);
 

@@ -149,6 +149,7 @@ class ReplicaMetricsTest {
             switch (method) {
               case "all" -> partitions;
               case "metrics" -> allTopics;
+              case "repairMetrics" -> new RepairMetrics();
               default -> throw new UnsupportedOperationException(method);
             });
   }
@@ -162,7 +163,7 @@ class ReplicaMetricsTest {
             switch (method) {
               case "id" -> id;
               case "metrics" -> counts;
-              case "isIdle" -> false;
+              case "isIdle", "isSuspect" -> false;
               case "view" -> {
                 views.incrementAndGet();
                 yield PartitionView.offline(

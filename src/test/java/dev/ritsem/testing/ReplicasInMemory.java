@@ -6,7 +6,9 @@ import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.BrokerTopicMetrics;
 import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.RepairMetrics;
 import dev.ritsem.replication.Replicas;
+import dev.ritsem.replication.VerificationStatus;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -45,6 +47,16 @@ public class ReplicasInMemory implements Replicas {
   @Override
   public BrokerTopicMetrics metrics() {
     return BrokerTopicMetrics.ofAllTopics();
+  }
+
+  @Override
+  public RepairMetrics repairMetrics() {
+    return new RepairMetrics();
+  }
+
+  @Override
+  public CompletionStage<VerificationStatus> verify(@Nullable String topic, boolean start) {
+    throw new UnsupportedOperationException("there are no logs");
   }
 
   @Override

@@ -22,10 +22,12 @@ import dev.ritsem.replication.IsrWatch;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionReplica;
+import dev.ritsem.replication.RepairMetrics;
 import dev.ritsem.replication.ReplicaListener;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.replication.UndeliveredRequests;
+import dev.ritsem.replication.VerificationStatus;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.replication.dispatch.BoundedExecutor;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
@@ -47,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocalReplicas implements Replicas {
   private final ReplicaRegistry registry;
   private final ActorRef<ReplicaSupervisor.Command> supervisor;
+  private final ActorRef<RequestedVerifications.Command> verifications;
   private final CompletableFuture<Done> ready;
   private final List<ReplicaDirectory> directories;
   private final List<Path> offlineDirectories;
@@ -57,12 +60,14 @@ public final class LocalReplicas implements Replicas {
       ReplicaRegistry registry,
       ActorRef<ReplicaSupervisor.Command> supervisor,
       ActorRef<IsrProposals.Command> proposals,
+      ActorRef<RequestedVerifications.Command> verifications,
       CompletableFuture<Done> ready,
       List<ReplicaDirectory> directories,
       List<Path> offlineDirectories,
       ImagePublisher images) {
     this.registry = registry;
     this.supervisor = supervisor;
+    this.verifications = verifications;
     this.ready = ready;
     this.directories = directories;
     this.offlineDirectories = offlineDirectories;
@@ -153,6 +158,11 @@ public final class LocalReplicas implements Replicas {
         registry,
         supervisor,
         proposals,
+        system.systemActorOf(
+            RequestedVerifications.create(
+                registry, parts.images()::current, parts.clock(), blockingIo),
+            "verifications",
+            Props.empty()),
         ready,
         placement.directories(),
         parts.offlineDirectories(),
@@ -224,6 +234,18 @@ public final class LocalReplicas implements Replicas {
   }
 
   @Override
+  public RepairMetrics repairMetrics() {
+    return registry.repairMetrics();
+  }
+
+  @Override
+  public CompletionStage<VerificationStatus> verify(@Nullable String topic, boolean start) {
+    CompletableFuture<VerificationStatus> reply = new CompletableFuture<>();
+    verifications.tell(new RequestedVerifications.Request(topic, start, reply));
+    return reply;
+  }
+
+  @Override
   public boolean isOffline(Path logDirectory) {
     return offlineDirectories.contains(logDirectory)
         || directories.stream().anyMatch(one -> one.path().equals(logDirectory) && one.hasFailed());
@@ -260,6 +282,7 @@ public final class LocalReplicas implements Replicas {
   @Override
   public CompletionStage<Done> close() {
     subscription.cancel();
+    verifications.tell(new RequestedVerifications.Close());
     supervisor.tell(new ReplicaSupervisor.Shutdown(closed));
     return closed.copy();
   }

@@ -141,6 +141,9 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
           id.topicPartition(),
           Duration.ofNanos(now - before.sinceNanos()).toMillis());
     } else if (!damage.isEmpty() && (before == null || !before.logged().equals(damage))) {
+      long found =
+          damage.stream().filter(range -> before == null || isNew(range, before.logged())).count();
+      parts.registry().repairMetrics().foundDamage(found);
       damaged.put(
           id, new Damaged(damage, before == null ? now : before.sinceNanos(), RETRY_DELAY_MIN));
       logger.error(
@@ -149,6 +152,11 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
           damage);
     }
     return !damage.isEmpty();
+  }
+
+  /** A known range shrinks when the log start offset moves into it. */
+  private static boolean isNew(OffsetRange range, List<OffsetRange> known) {
+    return known.stream().noneMatch(one -> one.from() <= range.from() && range.to() <= one.to());
   }
 
   private Behavior<Command> onEnded(Ended ended) {

@@ -131,15 +131,17 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
     return this;
   }
 
-  private static CompletionStage<Optional<LogVerification>> verificationOf(
-      PartitionHandle replica) {
+  private CompletionStage<Optional<LogVerification>> verificationOf(PartitionHandle replica) {
     IdleReplica idle = replica.idle();
     CompletionStage<Void> opened =
         idle == null ? CompletableFuture.completedStage(null) : idle.whenOpen();
     return opened.thenApply(
         open ->
             Optional.ofNullable(replica.log())
-                .map(log -> log.integrity().verification(/* suspectOnly= */ false)));
+                .map(
+                    log ->
+                        log.integrity()
+                            .verification(0, parts.registry().repairMetrics()::verified)));
   }
 
   private Behavior<Command> onScrubbed(Scrubbed scrubbed) {

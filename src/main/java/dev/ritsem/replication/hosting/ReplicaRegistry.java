@@ -5,6 +5,7 @@ import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.BrokerTopicMetrics;
 import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.RepairMetrics;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +28,7 @@ final class ReplicaRegistry {
   private volatile @Nullable List<PartitionHandle> all;
 
   private final BrokerTopicMetrics allTopics = BrokerTopicMetrics.ofAllTopics();
+  private final RepairMetrics repairMetrics = new RepairMetrics();
 
   /** The counters of a partition's topic, from its first partition here to its last. */
   BrokerTopicMetrics metricsOf(TopicIdPartition id) {
@@ -36,6 +38,10 @@ final class ReplicaRegistry {
       }
     }
     return allTopics.ofTopic(id.topic());
+  }
+
+  RepairMetrics repairMetrics() {
+    return repairMetrics;
   }
 
   BrokerTopicMetrics metricsOfAllTopics() {

@@ -18,6 +18,7 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.replication.RepairMetrics;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
 
   private record ReadTimedOut(CompletableFuture<ByteBuffer> read) implements Command {}
 
-  private record Ended(@Nullable Throwable fault) implements Command {}
+  private record Ended(boolean applied, @Nullable Throwable fault) implements Command {}
 
   private final SelfHealing.Parts parts;
   private final TimerScheduler<Command> timers;
@@ -67,6 +68,9 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
   private final CompletableFuture<Void> ended;
   private final List<SegmentPatch> patches;
   private final List<RepairSource> sources = new ArrayList<>();
+
+  /** The ranges for which this attempt has found an intact copy. */
+  private final List<OffsetRange> restored = new ArrayList<>();
 
   /** Later records were committed without this replica, or come from the leader just now. */
   private final long readUpTo;
@@ -152,7 +156,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
         .pipeToSelf(
             read(sources.get(source), current.nextOffset())
                 .thenApplyAsync(batches -> add(current, batches), parts.blockingIo()),
-            (progress, fault) -> fault == null ? new Copied(progress) : new Ended(fault));
+            (progress, fault) -> fault == null ? new Copied(progress) : new Ended(false, fault));
     return this;
   }
 
@@ -198,6 +202,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
             one.offsets(),
             one.sizeInBytes());
         usable.add(one);
+        restored.add(one.offsets());
       } else if (intactLeader() == null && isLossAccepted(one.offsets())) {
         logger.warn(
             "{}: giving up the damaged offsets {}, as an operator has decided",
@@ -257,12 +262,14 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
           "{}: the other replicas are compacted differently; copying the whole log from broker {}",
           replica.id().topicPartition(),
           leader);
+      patches.forEach(one -> restored.add(one.offsets()));
       return finish(new LogRepair.Recopy(log), patches);
     }
     getContext()
         .pipeToSelf(
             read(new RepairSource.Replica(leader, parts.links(), replica.id()), offset),
-            (batches, fault) -> fault == null ? new LeaderRead(offset, batches) : new Ended(fault));
+            (batches, fault) ->
+                fault == null ? new LeaderRead(offset, batches) : new Ended(false, fault));
     return this;
   }
 
@@ -289,13 +296,22 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
                         repair == null
                             ? CompletableFuture.completedStage(false)
                             : replica.repair(repair)),
-            (started, fault) -> new Ended(fault));
+            (started, fault) -> new Ended(fault == null && started, fault));
     return this;
   }
 
   private Behavior<Command> onEnded(Ended end) {
     if (end.fault() != null) {
       ended.completeExceptionally(end.fault());
+    } else if (end.applied()) {
+      for (OffsetRange offsets : restored) {
+        parts
+            .registry()
+            .repairMetrics()
+            .repaired(
+                new RepairMetrics.Repair(
+                    replica.id().topicPartition(), offsets, parts.clock().nowMs()));
+      }
     }
     return Behaviors.stopped();
   }

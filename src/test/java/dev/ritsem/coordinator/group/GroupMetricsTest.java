@@ -23,8 +23,10 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.replication.BrokerTopicMetrics;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
+import dev.ritsem.replication.RepairMetrics;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.Role;
+import dev.ritsem.replication.VerificationStatus;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -250,6 +252,16 @@ class GroupMetricsTest {
     @Override
     public BrokerTopicMetrics metrics() {
       return BrokerTopicMetrics.ofAllTopics();
+    }
+
+    @Override
+    public RepairMetrics repairMetrics() {
+      return new RepairMetrics();
+    }
+
+    @Override
+    public CompletionStage<VerificationStatus> verify(@Nullable String topic, boolean start) {
+      throw new UnsupportedOperationException("there are no logs");
     }
 
     @Override

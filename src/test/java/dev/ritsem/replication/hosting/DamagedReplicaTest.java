@@ -2,9 +2,12 @@ package dev.ritsem.replication.hosting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.typed.ActorRef;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.ElectionType;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicRequest;
@@ -14,6 +17,7 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.replication.DeleteRecordsResult;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.ReplicationSettings;
+import dev.ritsem.replication.VerificationStatus;
 import dev.ritsem.replication.role.AppendOutcomes;
 import dev.ritsem.replication.role.Batches;
 import dev.ritsem.testing.Patience;
@@ -27,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -94,6 +99,46 @@ class DamagedReplicaTest {
             return Arrays.equals(Files.readAllBytes(segment(cluster, TWO)), intact);
           });
     }
+  }
+
+  @Test
+  void requestsJoinTheRunningVerification() throws Exception {
+    ActorTestKit kit = ActorTestKit.create();
+    try (ReplicationTestCluster cluster = start(Settings.defaults())) {
+      byte[] intact = Files.readAllBytes(segment(cluster, TWO));
+      flip(segment(cluster, TWO), 7);
+      ReplicaRegistry registry = new ReplicaRegistry();
+      registry.add((PartitionHandle) cluster.partition(TWO));
+      CompletableFuture<Void> diskResponds = new CompletableFuture<>();
+      Executor disk =
+          task -> {
+            var unused = diskResponds.thenRunAsync(task);
+          };
+      var verifications =
+          kit.spawn(
+              RequestedVerifications.create(
+                  registry, () -> ClusterImage.EMPTY, cluster.clock, disk));
+
+      for (int i = 0; i < 3; i++) {
+        assertThat(verify(verifications, /* start= */ true).pending()).isOne();
+      }
+      diskResponds.complete(null);
+
+      Patience.await("the log is verified", () -> verify(verifications, false).pending() == 0);
+      assertThat(verify(verifications, false).verifiedBytes()).isEqualTo(intact.length);
+      assertThat(verify(verifications, false).findings().get(0).found())
+          .containsExactly(new OffsetRange(7, 8));
+      awaitRepair(cluster, intact);
+    } finally {
+      kit.shutdownTestKit();
+    }
+  }
+
+  private static VerificationStatus verify(
+      ActorRef<RequestedVerifications.Command> verifications, boolean start) throws Exception {
+    CompletableFuture<VerificationStatus> reply = new CompletableFuture<>();
+    verifications.tell(new RequestedVerifications.Request(null, start, reply));
+    return reply.get(1, TimeUnit.MINUTES);
   }
 
   @Test

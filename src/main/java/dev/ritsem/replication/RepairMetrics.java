@@ -1,0 +1,71 @@
+package dev.ritsem.replication;
+
+import dev.ritsem.metrics.MetricName;
+import dev.ritsem.metrics.MetricTable;
+import dev.ritsem.metrics.RateMeter;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.model.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The counters of this broker's verifications and repairs, and its latest repairs. Thread-safe. */
+public final class RepairMetrics {
+  /** For how long a repair counts as recent. */
+  public static final Duration RECENT = Duration.ofHours(24);
+
+  private static final int REPAIRS_KEPT = 100;
+
+  private final LongAdder verifiedBytes = new LongAdder();
+  private final LongAdder damagedRanges = new LongAdder();
+  private final LongAdder repairedRanges = new LongAdder();
+  private final RateMeter verifiedRate = new RateMeter(verifiedBytes::sum);
+  private final RateMeter damagedRate = new RateMeter(damagedRanges::sum);
+  private final RateMeter repairedRate = new RateMeter(repairedRanges::sum);
+
+  /** The oldest first. Guarded by this. */
+  private final Deque<Repair> latest = new ArrayDeque<>();
+
+  /** Damaged offsets that were replaced with an intact copy. */
+  public record Repair(TopicPartition partition, OffsetRange offsets, long timeMs) {}
+
+  public void verified(long bytes) {
+    verifiedBytes.add(bytes);
+  }
+
+  public void foundDamage(long ranges) {
+    damagedRanges.add(ranges);
+  }
+
+  public synchronized void repaired(Repair repair) {
+    repairedRanges.increment();
+    latest.add(repair);
+    if (latest.size() > REPAIRS_KEPT) {
+      latest.remove();
+    }
+  }
+
+  /** The latest repairs within {@link #RECENT}, the oldest first. */
+  public synchronized List<Repair> recent(long nowMs) {
+    return latest.stream().filter(one -> nowMs - one.timeMs() < RECENT.toMillis()).toList();
+  }
+
+  void sample(long nanoTime) {
+    verifiedRate.sample(nanoTime);
+    damagedRate.sample(nanoTime);
+    repairedRate.sample(nanoTime);
+  }
+
+  MetricTable<RepairMetrics> table() {
+    return MetricTable.ofOne(this)
+        .meter(bean("VerifiedBytesPerSec"), one -> one.verifiedRate)
+        .meter(bean("DamagedRangesPerSec"), one -> one.damagedRate)
+        .meter(bean("RepairedRangesPerSec"), one -> one.repairedRate);
+  }
+
+  static MetricName bean(String name) {
+    return MetricName.of("ritsem.log", "Integrity", "Value").tagged("name", name);
+  }
+}

@@ -65,6 +65,28 @@ groups:
           summary: "{{ $value }} log directories of {{ $labels.instance }} have failed"
           action: Replace the disk and start the node again
 
+      - alert: RitsemDamageFound
+        expr: increase(ritsem_log_integrity_damagedranges_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has found damaged records on its disks, and repairs them from other replicas if it can"
+          action: Check its disks, and run 'ritsem verify' to look for more damage
+
+      - alert: RitsemDamageNotRepaired
+        expr: ritsem_log_integrity_suspectreplicas > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} replicas on {{ $labels.instance }} are still damaged, short or diverged: consumers may not get some records"
+          action: "'ritsem health' names the offsets. Start the nodes that are down, because they may have an intact copy"
+
+      - alert: RitsemRecordsLost
+        expr: sum(ritsem_log_integrity_partitionswithlostrecords) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} partitions have lost acknowledged records, at the end of the log or in the remote storage"
+          action: "'ritsem health' names the offsets and the next step"
+
       - alert: RitsemTierFails
         expr: increase(kafka_server_brokertopicmetrics_remotecopyerrors_total{topic=""}[15m]) > 0
         for: 15m

@@ -22,7 +22,7 @@ final class CompletionCommand extends RitsemCommand {
       function _ritsem_with_names() {
         local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]} kind= name
         case $before in
-          --topic | tail | move | elect) kind="--kind topic" ;;
+          --topic | tail | move | elect | verify) kind="--kind topic" ;;
           --group) kind="--kind group" ;;
           why) kind=" " ;;
         esac

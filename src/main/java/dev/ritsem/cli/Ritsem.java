@@ -20,6 +20,7 @@ import dev.ritsem.cli.insight.ResendCommand;
 import dev.ritsem.cli.insight.SchemasCommand;
 import dev.ritsem.cli.insight.TailCommand;
 import dev.ritsem.cli.insight.TopCommand;
+import dev.ritsem.cli.insight.VerifyCommand;
 import dev.ritsem.cli.insight.VotersCommand;
 import dev.ritsem.cli.insight.WhyCommand;
 import dev.ritsem.cli.plan.ApplyCommand;
@@ -106,6 +107,7 @@ final class Ritsem extends RitsemCommand {
     COMMANDS.put("balance", console -> new BalanceCommand());
     COMMANDS.put("elect", console -> new ElectCommand());
     COMMANDS.put("disks", console -> new DisksCommand());
+    COMMANDS.put("verify", console -> new VerifyCommand());
     COMMANDS.put("voters", console -> new VotersCommand());
     COMMANDS.put("doctor", console -> new DoctorCommand());
     COMMANDS.put("debug", console -> new DebugCommand());
@@ -152,6 +154,7 @@ final class Ritsem extends RitsemCommand {
           "move",
           "elect",
           "disks",
+          "verify",
           "voters",
           "leave",
           "doctor",

@@ -164,6 +164,11 @@ public final class ClusterReader {
     return directories.read(state, topics);
   }
 
+  /** The partitions with suspect logs, as far as the running brokers report them. */
+  public CompletionStage<Map<TopicPartition, SuspectLogs>> suspectLogs(ClusterState state) {
+    return directories.read(state, List.of()).thenApply(found -> SuspectLogs.of(state, found));
+  }
+
   /** The log directories of one broker; fails if it does not say them. */
   CompletionStage<List<LogDirectory>> logDirectories(int broker) {
     return directories.read(broker);

@@ -58,6 +58,18 @@ public final class Departure {
 
   /** What comes next. */
   public CompletionStage<DepartureStep> next(ClusterState state) {
+    return cluster
+        .suspectLogs(state)
+        .thenCompose(
+            suspects ->
+                suspects.values().stream()
+                    .flatMap(logs -> logs.lastCopyOn(node).stream())
+                    .findFirst()
+                    .<CompletionStage<DepartureStep>>map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> nextStep(state)));
+  }
+
+  private CompletionStage<DepartureStep> nextStep(ClusterState state) {
     CompletionStage<Set<Integer>> cordoned = cluster.cordoned(state);
     CompletionStage<Set<TopicPartition>> moving = mover.movingSince(state);
     CompletionStage<List<Member>> members = quorum.members();

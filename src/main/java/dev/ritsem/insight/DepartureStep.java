@@ -36,6 +36,9 @@ public sealed interface DepartureStep {
   /** The node has replicas of topics that the user may not see, and so has not moved. */
   record HiddenReplicas() implements DepartureStep {}
 
+  /** The node may have the last good copy of some records, so it must stay. */
+  record LastCopy(TopicPartition partition, String reason) implements DepartureStep {}
+
   /** Have another node keep the metadata. */
   record AddVoter(int node) implements DepartureStep {}
 

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Whether a cluster does its work, and if not, what to look at first.
@@ -50,7 +51,8 @@ public record Health(
           STOPPED_BY_RESTARTS,
           FAILED_CONNECTORS,
           LateCopies.KIND,
-          DamagedRemoteSegments.KIND);
+          DamagedRemoteSegments.KIND,
+          DamageProblems.UNREADABLE_REMOTE);
 
   /** The worst problem decides. */
   public enum Status {
@@ -96,6 +98,7 @@ public record Health(
   public static Health of(ClusterState state, LogDirectories directories, GroupLags groups) {
     List<Problem> problems = new ArrayList<>();
     String missing = missing(state);
+    Map<TopicPartition, SuspectLogs> suspects = SuspectLogs.of(state, directories);
     partitions(
         problems,
         state,
@@ -104,6 +107,7 @@ public record Health(
         "without a leader: nobody can write or read there",
         missing,
         one -> !one.partition().hasLeader());
+    problems.addAll(DamageProblems.of(state, directories, suspects));
     disks(problems, directories.known());
     partitions(
         problems,
@@ -140,7 +144,9 @@ public record Health(
                 + ", and all replicas are in sync"
             : problems.get(0).text(),
         List.copyOf(problems),
-        state.brokers().values().stream().map(broker -> node(state, directories, broker)).toList(),
+        state.brokers().values().stream()
+            .map(broker -> node(state, directories, suspects, broker))
+            .toList(),
         state.topics().size(),
         (int) state.partitions().count(),
         state.controller());
@@ -284,11 +290,10 @@ public record Health(
           problem(
               Status.HEALTHY,
               "stray-partitions",
-              count(strays.size(), "partition")
-                  + " on disk that the cluster's metadata do not know, set aside",
+              count(strays.size(), "directory", "directories")
+                  + " with records that a node has set aside: of partitions that the cluster's metadata do not know, or that a follower has replaced with its leader's",
               strays,
-              "If their topics were deleted, there is nothing to do: the node removes them after"
-                  + " ritsem.stray.retention.ms. If not, move them out of the log directory now"));
+              "The node removes them after ritsem.stray.retention.ms. If you need their records, for example after an unclean election, move them out of the log directory now"));
     }
     List<String> full = names(directories, one -> !one.failed() && one.isNearlyFull());
     if (!full.isEmpty()) {
@@ -450,7 +455,11 @@ public record Health(
         severity, kind, names.size(), text, names.stream().limit(EXAMPLES).toList(), next);
   }
 
-  private static Node node(ClusterState state, LogDirectories directories, Broker broker) {
+  private static Node node(
+      ClusterState state,
+      LogDirectories directories,
+      Map<TopicPartition, SuspectLogs> suspects,
+      Broker broker) {
     return new Node(
         broker.id(),
         broker.host() + ":" + broker.port(),
@@ -458,7 +467,7 @@ public record Health(
         broker.id() == state.controller(),
         count(state.partitions(), one -> one.partition().leader() == broker.id()),
         count(state.partitions(), one -> one.partition().replicas().contains(broker.id())),
-        RestartCheck.of(state, directories, broker.id()));
+        RestartCheck.of(state, directories, suspects, broker.id()));
   }
 
   private static int count(Stream<Located> partitions, Predicate<Located> test) {

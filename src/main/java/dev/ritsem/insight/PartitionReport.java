@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param leader a broker, or null
  * @param verdict one sentence
  * @param remote how far it is copied to the remote storage; null if it is not tiered
+ * @param lacksRecords whether consumers cannot get some committed records, although it may have a
+ *     leader
+ * @param next what to do about suspect logs; null if there are none
  */
 public record PartitionReport(
     String topic,
@@ -31,6 +34,8 @@ public record PartitionReport(
     @Nullable Integer minIsr,
     String verdict,
     @Nullable String remote,
+    boolean lacksRecords,
+    @Nullable String next,
     List<Replica> replicas) {
   /**
    * One replica.
@@ -42,14 +47,17 @@ public record PartitionReport(
       int broker, boolean leads, boolean inSync, @Nullable Long bytes, String state) {}
 
   /**
-   * The reports of a partition, or of those partitions of a topic that lack replicas, or are not
-   * copied to the remote storage.
+   * The reports of a partition, or of those partitions of a topic that lack replicas, have suspect
+   * logs, or are not copied to the remote storage.
    *
    * @param name for example {@code orders-3} or {@code orders}; empty for all topics
    */
   public static List<PartitionReport> of(
       ClusterState state, String name, LogDirectories directories) {
-    return of(state, named(state, name, directories), directories);
+    Map<TopicPartition, SuspectLogs> suspects = SuspectLogs.of(state, directories);
+    return named(state, name, directories, suspects.keySet()).stream()
+        .map(one -> of(state, one.topic(), one.partition(), directories, suspects.get(one.id())))
+        .toList();
   }
 
   /** The same with the log directories that the reader reads, if there is something to report. */
@@ -58,7 +66,7 @@ public record PartitionReport(
     Topic named = state.topics().get(name);
     Set<Topic> topics =
         named == null
-            ? named(state, name, LogDirectories.NONE).stream()
+            ? named(state, name, LogDirectories.NONE, Set.of()).stream()
                 .map(Located::topic)
                 .collect(Collectors.toSet())
             : Set.of(named);
@@ -69,14 +77,17 @@ public record PartitionReport(
             .thenApply(directories -> of(state, name, directories));
   }
 
-  private static List<Located> named(ClusterState state, String name, LogDirectories directories) {
+  private static List<Located> named(
+      ClusterState state, String name, LogDirectories directories, Set<TopicPartition> suspects) {
     return state
         .partitions()
         .filter(
             one ->
                 // The name of each partition would be made only for the comparison.
                 (name.startsWith(one.topic().name()) && one.name().equals(name))
-                    || ((one.partition().isImpaired() || hasRemoteProblem(one, directories))
+                    || ((one.partition().isImpaired()
+                            || suspects.contains(one.id())
+                            || hasRemoteProblem(one, directories))
                         && (name.isEmpty() || one.topic().name().equals(name))))
         .sorted(Comparator.comparing(PartitionReport::order))
         .toList();
@@ -87,13 +98,6 @@ public record PartitionReport(
     return copy != null && (copy.isLate() || !copy.damaged().isEmpty());
   }
 
-  private static List<PartitionReport> of(
-      ClusterState state, List<Located> partitions, LogDirectories directories) {
-    return partitions.stream()
-        .map(one -> of(state, one.topic(), one.partition(), directories))
-        .toList();
-  }
-
   /** Those that cannot be used come first, then those that cannot be written to. */
   private static int order(Located one) {
     return !one.partition().hasLeader() ? 0 : one.isUnderMinIsr() ? 1 : 2;
@@ -101,7 +105,11 @@ public record PartitionReport(
 
   /** Judges a partition by what its brokers have on disk. */
   static PartitionReport of(
-      ClusterState state, Topic topic, Partition partition, LogDirectories directories) {
+      ClusterState state,
+      Topic topic,
+      Partition partition,
+      LogDirectories directories,
+      @Nullable SuspectLogs suspect) {
     TopicPartition name = new TopicPartition(topic.name(), partition.index());
     Map<Integer, Long> bytes = new TreeMap<>();
     directories
@@ -122,7 +130,11 @@ public record PartitionReport(
                         broker == partition.leader(),
                         partition.isr().contains(broker),
                         bytes.get(broker),
-                        describe(state, partition, broker, bytes, directories)))
+                        withDefects(
+                            describe(state, partition, broker, bytes, directories),
+                            partition,
+                            broker,
+                            suspect)))
             .toList();
     RemoteCopy copy = directories.copyOf(name);
     return new PartitionReport(
@@ -130,9 +142,23 @@ public record PartitionReport(
         partition.index(),
         partition.hasLeader() ? partition.leader() : null,
         topic.minIsr(),
-        verdict(topic, partition, replicas),
+        verdict(topic, partition, replicas, suspect),
         copy == null ? null : LateCopies.describe(copy) + DamagedRemoteSegments.describe(copy),
+        suspect != null && !suspect.losses().isEmpty(),
+        suspect == null ? null : DamageProblems.next(name, suspect),
         replicas);
+  }
+
+  /** The size of a suspect log says nothing about its progress, so its defects replace that. */
+  private static String withDefects(
+      String state, Partition partition, int broker, @Nullable SuspectLogs suspect) {
+    if (suspect == null || suspect.defectsOf(broker).isEmpty()) {
+      return state;
+    }
+    String defects = String.join(", and ", suspect.defectsOf(broker));
+    return broker == partition.leader() || !suspect.isAvailable(broker)
+        ? state + ", and " + defects
+        : defects;
   }
 
   private static String describe(
@@ -176,15 +202,33 @@ public record PartitionReport(
     return "has the bytes and is about to join the in-sync replicas";
   }
 
-  private static String verdict(Topic topic, Partition partition, List<Replica> replicas) {
+  private static String verdict(
+      Topic topic, Partition partition, List<Replica> replicas, @Nullable SuspectLogs suspect) {
+    String sync = replication(topic, partition, replicas, suspect);
+    return suspect == null || suspect.losses().isEmpty()
+        ? sync
+        : "Committed records are missing: %s. %s"
+            .formatted(String.join("; ", suspect.losses()), sync);
+  }
+
+  private static String replication(
+      Topic topic, Partition partition, List<Replica> replicas, @Nullable SuspectLogs suspect) {
     List<String> causes =
         replicas.stream()
-            .filter(one -> !one.inSync() || !partition.hasLeader())
+            .filter(
+                one ->
+                    !one.inSync()
+                        || !partition.hasLeader()
+                        || (suspect != null && !suspect.defectsOf(one.broker()).isEmpty()))
             .map(one -> "node %d %s".formatted(one.broker(), one.state()))
             .toList();
     String why = causes.isEmpty() ? "" : ": " + String.join("; ", causes);
     if (!partition.hasLeader()) {
-      return "Offline" + why;
+      String comparison = suspect == null ? null : suspect.comparison();
+      return (comparison == null
+              ? "Offline"
+              : "Offline, because it compares its logs to elect a leader and " + comparison)
+          + why;
     }
     int needed = topic.minIsr() == null ? 0 : Math.min(topic.minIsr(), replicas.size());
     if (partition.isr().size() < needed) {

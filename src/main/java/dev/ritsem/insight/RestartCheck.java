@@ -2,10 +2,14 @@ package dev.ritsem.insight;
 
 import dev.ritsem.insight.ClusterState.Located;
 import dev.ritsem.insight.ClusterState.Voter;
+import dev.ritsem.insight.DepartureStep.LastCopy;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Whether a node can stop for a moment without an interruption for clients.
@@ -21,11 +25,30 @@ public record RestartCheck(boolean allowed, String reason) {
    * cannot survive any restart, so they forbid none.
    */
   public static RestartCheck of(ClusterState state, LogDirectories directories, int node) {
+    return of(state, directories, SuspectLogs.of(state, directories), node);
+  }
+
+  static RestartCheck of(
+      ClusterState state,
+      LogDirectories directories,
+      Map<TopicPartition, SuspectLogs> suspects,
+      int node) {
     if (!state.brokers().containsKey(node)) {
       return new RestartCheck(false, "there is no node " + node);
     }
     if (!state.isUp(node)) {
       return new RestartCheck(true, "it is down already");
+    }
+    Optional<LastCopy> lastCopy =
+        suspects.values().stream()
+            .filter(SuspectLogs::isReplicated)
+            .flatMap(logs -> logs.lastCopyOn(node).stream())
+            .findFirst();
+    if (lastCopy.isPresent()) {
+      return new RestartCheck(
+          false,
+          "it may have the last good copy of %s: %s"
+              .formatted(lastCopy.get().partition(), lastCopy.get().reason()));
     }
     List<String> last =
         affected(state, node).filter(one -> soleReplica(one, node)).map(Located::name).toList();

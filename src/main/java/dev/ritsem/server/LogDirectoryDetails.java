@@ -18,16 +18,22 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * What operators need to know of a log directory, and Kafka's response has no field for. It is in a
  * tagged field of DescribeLogDirs from version 2 on, which other clients skip.
  *
- * @param strays partitions that are set aside, because the cluster's metadata do not know them
+ * @param strays partitions that are set aside: the cluster's metadata do not know them, or a
+ *     follower has replaced their records
  * @param files of the whole node
  * @param copies in the remote storage, of the partitions that the node leads
+ * @param integrity of the whole node; only its first directory has it
  */
 public record LogDirectoryDetails(
-    List<Stray> strays, OpenFiles files, Map<TopicPartition, RemoteCopy> copies) {
+    List<Stray> strays,
+    OpenFiles files,
+    Map<TopicPartition, RemoteCopy> copies,
+    IntegrityReport integrity) {
   /** Far from the tags that Kafka gives, which count from 0. */
   private static final int STRAYS_TAG = 10_100;
 
   private static final int OPEN_FILES_TAG = 10_101;
+  private static final int INTEGRITY_TAG = 10_103;
 
   public LogDirectoryDetails {
     strays = List.copyOf(strays);
@@ -36,6 +42,11 @@ public record LogDirectoryDetails(
 
   public LogDirectoryDetails(List<Stray> strays, OpenFiles files) {
     this(strays, files, Map.of());
+  }
+
+  public LogDirectoryDetails(
+      List<Stray> strays, OpenFiles files, Map<TopicPartition, RemoteCopy> copies) {
+    this(strays, files, copies, IntegrityReport.NONE);
   }
 
   /**
@@ -77,6 +88,9 @@ public record LogDirectoryDetails(
               .collect(Collectors.joining("\n"));
       add(result, STRAYS_TAG, lines);
     }
+    if (!integrity.equals(IntegrityReport.NONE)) {
+      add(result, INTEGRITY_TAG, WireJson.write(integrity));
+    }
     if (files.areMany()) {
       add(result, OPEN_FILES_TAG, files.open() + " " + files.limit());
     }
@@ -92,18 +106,21 @@ public record LogDirectoryDetails(
   public static LogDirectoryDetails of(DescribeLogDirsResult result) {
     List<Stray> strays = new ArrayList<>();
     OpenFiles files = OpenFiles.UNKNOWN;
+    IntegrityReport integrity = IntegrityReport.NONE;
     for (RawTaggedField field : result.unknownTaggedFields()) {
       String text = new String(field.data(), StandardCharsets.UTF_8);
       if (field.tag() == STRAYS_TAG) {
         text.lines()
             .map(line -> line.split(" ", 2))
             .forEach(parts -> strays.add(new Stray(parts[1], Long.parseLong(parts[0]))));
+      } else if (field.tag() == INTEGRITY_TAG) {
+        integrity = WireJson.read(text, IntegrityReport.class);
       } else if (field.tag() == OPEN_FILES_TAG) {
         String[] parts = text.split(" ", 2);
         files = new OpenFiles(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
       }
     }
-    return new LogDirectoryDetails(strays, files, copies(result));
+    return new LogDirectoryDetails(strays, files, copies(result), integrity);
   }
 
   private static Map<TopicPartition, RemoteCopy> copies(DescribeLogDirsResult result) {

@@ -103,14 +103,23 @@ class SecureToolsTest {
     SoftAssertions all = new SoftAssertions();
     Map.of(
             "health",
-                "UNKNOWN: Not known: the voters of the metadata: Cluster authorization failed;",
-            "doctor", "needs the right DescribeConfigs on the cluster",
-            "disks", "Node 1: the user lacks the right Describe on the cluster",
-            "top --count 1", "Without clients of node 1",
-            "can-restart 1", "no: not known",
-            "why hidden-0", "or you may not see it",
-            "tail hidden", "or you may not see it",
-            "topics --describe --topic hidden", "Authorization failed")
+            "UNKNOWN: Not known: the voters of the metadata: Cluster authorization failed;",
+            "doctor",
+            "needs the right DescribeConfigs on the cluster",
+            "disks",
+            "Node 1: the user lacks the right Describe on the cluster",
+            "top --count 1",
+            "Without clients of node 1",
+            "can-restart 1",
+            "no: not known",
+            "verify",
+            "node 1: the user lacks the right Alter on the cluster",
+            "why hidden-0",
+            "or you may not see it",
+            "tail hidden",
+            "or you may not see it",
+            "topics --describe --topic hidden",
+            "Authorization failed")
         .forEach(
             (command, shown) -> {
               ToolRun run =

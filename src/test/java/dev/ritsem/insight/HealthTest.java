@@ -322,7 +322,8 @@ class HealthTest {
             directories(
                 new LogDirectory(1, "/data", false, false, 0, Map.of(name, 4_000_000L), NO_DETAILS),
                 new LogDirectory(
-                    2, "/data", false, false, 0, Map.of(name, 1_000_000L), NO_DETAILS)));
+                    2, "/data", false, false, 0, Map.of(name, 1_000_000L), NO_DETAILS)),
+            null);
 
     assertThat(report.verdict())
         .isEqualTo(
@@ -341,7 +342,8 @@ class HealthTest {
             state,
             Objects.requireNonNull(state.topics().get("orders")),
             partition,
-            directories(new LogDirectory(2, "/data", false, false, 0, sizes, NO_DETAILS)));
+            directories(new LogDirectory(2, "/data", false, false, 0, sizes, NO_DETAILS)),
+            null);
 
     assertThat(report.verdict()).contains("node 2 cannot use its log", "restart it");
   }

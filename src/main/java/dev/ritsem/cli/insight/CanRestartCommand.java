@@ -12,6 +12,8 @@ import picocli.CommandLine.Parameters;
     description = "Tell whether a node can be restarted now without an interruption for clients.",
     footer = {
       "",
+      "The answer is also no while the node may have the last good copy of a damaged partition.",
+      "",
       "Example:",
       "  until ritsem can-restart 2; do sleep 5; done; systemctl restart ritsem",
       "",

@@ -4,7 +4,9 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.ReplicaMover;
+import dev.ritsem.insight.SuspectLogs;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,15 +22,16 @@ import picocli.CommandLine.Parameters;
     name = "elect",
     description = {
       "Give each partition back to the node that should lead it: the first of its replicas.",
-      "The cluster does so by itself within some minutes."
+      "The cluster does so by itself within some minutes.",
+      "With --accept-data-loss: give up records that no available replica can serve."
     },
     footer = {
       "",
       "Examples:",
       "  ritsem elect               all partitions, for example after a restart of nodes",
       "  ritsem elect rides:0,2",
-      "  ritsem elect rides:0 --unclean --accept-data-loss",
-      "                             a replica that is not in sync leads, if no other one can",
+      "  ritsem elect rides:0 --accept-data-loss",
+      "                             the last resort; 'ritsem why rides-0' shows what is lost",
       "",
       "Exit codes: 0 done, or nothing to do; 1 some partitions have no such replica now."
     })
@@ -42,51 +45,87 @@ public final class ElectCommand extends InsightCommand {
   @Option(
       names = "--unclean",
       description =
-          "For partitions without a leader: elect a replica that is not in sync. Records that it"
-              + " lacks are lost, also acknowledged ones.")
+          "Kafka's name for an election that can lose records; requires --accept-data-loss.")
   private boolean unclean;
 
-  @Option(names = "--accept-data-loss", description = "Required with --unclean.")
+  @Option(
+      names = "--accept-data-loss",
+      description =
+          "Give up acknowledged records. A partition without a leader elects the best available"
+              + " replica, even if it lacks records. A partition with a leader skips damaged offsets that have no intact copy,"
+              + " lets followers set aside records that the leader lacks, and stops reporting a lost end of its log.")
   private boolean lossAccepted;
 
   /**
    * The result.
    *
    * @param elected partitions with another leader
+   * @param accepted partitions that have kept their leader, with the losses that were accepted
    * @param refused why others have none
    */
-  record Result(List<String> elected, Map<String, String> refused) {}
+  record Result(
+      List<String> elected, Map<String, List<String>> accepted, Map<String, String> refused) {}
 
   @Override
   int run(ToolCluster cluster) {
-    if (unclean && names.isEmpty()) {
-      throw new ToolException(ExitCode.USAGE, "--unclean needs the names of the partitions");
-    }
-    if (unclean != lossAccepted) {
-      throw new ToolException(
-          ExitCode.USAGE,
-          "--unclean loses the records that the new leader lacks. Start a node with an in-sync"
-              + " replica if you can ('ritsem why PARTITION' names it); if not, give both --unclean"
-              + " and --accept-data-loss");
-    }
+    checkOptions();
     ClusterState state = cluster.state();
     Set<TopicPartition> partitions = names.isEmpty() ? null : PartitionNames.find(state, names);
+    Map<TopicPartition, SuspectLogs> suspects =
+        lossAccepted ? cluster.await(cluster.reader().suspectLogs(state)) : Map.of();
     ReplicaMover.Elected elected =
         cluster.await(
             new ReplicaMover(cluster.reader())
-                .elect(unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED, partitions));
-    Map<String, String> refused = new TreeMap<>();
-    elected.refused().forEach((partition, error) -> refused.put(partition.toString(), error));
-    Result result =
-        new Result(
-            elected.elected().stream().map(TopicPartition::toString).sorted().toList(), refused);
-    if (printsTable()) {
-      out().printf("%d partitions have a new leader.%n", result.elected().size());
-      refused.forEach((partition, error) -> out().printf("%s: %s%n", partition, error));
-      out().flush();
-    } else {
-      print(result);
+                .elect(lossAccepted ? ElectionType.UNCLEAN : ElectionType.PREFERRED, partitions));
+    Result result = new Result(new ArrayList<>(), new TreeMap<>(), new TreeMap<>());
+    for (TopicPartition partition : elected.elected()) {
+      if (lossAccepted && state.leaderOf(partition) != ClusterState.NONE) {
+        SuspectLogs logs = suspects.get(partition);
+        result.accepted().put(partition.toString(), logs == null ? List.of() : logs.losses());
+      } else {
+        result.elected().add(partition.toString());
+      }
     }
-    return refused.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    Collections.sort(result.elected());
+    elected
+        .refused()
+        .forEach((partition, error) -> result.refused().put(partition.toString(), error));
+    show(result);
+    return result.refused().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private void checkOptions() {
+    if (unclean && !lossAccepted) {
+      throw new ToolException(
+          ExitCode.USAGE,
+          "--unclean gives up the records that no available replica can serve. Start a node that has them if you can ('ritsem why PARTITION' has the details); if not, add --accept-data-loss");
+    }
+    if (lossAccepted && names.isEmpty()) {
+      throw new ToolException(
+          ExitCode.USAGE, "--accept-data-loss needs the names of the partitions");
+    }
+  }
+
+  private void show(Result result) {
+    if (!printsTable()) {
+      print(result);
+      return;
+    }
+    if (result.accepted().isEmpty() || !result.elected().isEmpty()) {
+      out().printf("%d partitions have a new leader.%n", result.elected().size());
+    }
+    result
+        .accepted()
+        .forEach(
+            (partition, losses) ->
+                out()
+                    .printf(
+                        "%s: accepted the loss%s.%n",
+                        partition,
+                        losses.isEmpty()
+                            ? " of any damaged records that cannot be repaired"
+                            : ": " + String.join("; ", losses)));
+    result.refused().forEach((partition, error) -> out().printf("%s: %s%n", partition, error));
+    out().flush();
   }
 }

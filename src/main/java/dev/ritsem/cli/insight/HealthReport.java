@@ -56,9 +56,10 @@ public final class HealthReport {
     for (Problem problem : health.problems()) {
       out.printf("  %s. %s.%n", problem.text(), problem.next());
       if (!problem.examples().isEmpty() && !IN_TEXT.contains(problem.kind())) {
+        boolean sentences = problem.examples().get(0).contains(": ");
         out.printf(
             "    %s%s%n",
-            String.join(" ", problem.examples()),
+            String.join(sentences ? System.lineSeparator() + "    " : " ", problem.examples()),
             problem.count() > problem.examples().size() ? " …" : "");
       }
     }

@@ -13,6 +13,7 @@ import dev.ritsem.insight.DepartureStep.Cordon;
 import dev.ritsem.insight.DepartureStep.Forget;
 import dev.ritsem.insight.DepartureStep.Gone;
 import dev.ritsem.insight.DepartureStep.HiddenReplicas;
+import dev.ritsem.insight.DepartureStep.LastCopy;
 import dev.ritsem.insight.DepartureStep.MoveReplicas;
 import dev.ritsem.insight.DepartureStep.OnlyVoter;
 import dev.ritsem.insight.DepartureStep.RemoveVoter;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Parameters;
       "",
       "It takes as long as copying the replicas. If it is interrupted, call it again: it continues.",
       "A node that was started on this machine is stopped, too.",
+      "A node cannot leave while it may have the last good copy of a damaged partition.",
       "",
       "Examples:",
       "  ritsem leave 3",
@@ -158,6 +160,15 @@ public final class LeaveCommand extends InsightCommand {
           ("%d replicas cannot move: all other nodes that take new ones have a replica of %s already."
                   + " Add a node first ('%s')")
               .formatted(stuck.replicas(), stuck.example(), Launcher.commandLine("join")));
+    } else if (step instanceof LastCopy last) {
+      throw new ToolException(
+          ExitCode.FAILED,
+          "node %d may have the last good copy of %s: %s. '%s' has the details. Repeat this command when that is resolved"
+              .formatted(
+                  node,
+                  last.partition(),
+                  last.reason(),
+                  Launcher.commandLine("why", last.partition().toString())));
     } else if (step instanceof HiddenReplicas) {
       throw new ToolException(
           ExitCode.FAILED,

@@ -22,13 +22,12 @@ import picocli.CommandLine.Parameters;
 /** Explains the state of a partition or a group. */
 @Command(
     name = "why",
-    description = "Explain why a partition lacks replicas, or why a group is behind.",
+    description = "Explain why a partition lacks replicas or records, or why a group is behind.",
     footer = {
       "",
       "Examples:",
       "  ritsem why orders-3     a partition",
-      "  ritsem why orders       those of its partitions that lack replicas, or are not copied to"
-          + " the remote storage",
+      "  ritsem why orders       its partitions that lack replicas, are damaged, or have late uploads",
       "  ritsem why billing      a group"
     })
 public final class WhyCommand extends InsightCommand {
@@ -87,6 +86,9 @@ public final class WhyCommand extends InsightCommand {
       out().printf("%s-%d: %s.%n", report.topic(), report.partition(), report.verdict());
       if (report.remote() != null) {
         out().printf("  %s.%n", report.remote());
+      }
+      if (report.next() != null) {
+        out().printf("  %s.%n", report.next());
       }
       for (Replica replica : report.replicas()) {
         out()

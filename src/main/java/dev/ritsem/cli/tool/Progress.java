@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Shows the progress of a long operation: one line on standard error that is rewritten a few times
  * a second, only on a terminal. Used by one thread at a time.
  */
-final class Progress implements AutoCloseable {
+public final class Progress implements AutoCloseable {
   /** Set by the launcher script if standard error is a terminal. */
   private static final boolean TERMINAL = Boolean.getBoolean("ritsem.terminal");
 
@@ -36,11 +36,11 @@ final class Progress implements AutoCloseable {
   /**
    * @param totalBytes how much there is to do; 0 if that is not known
    */
-  static Progress of(PrintWriter err, String verb, long totalBytes) {
+  public static Progress of(PrintWriter err, String verb, long totalBytes) {
     return new Progress(err, verb, totalBytes);
   }
 
-  void add(long moreRecords, long moreBytes) {
+  public void add(long moreRecords, long moreBytes) {
     records += moreRecords;
     bytes += moreBytes;
     long now = System.nanoTime();
@@ -52,7 +52,7 @@ final class Progress implements AutoCloseable {
   }
 
   /** Replaces the line by a summary. */
-  void finish(String result) {
+  public void finish(String result) {
     if (err != null) {
       long now = System.nanoTime();
       err.printf(
@@ -67,13 +67,15 @@ final class Progress implements AutoCloseable {
 
   private String line(long now) {
     String share =
-        totalBytes > 0 ? String.format(Locale.ROOT, " %3d %%", 100 * bytes / totalBytes) : "";
+        totalBytes > 0
+            ? String.format(Locale.ROOT, " %3d %%", Math.min(100, 100 * bytes / totalBytes))
+            : "";
     return String.format(
         Locale.ROOT,
-        "%s%s  %,d records  %.1f MB  %.1f MB/s",
+        "%s%s%s  %.1f MB  %.1f MB/s",
         verb,
         share,
-        records,
+        records > 0 ? String.format(Locale.ROOT, "  %,d records", records) : "",
         bytes / MB,
         bytes / MB / seconds(now));
   }

@@ -7,6 +7,7 @@ import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.Replicas;
+import dev.ritsem.server.IntegrityReport;
 import dev.ritsem.server.RemoteCopy;
 import dev.ritsem.server.handler.cluster.ChangeVotersHandler;
 import dev.ritsem.server.handler.cluster.DescribeClusterHandler;
@@ -60,6 +61,12 @@ public final class ClusterFeature implements Feature {
                 TierSettings.isEnabled(node.settings())
                     ? null
                     : RemoteCopy.withoutStorage(node.nodeId()),
+                () ->
+                    IntegrityReport.of(
+                        node.nodeId(),
+                        node.images().current(),
+                        node.replicas(),
+                        node.clock().nowMs()),
                 node.images(),
                 node.blockingIo()));
   }

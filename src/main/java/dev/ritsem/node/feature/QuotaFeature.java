@@ -58,7 +58,7 @@ public final class QuotaFeature implements Feature {
                 node.images(), node.clients(), console::report, balance))
         .add(
             ApiKeys.ALTER_CLIENT_QUOTAS,
-            new AlterClientQuotasHandler(node.controller(), node.blockingIo()));
+            new AlterClientQuotasHandler(node.controller(), node.replicas(), node.blockingIo()));
   }
 
   /** Several may be scheduled: each applies the newest image. */

@@ -277,16 +277,16 @@ function clientNodes({ nodes }) {
 // ---- Partitions: why replicas are missing
 
 const partitionLink = one => html`<a class="mono" href=${`/partitions/${encodeURIComponent(one.topic)}-${one.partition}`}>${one.topic}-${one.partition}</a> `;
-const colour = one => one.leader == null ? 'bad' : one.replicas.every(replica => replica.inSync) ? 'ok' : 'warn';
+const colour = one => one.leader == null || one.lacksRecords ? 'bad' : !one.next && one.replicas.every(replica => replica.inSync) ? 'ok' : 'warn';
 
 // Partitions with the same cause stand together; the node sends the worst first.
 export function PartitionsPage({ name = '' }) {
-  return html`<div class="head"><h1>${name || 'Partitions that lack replicas'}</h1></div>
+  return html`<div class="head"><h1>${name || 'Partitions that lack replicas or records'}</h1></div>
     <${Live} path=${'/api/partitions/' + encodeURIComponent(name) + '?limit=500'}>${page => {
       if (page.total === 0) return html`<div class="panel empty">${page.doubt ? 'It is not known whether replicas are missing.' : name ? 'There is no such partition, or all replicas of this topic are in sync.' : html`<span class="ok">None: all replicas are in sync.</span>`}</div>`;
       if (page.total === 1) return html`<${PartitionReport} report=${page.rows[0]} />`;
       const causes = new Map();
-      const cause = one => one.remote && one.replicas.every(replica => replica.inSync) ? one.remote : one.verdict;
+      const cause = one => one.remote && !one.next && one.replicas.every(replica => replica.inSync) ? one.remote : one.verdict;
       page.rows.forEach(one => causes.set(cause(one), [...causes.get(cause(one)) || [], one]));
       return html`<div class="panel">${[...causes].map(([verdict, all]) => html`<div class="problem"><span class=${'dot ' + colour(all[0])}></span>
           <p>${verdict}.<br /><span class="small muted">${plural(all.length, 'partition')}: ${all.slice(0, 60).map(partitionLink)}${all.length > 60 ? '…' : ''}</span></p></div>`)}</div>
@@ -296,6 +296,7 @@ export function PartitionsPage({ name = '' }) {
 
 function PartitionReport({ report }) {
   return html`<p><span class=${'dot ' + colour(report)}></span> ${report.verdict}.</p>
+    ${report.next && html`<p>${report.next}.</p>`}
     ${report.remote && html`<p>${report.remote}.</p>`}
     <div class="panel table"><table><thead><tr><th>Replica</th><th>State</th><th class="number">Size</th></tr></thead>
       <tbody>${report.replicas.map(replica => html`<tr><td>node ${replica.broker}</td><td class=${replica.inSync ? '' : 'warn'}>${replica.state}</td>

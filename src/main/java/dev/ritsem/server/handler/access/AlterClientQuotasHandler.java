@@ -7,10 +7,12 @@ import dev.ritsem.metadata.quota.ClientQuotasChanged;
 import dev.ritsem.metadata.quota.QuotaKey;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.replication.Replicas;
 import dev.ritsem.server.BalancerCommand;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
+import dev.ritsem.server.VerifyRequest;
 import dev.ritsem.server.handler.ResponseSender;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -37,19 +39,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sets and removes client quotas (KIP-546, KIP-612). Versions 0 and 1. Each entity has its own
- * result. A {@link BalancerCommand} goes to the balancer.
+ * result. A {@link BalancerCommand} goes to the balancer, and a {@link VerifyRequest} to the
+ * replicas of this broker.
  */
 public final class AlterClientQuotasHandler
     implements RequestHandler<AlterClientQuotasRequestData> {
   private static final double FRACTION_MIN = 1e-6;
 
   private final Controller controller;
+  private final Replicas replicas;
   private final Executor blockingIo;
 
   /**
    * @param blockingIo where host names are looked up
    */
-  public AlterClientQuotasHandler(Controller controller, Executor blockingIo) {
+  public AlterClientQuotasHandler(Controller controller, Replicas replicas, Executor blockingIo) {
+    this.replicas = replicas;
     this.controller = controller;
     this.blockingIo = blockingIo;
   }
@@ -58,8 +63,11 @@ public final class AlterClientQuotasHandler
   public void handle(AlterClientQuotasRequestData request, RequestContext context, Reply reply) {
     AlterClientQuotasRequest decoded = new AlterClientQuotasRequest(request, context.version());
     Optional<ControlBalancer> command = BalancerCommand.of(request);
-    // The balancer moves replicas, for which Kafka demands Alter.
-    AclOperation needed = command.isPresent() ? AclOperation.ALTER : AclOperation.ALTER_CONFIGS;
+    Optional<VerifyRequest> verify = VerifyRequest.of(request);
+    // The balancer moves replicas, for which Kafka demands Alter. A verification loads disks as
+    // much.
+    AclOperation needed =
+        command.isPresent() || verify.isPresent() ? AclOperation.ALTER : AclOperation.ALTER_CONFIGS;
     if (!context.access().allowsOnCluster(needed)) {
       reply.send(
           decoded.getErrorResponse(0, Errors.CLUSTER_AUTHORIZATION_FAILED.exception()).data());
@@ -67,6 +75,14 @@ public final class AlterClientQuotasHandler
     }
     if (command.isPresent()) {
       control(command.get(), request, context, reply);
+      return;
+    }
+    if (verify.isPresent()) {
+      ResponseSender.sendWhenDone(
+          replicas.verify(verify.get().topic(), verify.get().start()),
+          VerifyRequest::response,
+          refusal -> BalancerCommand.response(request, refusal.code(), refusal.message()),
+          reply);
       return;
     }
     List<ClientQuotaAlteration> alterations = decoded.entries();

@@ -9,6 +9,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.server.IntegrityReport;
 import dev.ritsem.server.LogDirectoryDetails;
 import dev.ritsem.server.RemoteCopy;
 import dev.ritsem.server.Reply;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
@@ -58,6 +60,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
   private final Function<TopicPartition, @Nullable LogView> openLog;
   private final Function<Path, Collection<TopicPartition>> withoutFiles;
   private final @Nullable RemoteCopy withoutStorage;
+  private final Supplier<IntegrityReport> integrity;
   private final ImagePublisher images;
   private final Executor blockingIo;
 
@@ -76,6 +79,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
       Function<TopicPartition, @Nullable LogView> openLog,
       Function<Path, Collection<TopicPartition>> withoutFiles,
       @Nullable RemoteCopy withoutStorage,
+      Supplier<IntegrityReport> integrity,
       ImagePublisher images,
       Executor blockingIo) {
     this.disk = disk;
@@ -85,6 +89,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
     this.openLog = openLog;
     this.withoutFiles = withoutFiles;
     this.withoutStorage = withoutStorage;
+    this.integrity = integrity;
     this.images = images;
     this.blockingIo = blockingIo;
   }
@@ -95,11 +100,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
     Predicate<TopicPartition> wanted = wanted(request);
     ResponseSender.sendWhenDone(
         CompletableFuture.supplyAsync(
-            () ->
-                directories.stream()
-                    .map(path -> describe(path, wanted, context.version() >= TAGGED_FIELDS_SINCE))
-                    .toList(),
-            blockingIo),
+            () -> describeAll(wanted, context.version() >= TAGGED_FIELDS_SINCE), blockingIo),
         results -> new DescribeLogDirsResponseData().setResults(results),
         refusal -> new DescribeLogDirsResponseData().setErrorCode(refusal.code()),
         reply);
@@ -119,6 +120,19 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
           .forEach(number -> requested.add(new TopicPartition(topic.topic(), number)));
     }
     return known.and(requested::contains);
+  }
+
+  private List<DescribeLogDirsResult> describeAll(
+      Predicate<TopicPartition> wanted, boolean withDetails) {
+    List<DescribeLogDirsResult> results =
+        directories.stream().map(path -> describe(path, wanted, withDetails)).toList();
+    if (withDetails && !results.isEmpty()) {
+      // Whichever partitions are wanted, and even if the directory has failed.
+      new LogDirectoryDetails(
+              List.of(), LogDirectoryDetails.OpenFiles.UNKNOWN, Map.of(), integrity.get())
+          .addTo(results.get(0));
+    }
+    return results;
   }
 
   private DescribeLogDirsResult describe(

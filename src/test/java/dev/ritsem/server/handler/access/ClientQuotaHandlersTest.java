@@ -17,6 +17,7 @@ import dev.ritsem.server.ClientUsage;
 import dev.ritsem.server.ConsoleReport;
 import dev.ritsem.server.PartitionTraffic;
 import dev.ritsem.server.handler.HandlerCalls;
+import dev.ritsem.testing.ReplicasInMemory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -176,7 +177,8 @@ class ClientQuotaHandlersTest {
   private List<String> alter(AlterClientQuotasRequestData request) {
     AlterClientQuotasResponseData response =
         HandlerCalls.call(
-            new AlterClientQuotasHandler(controller, Runnable::run),
+            new AlterClientQuotasHandler(
+                controller, new ReplicasInMemory(List.of()), Runnable::run),
             1,
             request,
             AlterClientQuotasResponseData.class);

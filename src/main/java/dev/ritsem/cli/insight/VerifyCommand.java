@@ -1,0 +1,139 @@
+package dev.ritsem.cli.insight;
+
+import dev.ritsem.cli.tool.AnnouncedWait;
+import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.Launcher;
+import dev.ritsem.cli.tool.Progress;
+import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.insight.ClusterState;
+import dev.ritsem.insight.ClusterVerification;
+import dev.ritsem.insight.ClusterVerification.Damage;
+import dev.ritsem.insight.ClusterVerification.Result;
+import dev.ritsem.insight.Quantities;
+import dev.ritsem.insight.SuspectLogs;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Verifies the records of all replicas, and of the remote storage, now. */
+@Command(
+    name = "verify",
+    description =
+        "Read all replicas and tiered segments now, and report damaged records and their repair.",
+    footer = {
+      "",
+      "Each node reads one log at a time, as fast as its disk allows, and repairs what it finds.",
+      "The nodes continue if you interrupt the command; run it again to follow them.",
+      "Requires the Alter ACL on the cluster.",
+      "",
+      "Examples:",
+      "  ritsem verify           all topics",
+      "  ritsem verify orders",
+      "",
+      "Exit codes: 0 no damage is left; 1 damage is left, or something could not be verified;",
+      "5 no broker answered."
+    })
+public final class VerifyCommand extends InsightCommand {
+
+  @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "A topic (default: all).")
+  private @Nullable String topic;
+
+  @Option(
+      names = "--repair-wait",
+      paramLabel = "SECONDS",
+      description = "How long to wait for repairs after the last log was read (default: 10).")
+  private int repairWaitS = 10;
+
+  @Override
+  int run(ToolCluster cluster) {
+    ClusterState state = cluster.state();
+    if (topic != null && !state.topics().containsKey(topic)) {
+      throw new ToolException(
+          ExitCode.FAILED, "there is no topic named '%s', or you may not see it".formatted(topic));
+    }
+    ClusterVerification verification = new ClusterVerification(cluster.reader(), state, topic);
+    follow(verification);
+    Result result = result(cluster, verification);
+    for (long polls = Duration.ofSeconds(repairWaitS).dividedBy(ClusterVerification.INTERVAL);
+        polls > 0 && result.isDamaged();
+        polls--) {
+      poll(verification);
+      result = result(cluster, verification);
+    }
+    if (printsTable()) {
+      show(result);
+    } else {
+      print(result);
+    }
+    return result.isDamaged() || !result.unverified().isEmpty() ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  private static void poll(ClusterVerification verification) {
+    verification.poll();
+    AnnouncedWait.pause(ClusterVerification.INTERVAL);
+  }
+
+  private void follow(ClusterVerification verification) {
+    while (!verification.hasStarted()) {
+      poll(verification);
+    }
+    try (Progress progress =
+        Progress.of(connection().err(), "verified", verification.totalBytes())) {
+      long shown = 0;
+      while (true) {
+        boolean done = verification.isDone();
+        long verified = verification.verifiedBytes();
+        progress.add(0, verified - shown);
+        shown = verified;
+        if (done) {
+          progress.finish("Read " + Quantities.bytes(verified));
+          return;
+        }
+        poll(verification);
+      }
+    }
+  }
+
+  private static Result result(ToolCluster cluster, ClusterVerification verification) {
+    ClusterState state = cluster.state();
+    return verification.result(state, cluster.await(cluster.reader().suspectLogs(state)).keySet());
+  }
+
+  private void show(Result result) {
+    for (Damage one : result.damage()) {
+      out()
+          .printf(
+              "%s %s: %s%n",
+              one.partition(),
+              ClusterVerification.place(one.node(), one.remote()),
+              one.remaining().isEmpty()
+                  ? "damaged %s, repaired".formatted(SuspectLogs.offsets(one.found()))
+                  : "damaged %s, NOT repaired".formatted(SuspectLogs.offsets(one.remaining())));
+    }
+    result
+        .suspect()
+        .forEach(
+            name ->
+                out()
+                    .printf(
+                        "%s is not intact: '%s' has the details%n",
+                        name, Launcher.commandLine("why", name)));
+    result.unverified().forEach(reason -> out().printf("Not verified: %s%n", reason));
+    out().println(summary(result));
+    out().flush();
+  }
+
+  private static String summary(Result result) {
+    if (result.isDamaged()) {
+      return "Damage remains.";
+    }
+    if (!result.unverified().isEmpty()) {
+      return "The result is partial: what was not verified may be damaged.";
+    }
+    return result.damage().isEmpty()
+        ? "No damage was found."
+        : "All damage was repaired. Check the disks that had it.";
+  }
+}

@@ -1,0 +1,192 @@
+package dev.ritsem.insight;
+
+import dev.ritsem.insight.Health.Problem;
+import dev.ritsem.insight.Health.Status;
+import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
+import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.replication.RepairMetrics;
+import dev.ritsem.server.IntegrityReport.Offsets;
+import dev.ritsem.server.IntegrityReport.ReplicaLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** The health problems of {@link SuspectLogs}, and a note on recent repairs. */
+final class DamageProblems {
+  static final String UNREADABLE_REMOTE = "unreadable-remote-partitions";
+
+  private static final String ANY_PARTITION = "TOPIC:PARTITION";
+  private static final String ACCEPT = "'ritsem elect " + ANY_PARTITION + " --accept-data-loss'";
+
+  /** The kinds of problems, the worst first. Their texts follow a number of partitions. */
+  private enum Kind {
+    UNREADABLE(
+        Status.FAILING,
+        "unreadable-partitions",
+        "with damaged offsets of which no available replica has an intact copy: consumers stop there",
+        "Start the replicas that are down, or restore the files from a backup. As a last resort, "
+            + ACCEPT
+            + " gives these records up"),
+    COMPARING(
+        Status.FAILING,
+        "partitions-comparing-logs",
+        "waiting for logs to compare, because no replica is known to have all committed records",
+        "Start the nodes whose logs are missing. As a last resort, "
+            + ACCEPT
+            + " elects the best available log"),
+    DIVERGED(
+        Status.FAILING,
+        "diverged-partitions",
+        "with committed records that the leader lacks: a follower keeps them, and consumers do not get them",
+        "Save the records with 'ritsem log dump' on that node. Then "
+            + ACCEPT
+            + " lets the follower set them aside and catch up"),
+    LOST(
+        Status.FAILING,
+        "partitions-with-lost-records",
+        "with records that all replicas have lost at the end of the log: new records reuse their offsets",
+        "Produce the records again if you can, and check the offsets of consumer groups. Then "
+            + ACCEPT
+            + " clears this problem"),
+    DAMAGED(
+        Status.DEGRADED,
+        "damaged-partitions",
+        "with damaged offsets that are being repaired from an intact copy",
+        "A running node repairs them automatically. Check its disk"),
+    SHORT(
+        Status.DEGRADED,
+        "partitions-with-short-logs",
+        "with a replica that has lost the end of its log",
+        "The replica copies the records from the leader automatically. Check the disk of its node");
+
+    private final Status severity;
+    private final String id;
+    private final String text;
+    private final String next;
+
+    Kind(Status severity, String id, String text, String next) {
+      this.severity = severity;
+      this.id = id;
+      this.text = text;
+      this.next = next;
+    }
+  }
+
+  private DamageProblems() {}
+
+  static List<Problem> of(
+      ClusterState state, LogDirectories directories, Map<TopicPartition, SuspectLogs> suspects) {
+    List<Problem> problems = new ArrayList<>();
+    for (Kind kind : Kind.values()) {
+      List<String> examples = new ArrayList<>();
+      suspects.forEach(
+          (partition, logs) -> {
+            List<String> details = details(kind, logs);
+            if (!details.isEmpty()) {
+              examples.add(partition + ": " + String.join("; ", details));
+            }
+          });
+      if (!examples.isEmpty()) {
+        problems.add(
+            Health.problem(
+                kind.severity,
+                kind.id,
+                Health.count(examples.size(), "partition") + " " + kind.text,
+                examples,
+                kind.next));
+      }
+    }
+    addUnreadableRemote(problems, state, directories);
+    directories.known().forEach(directory -> addRepairs(problems, state, directory));
+    return problems;
+  }
+
+  /** The next step for the worst problem of a partition; null if it has none. */
+  static @Nullable String next(TopicPartition partition, SuspectLogs logs) {
+    return Stream.of(Kind.values())
+        .filter(kind -> !details(kind, logs).isEmpty())
+        .findFirst()
+        .map(
+            kind ->
+                kind.next.replace(ANY_PARTITION, partition.topic() + ":" + partition.partition()))
+        .orElse(null);
+  }
+
+  private static List<String> details(Kind kind, SuspectLogs logs) {
+    return switch (kind) {
+      case UNREADABLE -> offsets(logs.unreadable());
+      case COMPARING -> Stream.ofNullable(logs.comparison()).toList();
+      case DIVERGED -> byReplica(logs, log -> listOf(log.diverged()));
+      case LOST -> offsets(listOf(logs.lost()));
+      case DAMAGED -> byReplica(logs, logs::repairable);
+      case SHORT -> byReplica(logs, log -> listOf(log.missingEnd()));
+    };
+  }
+
+  private static List<String> byReplica(
+      SuspectLogs logs, Function<ReplicaLog, List<OffsetRange>> affected) {
+    return logs.logs().stream()
+        .flatMap(
+            log ->
+                offsets(affected.apply(log)).stream()
+                    .map(text -> text + " on node " + log.broker()))
+        .toList();
+  }
+
+  private static List<String> offsets(List<OffsetRange> ranges) {
+    return ranges.isEmpty() ? List.of() : List.of(SuspectLogs.offsets(ranges));
+  }
+
+  private static List<OffsetRange> listOf(@Nullable OffsetRange range) {
+    return range == null ? List.of() : List.of(range);
+  }
+
+  private static List<String> visible(ClusterState state, Stream<Offsets> all) {
+    return all.filter(one -> state.topics().containsKey(one.topic()))
+        .map(
+            one ->
+                "%s-%d: %s"
+                    .formatted(
+                        one.topic(), one.partition(), SuspectLogs.offsets(List.of(one.offsets()))))
+        .toList();
+  }
+
+  private static void addUnreadableRemote(
+      List<Problem> problems, ClusterState state, LogDirectories directories) {
+    List<String> ranges =
+        visible(
+            state,
+            directories.known().stream()
+                .flatMap(one -> one.details().integrity().unreadableRemote().stream()));
+    if (!ranges.isEmpty()) {
+      problems.add(
+          Health.problem(
+              Status.FAILING,
+              UNREADABLE_REMOTE,
+              Health.count(ranges.size(), "range of offsets is", "ranges of offsets are")
+                  + " damaged in the remote storage, and the leader has no local copy: consumers stop there",
+              ranges,
+              "Restore the objects from a backup; the leader's log names them. Then run 'ritsem verify TOPIC'"));
+    }
+  }
+
+  private static void addRepairs(
+      List<Problem> problems, ClusterState state, LogDirectory directory) {
+    List<String> repairs = visible(state, directory.details().integrity().repairs().stream());
+    if (!repairs.isEmpty()) {
+      problems.add(
+          Health.problem(
+              Status.HEALTHY,
+              "recent-repairs",
+              "Node %d has repaired damaged records in the last %d hours"
+                  .formatted(directory.broker(), RepairMetrics.RECENT.toHours()),
+              repairs,
+              "Check its disks, because one has returned wrong bytes. 'ritsem verify' looks for more damage"));
+    }
+  }
+}

@@ -134,6 +134,18 @@ public final class PartitionHandle implements Partition {
     return id;
   }
 
+  /** A replica that is opened again has another handle. */
+  @Override
+  public boolean equals(Object other) {
+    return this == other;
+  }
+
+  /** Not the identity hash, so that equal runs visit a set of handles in the same order. */
+  @Override
+  public int hashCode() {
+    return id.hashCode();
+  }
+
   @Override
   public PartitionView view() {
     ReplicaStatus now = status;

@@ -21,6 +21,7 @@ final class ProgressWaiters {
 
   private final Set<Registration> registrations = ConcurrentHashMap.newKeySet(1);
   private final AtomicInteger count = new AtomicInteger();
+  private final AtomicInteger lastNumber = new AtomicInteger();
 
   /**
    * Registers a listener; runs it at once if there is news already.
@@ -58,8 +59,9 @@ final class ProgressWaiters {
     registrations.forEach(Registration::fire);
   }
 
-  // Registrations are distinguished by identity.
+  /** Distinguished by identity. Hashed by number, so that equal runs notify in the same order. */
   private final class Registration implements Waiter {
+    private final int number = lastNumber.incrementAndGet();
     private final BooleanSupplier hasNews;
     private final Runnable listener;
 
@@ -71,6 +73,16 @@ final class ProgressWaiters {
     @Override
     public void cancel() {
       take();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return this == other;
+    }
+
+    @Override
+    public int hashCode() {
+      return number;
     }
 
     void fireIfNews() {

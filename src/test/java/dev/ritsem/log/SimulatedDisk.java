@@ -40,6 +40,10 @@ public final class SimulatedDisk implements Disk {
   /** How to undo the changes of names that no forced directory covers, newest last. */
   private final Deque<Runnable> undoNames = new ArrayDeque<>();
 
+  /** The paths that those changes concern. */
+  private final Set<Path> unforcedNames = new HashSet<>();
+
+  private Runnable beforeChange = () -> {};
   private int generation;
   private long bytesUntilFull = Long.MAX_VALUE;
 
@@ -78,13 +82,18 @@ public final class SimulatedDisk implements Disk {
     while (undoNames.size() > kept) {
       undoNames.removeLast().run();
     }
-    undoNames.clear();
+    namesAreDurable();
     for (Inode inode : files.values()) {
       crash(inode, random);
     }
     bytesUntilFull = Long.MAX_VALUE;
     refusesForce = false;
     refusesTruncate = false;
+  }
+
+  private void namesAreDurable() {
+    undoNames.clear();
+    unforcedNames.clear();
   }
 
   private static void crash(Inode inode, Random random) {
@@ -151,6 +160,11 @@ public final class SimulatedDisk implements Disk {
     beforeForce = action;
   }
 
+  /** Called before each change of a file or a name. If it throws, the change does not happen. */
+  public synchronized void beforeChange(Runnable action) {
+    beforeChange = action;
+  }
+
   public synchronized void refuseTruncate(boolean refuse) {
     refusesTruncate = refuse;
   }
@@ -191,9 +205,55 @@ public final class SimulatedDisk implements Disk {
     files.remove(file);
   }
 
+  /** Removes a directory with everything in it silently. */
+  public synchronized void loseDirectory(Path directory) {
+    namesAreDurable();
+    files.keySet().removeIf(path -> path.startsWith(directory));
+    directories.removeIf(path -> path.startsWith(directory));
+  }
+
+  /** A backup: another disk with the bytes that readers see now. */
+  public synchronized SimulatedDisk copy() {
+    SimulatedDisk copy = new SimulatedDisk();
+    copy.directories.addAll(directories);
+    files.forEach((path, inode) -> copy.put(path, inode.content()));
+    return copy;
+  }
+
+  /** Another disk with only the files and bytes that no power loss can take from this one. */
+  public synchronized SimulatedDisk durableCopy() {
+    SimulatedDisk copy = new SimulatedDisk();
+    files.forEach(
+        (path, inode) -> {
+          if (!unforcedNames.contains(path)) {
+            int changedAt = Arrays.mismatch(inode.forced, inode.content());
+            copy.put(path, changedAt < 0 ? inode.forced : Arrays.copyOf(inode.forced, changedAt));
+          }
+        });
+    return copy;
+  }
+
+  /** Replaces everything by the content of a backup. */
+  public synchronized void restore(SimulatedDisk backup) {
+    SimulatedDisk copy = backup.copy();
+    namesAreDurable();
+    files.clear();
+    files.putAll(copy.files);
+    directories.clear();
+    directories.addAll(copy.directories);
+  }
+
   /** Every file, in order. */
   public synchronized List<Path> files() {
     return List.copyOf(files.keySet());
+  }
+
+  /** The files in a directory and in those below it, in order. */
+  public synchronized List<Path> filesBelow(Path directory) {
+    // No name of a file sorts before this one.
+    return files.tailMap(directory.resolve("!")).keySet().stream()
+        .takeWhile(path -> path.startsWith(directory))
+        .toList();
   }
 
   @Override
@@ -203,8 +263,10 @@ public final class SimulatedDisk implements Disk {
     }
     Inode inode = files.get(file);
     if (inode == null) {
+      beforeChange.run();
       inode = new Inode();
       files.put(file, inode);
+      unforcedNames.add(file);
       undoNames.addLast(() -> files.remove(file));
     }
     openFiles++;
@@ -234,12 +296,11 @@ public final class SimulatedDisk implements Disk {
       throw new NoSuchFileException(directory.toString());
     }
     List<Entry> entries = new ArrayList<>();
-    files.forEach(
-        (path, inode) -> {
-          if (directory.equals(path.getParent())) {
-            entries.add(new Entry(path, inode.size, false));
-          }
-        });
+    for (Path path : filesBelow(directory)) {
+      if (directory.equals(path.getParent())) {
+        entries.add(new Entry(path, inode(path).size, false));
+      }
+    }
     for (Path path : new TreeSet<>(directories)) {
       if (directory.equals(path.getParent())) {
         entries.add(new Entry(path, 0, true));
@@ -268,6 +329,7 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized void rename(Path from, Path to) throws IOException {
+    beforeChange.run();
     if (directories.contains(from)) {
       renameDirectory(from, to);
       return;
@@ -275,6 +337,7 @@ public final class SimulatedDisk implements Disk {
     Inode inode = inode(from);
     files.remove(from);
     @Nullable Inode replaced = files.put(to, inode);
+    unforcedNames.add(to);
     undoNames.addLast(
         () -> {
           files.put(from, inode);
@@ -290,6 +353,8 @@ public final class SimulatedDisk implements Disk {
     if (directories.contains(to)) {
       throw new DirectoryNotEmptyException(to.toString());
     }
+    // The new name is durable at once, and therefore so are all earlier changes of names.
+    namesAreDurable();
     directories.remove(from);
     directories.add(to);
     Map<Path, Inode> moved = new HashMap<>();
@@ -310,6 +375,7 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized void delete(Path path) {
+    beforeChange.run();
     directories.remove(path);
     Inode inode = files.remove(path);
     if (inode != null) {
@@ -320,7 +386,7 @@ public final class SimulatedDisk implements Disk {
   @Override
   public synchronized void forceDirectory(Path directory) throws IOException {
     checkForce();
-    undoNames.clear();
+    namesAreDurable();
   }
 
   @Override
@@ -357,6 +423,7 @@ public final class SimulatedDisk implements Disk {
   }
 
   private void checkForce() throws IOException {
+    beforeChange.run();
     if (refusesForce) {
       throw new IOException("Input/output error");
     }
@@ -377,6 +444,7 @@ public final class SimulatedDisk implements Disk {
     public void write(ByteBuffer source, long position) throws IOException {
       synchronized (SimulatedDisk.this) {
         checkOpen();
+        beforeChange.run();
         int at = Math.toIntExact(position);
         int taken = (int) Math.min(source.remaining(), bytesUntilFull);
         boolean full = taken < source.remaining();
@@ -424,6 +492,7 @@ public final class SimulatedDisk implements Disk {
     public void truncate(long size) throws IOException {
       synchronized (SimulatedDisk.this) {
         checkOpen();
+        beforeChange.run();
         if (refusesTruncate) {
           throw new IOException("Input/output error");
         }

@@ -38,8 +38,31 @@ final class Client {
     return random;
   }
 
+  /** Whether the client's topic was deleted; then its timers stop. */
+  private boolean isObsolete() {
+    return !cluster.observer().exists(partition);
+  }
+
+  /** The true time of day. */
+  long nowMs() {
+    return MachineClock.START_MS + cluster.scheduler().nowMs();
+  }
+
+  /** Whether all clients rest now, so that replicas can become idle. */
+  boolean rests() {
+    return cluster.scenario().clientsRestAt(cluster.scheduler().nowMs());
+  }
+
   void afterMs(long delayMs, Runnable action) {
-    cluster.scheduler().afterMs(delayMs, action);
+    cluster
+        .scheduler()
+        .afterMs(
+            delayMs,
+            () -> {
+              if (!isObsolete()) {
+                action.run();
+              }
+            });
   }
 
   /** Requests the leader from any broker, and remembers it. */
@@ -113,9 +136,9 @@ final class Client {
                 arrived[0] = true;
                 cluster.inProcess(
                     broker,
-                    service ->
+                    process ->
                         request.accept(
-                            service,
+                            process.broker(),
                             answer ->
                                 cluster
                                     .network()

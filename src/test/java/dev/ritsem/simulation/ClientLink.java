@@ -45,9 +45,9 @@ final class ClientLink {
           pending.add(mine);
           cluster.inProcess(
               broker,
-              service ->
+              process ->
                   request.accept(
-                      service,
+                      process.broker(),
                       answer -> {
                         mine.response = () -> answered.accept(answer);
                         respond();

@@ -6,21 +6,23 @@ import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
+import dev.ritsem.simulation.invariant.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The machines, what runs on them, and how they reach each other. */
 final class Cluster {
   static final String CLUSTER_ID = "5L6g3nShT-eMCtK--X86sw";
 
-  private static final int CLOCK_OFFSET_MS = 60_000;
   private static final double CLOCK_DRIFT = 0.002;
 
   private final Random random;
@@ -34,7 +36,6 @@ final class Cluster {
   private final List<BrokerId> brokers;
   private final Map<BrokerId, Machine> machines = new TreeMap<>();
   private final Map<BrokerId, BrokerProcess> processes = new TreeMap<>();
-  private final Map<BrokerId, Durable> durable = new TreeMap<>();
 
   /** Every event that was ever written, committed or not. */
   private final List<MetadataEvent> events = new ArrayList<>();
@@ -42,19 +43,22 @@ final class Cluster {
   private final Singleton singleton;
 
   Cluster(
-      Random random, ClusterScenario scenario, ClusterSabotage sabotage, ClusterObserver observer) {
+      Random random,
+      ClusterScenario scenario,
+      ClusterSabotage sabotage,
+      List<Invariant> invariants) {
     this.random = random;
     this.scenario = scenario;
     this.sabotage = sabotage;
-    this.observer = observer;
     this.network = new SimulatedNetwork(scheduler, random);
     this.ids = IdSource.from(random);
     this.brokers = IntStream.rangeClosed(1, scenario.brokers()).mapToObj(BrokerId::new).toList();
     for (BrokerId id : brokers) {
-      int offsetMs = random.nextInt(2 * CLOCK_OFFSET_MS) - CLOCK_OFFSET_MS;
+      int offsetMs = random.nextInt(2 * scenario.clockOffsetMsMax()) - scenario.clockOffsetMsMax();
       double rate = 1 + CLOCK_DRIFT * (random.nextDouble() - 0.5);
       machines.put(id, new Machine(id, scheduler, new MachineClock(scheduler, offsetMs, rate)));
     }
+    this.observer = new ClusterObserver(invariants, scenario, scheduler, machines);
     this.singleton = new Singleton(this, random);
   }
 
@@ -99,6 +103,11 @@ final class Cluster {
     return machine;
   }
 
+  /** The machine whose process is the caller; null if there is none. */
+  @Nullable Machine runningMachine() {
+    return machines.values().stream().filter(Machine::isExecuting).findFirst().orElse(null);
+  }
+
   Singleton singleton() {
     return singleton;
   }
@@ -121,30 +130,59 @@ final class Cluster {
     return events.get(bytes.getInt(bytes.position()));
   }
 
-  /** What a broker keeps beside its logs. */
-  Durable durable(BrokerId id) {
-    return durable.computeIfAbsent(id, Durable::new);
-  }
-
   // Processes.
 
   /** Starts a process on a machine that has none. */
   void start(BrokerId id) {
     Machine machine = machine(id);
     if (!machine.isAlive()) {
-      trace.note("broker %s starts".formatted(id));
+      trace.fault("broker %s starts".formatted(id));
       int life = machine.started();
-      BrokerProcess process = new BrokerProcess(this, machine, ids.nextUuid());
+      BrokerProcess process = new BrokerProcess(this, machine);
       processes.put(id, process);
+      machine.afterAction(process::afterAction);
       machine.execute(life, process::start);
     }
   }
 
+  /** Stops a process in order, if there is one. */
+  void stop(BrokerId id, Runnable stopped) {
+    int life = machine(id).life();
+    trace.fault("broker %s is asked to stop".formatted(id));
+    inProcess(
+        id,
+        process ->
+            process.stop(
+                () ->
+                    scheduler.afterMs(
+                        0,
+                        () -> {
+                          if (machine(id).isAlive() && machine(id).life() == life) {
+                            end(id, "has stopped");
+                            stopped.run();
+                          }
+                        })));
+  }
+
+  BrokerProcess process(BrokerId id) {
+    return Objects.requireNonNull(processes.get(id));
+  }
+
+  /** Whether a broker has a process that is not about to end. */
+  boolean isRunning(BrokerId id) {
+    BrokerProcess process = processes.get(id);
+    return process != null && !process.isStopping();
+  }
+
   /** Kill -9. */
   void kill(BrokerId id) {
+    end(id, "is killed");
+  }
+
+  private void end(BrokerId id, String how) {
     if (machine(id).isAlive()) {
-      trace.note("broker %s is killed".formatted(id));
-      processEnds(id);
+      trace.fault("broker %s %s".formatted(id, how));
+      processes.remove(id);
       machine(id).killed();
       network.processDied(id.value());
       brokers.forEach(other -> tellOfEnd(id, other));
@@ -166,16 +204,11 @@ final class Cluster {
   }
 
   void losePower(BrokerId id) {
-    trace.note("broker %s loses power".formatted(id));
-    processEnds(id);
-    machine(id).lostPower(random);
-    observer.lostPower(id);
-    network.powerLost(id.value());
-  }
-
-  private void processEnds(BrokerId id) {
+    trace.fault("broker %s loses power".formatted(id));
     processes.remove(id);
-    observer.closed(id);
+
+    machine(id).lostPower(random);
+    network.powerLost(id.value());
   }
 
   /** The members of Akka's cluster, by the uid of each process. */

@@ -2,29 +2,51 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.model.BrokerId;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 
 /**
- * The random faults of the cluster simulation: killed and paused processes, power failures, links
- * cut in one or both directions, lost and duplicated messages. Each fault ends after a while, and
- * all end before the final checks.
+ * Injects the {@linkplain Fault faults} of a scenario at random times, besides lost and duplicated
+ * messages. Each fault ends after a while, and all end before the final checks.
  */
 final class ClusterFaults {
-  private static final int CLIENTS_FROM = Simulation.FIRST_CLIENT;
-  private static final int PAUSE_BETWEEN_MS = 1_200;
+  private static final int CLIENTS_FROM = Workload.FIRST_ADDRESS;
+  private static final int PAUSE_MS_MIN = 1_000;
+  private static final int PAUSE_MS_MAX = 4_000;
+  private static final int OUTAGE_SPREAD_MS = 600;
+  private static final int DISK_CHANGES_MAX = 60;
+  private static final int FREE_BYTES_MAX = 5_000;
   private static final int DOWN_MS = 4_000;
   private static final int STILL_MS = 5_000;
   private static final int CUT_MS = 5_000;
 
   private final Cluster cluster;
   private final Random random;
+  private final FaultBudget budget;
+  private final DiskDamage damage;
+  private final List<Fault> faults;
   private final int clients;
+  private final int pauseMsMax;
+
+  /** The brokers whose disk is full, with the process that has met the fault. */
+  private final Map<BrokerId, Integer> full = new TreeMap<>();
+
   private boolean over;
 
-  ClusterFaults(Cluster cluster, int clients) {
+  ClusterFaults(Cluster cluster, FaultBudget budget) {
     this.cluster = cluster;
     this.random = cluster.random();
-    this.clients = clients;
+    this.budget = budget;
+    this.pauseMsMax = random.nextInt(PAUSE_MS_MIN, PAUSE_MS_MAX);
+    this.damage = new DiskDamage(cluster, budget);
+    this.faults = List.copyOf(cluster.scenario().faults());
+    this.clients = Workload.CLIENTS_PER_PARTITION * cluster.scenario().partitions();
+  }
+
+  /** How often a disk was damaged. */
+  int damages() {
+    return damage.injected();
   }
 
   void start() {
@@ -37,71 +59,148 @@ final class ClusterFaults {
     cluster
         .scheduler()
         .afterMs(
-            random.nextInt(2 * PAUSE_BETWEEN_MS),
+            random.nextInt(pauseMsMax),
             () -> {
-              if (!over) {
-                happen();
+              if (!over && !faults.isEmpty()) {
+                happen(any(faults), any());
                 later();
               }
             });
   }
 
-  private void happen() {
-    BrokerId victim = any();
-    switch (random.nextInt(10)) {
-      case 0, 1 -> kill(victim);
-      case 2 -> losePower(victim);
-      case 3, 4 -> standStill(victim);
-      case 5 -> cutOff(victim, true);
-      case 6 -> cutOff(victim, false);
-      case 7 -> cutOneWay(victim);
-      case 8 -> cutLink(victim, any());
-      default -> everybodyDies();
+  private void happen(Fault fault, BrokerId victim) {
+    backUpSometimes(any());
+    switch (fault) {
+      case KILL, KILL_WHILE_WRITING, POWER_LOSS, CLEAN_STOP ->
+          end(victim, fault, () -> damageSometimes(victim));
+      case OUTAGE -> outage();
+      case PAUSE -> standStill(victim);
+      case NETWORK_CUT -> cut(victim);
+      case FULL_DISK -> fill(victim);
+      default -> damage(victim, fault);
     }
   }
 
-  private void kill(BrokerId victim) {
-    cluster.kill(victim);
-    startLater(victim);
-  }
-
-  /**
-   * Without flush-before-ack one machine at a time may lose power, while every other one has all
-   * its bytes: that is as far as the promise goes, see {@link ClusterObserver}.
-   */
-  private void losePower(BrokerId victim) {
-    boolean allowed =
-        cluster.scenario().flushBeforeAck()
-            || cluster.brokers().stream().noneMatch(cluster.observer()::hasLostBytes);
-    if (allowed) {
-      cluster.losePower(victim);
-      startLater(victim);
+  /** To the running broker, or while it is down. */
+  private void damage(BrokerId victim, Fault fault) {
+    if (!cluster.machine(victim).isAlive()
+        || (fault.hitsRunningBrokers() && random.nextBoolean())) {
+      damage.inject(fault, victim);
+    } else {
+      end(
+          victim,
+          random.nextBoolean() ? Fault.KILL : Fault.CLEAN_STOP,
+          () -> damage.inject(fault, victim));
     }
   }
 
-  private void everybodyDies() {
-    if (random.nextInt(3) > 0) {
-      return;
+  private void damageSometimes(BrokerId victim) {
+    List<Fault> kinds = faults.stream().filter(Fault::isDamage).toList();
+    if (!kinds.isEmpty() && random.nextInt(3) == 0) {
+      damage.inject(any(kinds), victim);
     }
-    for (BrokerId broker : cluster.brokers()) {
-      if (cluster.scenario().flushBeforeAck() && random.nextBoolean()) {
-        cluster.losePower(broker);
-      } else {
-        cluster.kill(broker);
+  }
+
+  private void backUpSometimes(BrokerId broker) {
+    if (faults.contains(Fault.RESTORED_BACKUP) && random.nextBoolean()) {
+      damage.backUp(broker);
+    }
+  }
+
+  /** Ends a process, and starts another one later. */
+  private void end(BrokerId victim, Fault how, Runnable whileDown) {
+    Machine machine = cluster.machine(victim);
+    Runnable ended =
+        () -> {
+          if (!over) {
+            whileDown.run();
+            backUpSometimes(victim);
+          }
+          startLater(victim);
+        };
+    switch (how) {
+      case CLEAN_STOP -> cluster.stop(victim, ended);
+      case KILL_WHILE_WRITING ->
+          machine.dieAfter(
+              random.nextInt(DISK_CHANGES_MAX),
+              () ->
+                  end(
+                      victim,
+                      faults.contains(Fault.POWER_LOSS) && !over ? Fault.POWER_LOSS : Fault.KILL,
+                      whileDown));
+      default -> {
+        if (how == Fault.POWER_LOSS && budget.takePowerLoss(victim)) {
+          cluster.losePower(victim);
+        } else {
+          cluster.kill(victim);
+        }
+        ended.run();
       }
-      startLater(broker);
+    }
+  }
+
+  private void outage() {
+    Fault how =
+        any(
+            List.of(
+                Fault.KILL,
+                Fault.CLEAN_STOP,
+                faults.contains(Fault.POWER_LOSS) ? Fault.POWER_LOSS : Fault.KILL));
+    int spreadMs = random.nextBoolean() ? 1 : OUTAGE_SPREAD_MS;
+    for (BrokerId broker : cluster.brokers()) {
+      cluster
+          .scheduler()
+          .afterMs(
+              random.nextInt(spreadMs),
+              () -> {
+                if (!over) {
+                  end(broker, how, () -> damageSometimes(broker));
+                }
+              });
     }
   }
 
   private void startLater(BrokerId broker) {
-    cluster.scheduler().afterMs(50 + random.nextInt(DOWN_MS), () -> cluster.start(broker));
+    cluster
+        .scheduler()
+        .afterMs(
+            over ? 0 : 50 + random.nextInt(random.nextBoolean() ? DOWN_MS : DOWN_MS / 8),
+            () -> cluster.start(broker));
+  }
+
+  private void fill(BrokerId victim) {
+    Machine machine = cluster.machine(victim);
+    if (machine.isAlive()) {
+      cluster.trace().fault("broker %s has a disk that is almost full".formatted(victim));
+      machine.disk().fullAfter(random.nextInt(FREE_BYTES_MAX));
+      full.put(victim, machine.life());
+      cluster.scheduler().afterMs(random.nextInt(DOWN_MS), () -> free(victim));
+    }
+  }
+
+  /** A broker does not use a log directory again before it restarts. */
+  private void free(BrokerId broker) {
+    Machine machine = cluster.machine(broker);
+    if (full.remove(broker, machine.life())) {
+      machine.disk().emptied();
+      end(broker, random.nextBoolean() ? Fault.KILL : Fault.CLEAN_STOP, () -> {});
+    }
+  }
+
+  private void cut(BrokerId victim) {
+    switch (random.nextInt(4)) {
+      case 0 -> cutOff(victim, true);
+      case 1 -> cutOff(victim, false);
+      case 2 -> cutOneWay(victim);
+      default -> cutLink(victim, any());
+    }
   }
 
   private void standStill(BrokerId victim) {
     Machine machine = cluster.machine(victim);
     int life = machine.life();
     int still = 50 + random.nextInt(STILL_MS);
-    cluster.trace().note("broker %s stands still for %d ms".formatted(victim, still));
+    cluster.trace().fault("broker %s stands still for %d ms".formatted(victim, still));
     machine.paused();
     if (still > SimulatedNetwork.SILENCE_MAX_MS) {
       cluster
@@ -150,7 +249,7 @@ final class ClusterFaults {
     int ms = 100 + random.nextInt(CUT_MS);
     cluster
         .trace()
-        .note("%d %s %d is cut for %d ms".formatted(from, bothWays ? "<->" : "->", to, ms));
+        .fault("%d %s %d is cut for %d ms".formatted(from, bothWays ? "<->" : "->", to, ms));
     SimulatedNetwork network = cluster.network();
     network.cut(from, to);
     if (bothWays) {
@@ -169,18 +268,23 @@ final class ClusterFaults {
   }
 
   private BrokerId any() {
-    List<BrokerId> brokers = cluster.brokers();
-    return brokers.get(random.nextInt(brokers.size()));
+    return any(cluster.brokers());
+  }
+
+  private <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
   }
 
   /** Nothing goes wrong any more, and everything is there. */
   void mend() {
     over = true;
-    cluster.trace().note("everything is mended");
+    cluster.trace().fault("everything is mended");
     cluster.network().reliability(0, 0);
     cluster.network().mendAll();
     for (BrokerId broker : cluster.brokers()) {
+      cluster.machine(broker).spare();
       cluster.machine(broker).resumed();
+      free(broker);
       cluster.start(broker);
     }
     cluster.singleton().heal();

@@ -5,13 +5,12 @@ import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.quorum.QuorumMessage;
-import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeadershipLease;
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
-import dev.ritsem.replication.peer.FollowerId;
+import dev.ritsem.replication.peer.FollowerFetchTargets;
 import dev.ritsem.replication.role.AppendRequest;
-import dev.ritsem.replication.role.RefusedBatches;
 import java.util.List;
 
 /**
@@ -20,6 +19,11 @@ import java.util.List;
  */
 class ClusterSabotage {
   static final ClusterSabotage NONE = new ClusterSabotage();
+
+  /** The seed has chosen this scenario. */
+  ClusterScenario scenario(ClusterScenario drawn) {
+    return drawn;
+  }
 
   /** The controller has decided, and is about to commit. */
   List<MetadataEvent> decided(ClusterImage image, List<MetadataEvent> events) {
@@ -31,29 +35,19 @@ class ClusterSabotage {
     return fetch;
   }
 
-  /** Whether a replica takes its next role only after a truncation for the one before. */
-  boolean roleWaitsForTruncation() {
-    return true;
-  }
-
-  /** Whether a leader ignores newer registrations. */
-  boolean leadsOn(PartitionRegistration next) {
+  /** Whether a broker's replicas do not get to see a newer image. */
+  boolean ignores(ClusterImage next, ClusterImage current, BrokerId broker) {
     return false;
   }
 
-  /** A leader is about to take this append. */
-  AppendRequest appendTaken(AppendRequest request) {
+  /** A replica is about to get this append. */
+  AppendRequest appends(Partition replica, AppendRequest request) {
     return request;
   }
 
-  /** The follower to which the leader attributes a fetch request. */
-  List<FollowerId> countedAs(FollowerId follower, PartitionRegistration registration) {
-    return List.of(follower);
-  }
-
-  /** Where the leader takes that log to end. */
-  long countedEnd(FollowerFetchRequest fetch, LogView leadersLog) {
-    return fetch.fetchOffset();
+  /** The replicas that get the fetch requests of followers. */
+  FollowerFetchTargets fetchTargets(BrokerProcess process) {
+    return process.replicas().followerFetchTargets();
   }
 
   /** Up to where consumers may read. */
@@ -70,9 +64,6 @@ class ClusterSabotage {
   void quorumReceives(BrokerProcess process, QuorumMessage message) {
     process.quorum().receive(message, process.nowMs());
   }
-
-  /** What a replica knows of the batches that it refused before, when the next one comes. */
-  void recall(RefusedBatches refused, RecordBatch next) {}
 
   /** The lease that a leader checks. */
   LeadershipLease lease(LeadershipLease lease) {

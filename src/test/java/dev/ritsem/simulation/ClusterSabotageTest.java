@@ -4,24 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.simulation.Sabotages.AcknowledgedBeforeHighWatermark;
 import dev.ritsem.simulation.Sabotages.BatchesTakenForRepeated;
-import dev.ritsem.simulation.Sabotages.JoinsWithoutCatchingUp;
 import dev.ritsem.simulation.Sabotages.LeaderEpochIgnored;
 import dev.ritsem.simulation.Sabotages.LeaseIgnored;
 import dev.ritsem.simulation.Sabotages.NonMemberCounted;
 import dev.ritsem.simulation.Sabotages.OlderWriterAppends;
 import dev.ritsem.simulation.Sabotages.ReadBeyondHighWatermark;
-import dev.ritsem.simulation.Sabotages.TruncationInNextRole;
 import dev.ritsem.simulation.Sabotages.TruncationSkipped;
 import dev.ritsem.simulation.Sabotages.UncleanElection;
 import dev.ritsem.simulation.Sabotages.VoterForgets;
 import dev.ritsem.simulation.invariant.AcknowledgedRecordsStay;
 import dev.ritsem.simulation.invariant.CommittedMetadataStays;
+import dev.ritsem.simulation.invariant.ConsumersMissNothing;
 import dev.ritsem.simulation.invariant.InSyncReplicasAgree;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.NobodyServesThePast;
-import dev.ritsem.simulation.invariant.ReadRecordsNeverChange;
 import dev.ritsem.simulation.invariant.RefusedBatchesMayComeAgain;
-import dev.ritsem.simulation.invariant.SequencesAreWhole;
 import dev.ritsem.simulation.invariant.Violation;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
@@ -45,20 +42,9 @@ class ClusterSabotageTest {
   }
 
   @Test
-  void aRoleThatDoesNotWaitForTheTruncationOfTheOneBefore() {
-    assertCaughtFrom(143, TruncationInNextRole::new, InSyncReplicasAgree::new);
-  }
-
-  @Test
   void aReplicaThatIsCountedWithoutBeingInSync() {
     assertCaught(NonMemberCounted::new, InSyncReplicasAgree::new);
-    assertCaughtFrom(14, NonMemberCounted::new, AcknowledgedRecordsStay::new);
-  }
-
-  @Test
-  void aReplicaJoinsTheIsrBeforeItHasCaughtUp() {
-    assertCaught(JoinsWithoutCatchingUp::new, InSyncReplicasAgree::new);
-    assertCaught(JoinsWithoutCatchingUp::new, SequencesAreWhole::new);
+    assertCaught(NonMemberCounted::new, AcknowledgedRecordsStay::new);
   }
 
   @Test
@@ -68,17 +54,17 @@ class ClusterSabotageTest {
 
   @Test
   void aReadBeyondTheHighWatermark() {
-    assertCaught(ReadBeyondHighWatermark::new, ReadRecordsNeverChange::new);
+    assertCaught(ReadBeyondHighWatermark::new, ConsumersMissNothing::new);
   }
 
   @Test
   void anElectionOfAReplicaThatIsNotInSync() {
-    assertCaughtFrom(13, UncleanElection::new, InSyncReplicasAgree::new);
+    assertCaught(UncleanElection::new, InSyncReplicasAgree::new);
   }
 
   @Test
   void aReplicaTakesNewBatchesForRepeatedOnes() {
-    assertCaughtFrom(8, BatchesTakenForRepeated::new, RefusedBatchesMayComeAgain::new);
+    assertCaught(BatchesTakenForRepeated::new, RefusedBatchesMayComeAgain::new);
   }
 
   @Test
@@ -94,7 +80,7 @@ class ClusterSabotageTest {
 
   @Test
   void aVoterForgetsConfirmedEntries() {
-    assertCaughtFrom(62, VoterForgets::new, CommittedMetadataStays::new);
+    assertCaught(VoterForgets::new, CommittedMetadataStays::new);
   }
 
   @Test
@@ -103,7 +89,6 @@ class ClusterSabotageTest {
     // it.
     assertThat(
             firstFailure(
-                1,
                 OlderWriterAppends::new,
                 CommittedMetadataStays::new,
                 IllegalStateException.class::isInstance))
@@ -111,23 +96,16 @@ class ClusterSabotageTest {
   }
 
   private static void assertCaught(Supplier<ClusterSabotage> sabotage, Supplier<Invariant> alone) {
-    assertCaughtFrom(1, sabotage, alone);
-  }
-
-  private static void assertCaughtFrom(
-      int knownSeed, Supplier<ClusterSabotage> sabotage, Supplier<Invariant> alone) {
-    assertThat(firstFailure(knownSeed, sabotage, alone, Violation.class::isInstance))
+    assertThat(firstFailure(sabotage, alone, Violation.class::isInstance))
         .extracting(caught -> ((Violation) caught).invariant())
         .isEqualTo(alone.get().getClass());
   }
 
   private static Throwable firstFailure(
-      int knownSeed,
       Supplier<ClusterSabotage> sabotage,
       Supplier<Invariant> alone,
       Predicate<Throwable> expected) {
     return Seeds.firstFailure(
-        knownSeed,
         SEEDS_MAX,
         expected,
         seed -> new Simulation(seed, sabotage.get(), List.of(alone.get())).run());

@@ -1,39 +1,167 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.config.LogConfig;
-import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.config.Setting;
+import dev.ritsem.config.Settings;
+import dev.ritsem.log.config.CleanerSettings;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.metadata.topic.NewTopic;
+import dev.ritsem.replication.ReplicationSettings;
+import dev.ritsem.simulation.invariant.CommittedLog.Cleanup;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters of a cluster simulation, chosen by the seed.
  *
  * @param brokers all of which are voters
- * @param partitions of the one topic; each has a replica on every broker, at most three
- * @param flushBeforeAck whether records are flushed before they are acknowledged; all machines may
- *     then lose power at once
+ * @param partitions of the one topic; each has three replicas
+ * @param flushBeforeAck whether records are flushed before they are acknowledged
+ * @param restMs for how long the clients rest between their bursts; 0 if they never do
+ * @param settings of all brokers
  */
-record ClusterScenario(int brokers, int partitions, boolean flushBeforeAck) {
+record ClusterScenario(
+    int brokers,
+    int partitions,
+    boolean flushBeforeAck,
+    int segmentBytes,
+    Cleanup cleanup,
+    int restMs,
+    List<Path> logDirectories,
+    Set<Fault> faults,
+    Set<Operator.Operation> operations,
+    Settings settings) {
   static final String TOPIC = "topic";
+  static final int REPLICATION_FACTOR = 3;
 
-  private static final int SEGMENT_BYTES = 3_000;
+  /** Narrows down a failure: the names of the only faults and operations that seeds may use. */
+  private static final String ONLY = System.getProperty("ritsem.simulation.only", "");
 
-  int replicationFactor() {
-    return Math.min(3, brokers);
-  }
-
-  /**
-   * Two in-sync replicas at least; small segments, so that logs roll and truncations cross them.
-   */
-  LogConfig logConfig() {
-    LogConfig config =
-        LogConfig.defaults()
-            .with(TopicSettings.MIN_INSYNC_REPLICAS, 2)
-            .with(TopicSettings.SEGMENT_BYTES, SEGMENT_BYTES);
-    return flushBeforeAck ? config.with(TopicSettings.FLUSH_MESSAGES, 1L) : config;
-  }
+  private static final int BURST_MS = 700;
 
   static ClusterScenario of(Random random) {
+    boolean flushBeforeAck = random.nextInt(4) == 0;
+
+    Set<Fault> faults =
+        some(
+            Fault.class,
+            random,
+            fault -> fault.isDamage() || (fault == Fault.POWER_LOSS && !flushBeforeAck) ? 0 : 50);
     return new ClusterScenario(
-        random.nextInt(5) == 0 ? 5 : 3, 1 + random.nextInt(2), random.nextInt(3) == 0);
+        random.nextInt(4) == 0 ? 5 : 3,
+        1 + random.nextInt(2),
+        flushBeforeAck,
+        1_500 + random.nextInt(8_000),
+        cleanup(random),
+        random.nextInt(3) == 0 ? 1_000 + random.nextInt(2_000) : 0,
+        random.nextInt(4) == 0
+            ? List.of(SimulatedBroker.FIRST_DIRECTORY, Path.of("/more"))
+            : List.of(SimulatedBroker.FIRST_DIRECTORY),
+        faults,
+        some(Operator.Operation.class, random, Operator.Operation::percentOfSeeds),
+        settings(random, flushBeforeAck));
+  }
+
+  private static <E extends Enum<E>> Set<E> some(
+      Class<E> type, Random random, ToIntFunction<E> percent) {
+    Set<E> chosen = EnumSet.noneOf(type);
+    for (E one : type.getEnumConstants()) {
+      if (random.nextInt(100) < percent.applyAsInt(one)
+          && (ONLY.isEmpty() || List.of(ONLY.split(",")).contains(one.name()))) {
+        chosen.add(one);
+      }
+    }
+    return chosen;
+  }
+
+  private static Cleanup cleanup(Random random) {
+    return new Cleanup(
+        random.nextInt(4) == 0,
+        random.nextInt(6) == 0 ? 5_000 + random.nextInt(30_000) : -1,
+        random.nextInt(6) == 0 ? 2_000 + random.nextInt(6_000) : -1);
+  }
+
+  /** All periodic work happens several times in a run, or in some seeds never. */
+  private static Settings settings(Random random, boolean flushBeforeAck) {
+    Map<Setting<?>, String> values = new LinkedHashMap<>();
+    values.put(ReplicationSettings.FLUSH_BEFORE_ACK, String.valueOf(flushBeforeAck));
+    values.put(ReplicationSettings.LAG_TIME_MAX_MS, "2000");
+    values.put(ReplicationSettings.FETCH_BYTES_MAX, "900");
+    values.put(ReplicationSettings.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, interval(random));
+    values.put(LogSettings.FLUSH_OFFSET_CHECKPOINT_INTERVAL_MS, interval(random));
+    values.put(LogSettings.FLUSH_START_OFFSET_CHECKPOINT_INTERVAL_MS, interval(random));
+    values.put(LogSettings.RETENTION_CHECK_INTERVAL_MS, String.valueOf(100 + random.nextInt(600)));
+    values.put(LogSettings.SEGMENT_DELETE_DELAY_MS, "300");
+    values.put(LogSettings.STRAY_RETENTION_MS, "3000");
+    values.put(CleanerSettings.BACKOFF_MS, "500");
+    values.put(CleanerSettings.DEDUPE_BUFFER_SIZE, "20000");
+    values.put(CleanerSettings.IO_BUFFER_SIZE, "4096");
+    return Settings.defaults().overriddenBy(values, "the simulation");
+  }
+
+  private static String interval(Random random) {
+    return String.valueOf(random.nextInt(4) == 0 ? 60_000 : 200 + random.nextInt(2_000));
+  }
+
+  ClusterScenario with(Set<Fault> otherFaults, Set<Operator.Operation> otherOperations) {
+    return new ClusterScenario(
+        brokers,
+        partitions,
+        flushBeforeAck,
+        segmentBytes,
+        cleanup,
+        restMs,
+        logDirectories,
+        otherFaults,
+        otherOperations,
+        settings);
+  }
+
+  NewTopic topic() {
+    boolean deletes =
+        !cleanup.compacts()
+            || cleanup.retentionBytes() >= 0
+            || cleanup.retentionMs() >= 0
+            || operations.contains(Operator.Operation.DELETE_RECORDS);
+    Map<String, @Nullable String> configs = new TreeMap<>();
+    configs.put("min.insync.replicas", "2");
+    configs.put("internal.segment.bytes", String.valueOf(segmentBytes));
+    configs.put("index.interval.bytes", "400");
+    configs.put(
+        "cleanup.policy", !cleanup.compacts() ? "delete" : deletes ? "compact,delete" : "compact");
+    configs.put("min.cleanable.dirty.ratio", "0.2");
+    configs.put("retention.bytes", String.valueOf(cleanup.retentionBytes()));
+    configs.put("retention.ms", String.valueOf(cleanup.retentionMs()));
+    return new NewTopic(TOPIC, partitions, REPLICATION_FACTOR, configs);
+  }
+
+  /** How far clocks may be off: less than records are kept, or they would expire at once. */
+  int clockOffsetMsMax() {
+    return cleanup.retentionMs() >= 0 ? 200 : 60_000;
+  }
+
+  boolean clientsRestAt(long ms) {
+    return ms % (BURST_MS + restMs) >= BURST_MS;
+  }
+
+  @Override
+  public String toString() {
+    return "%d brokers with %s, %d partitions, %s, flush before ack %s, clients rest for %d ms, %s, %s"
+        .formatted(
+            brokers,
+            logDirectories,
+            partitions,
+            topic().configs(),
+            flushBeforeAck,
+            restMs,
+            faults,
+            operations);
   }
 }

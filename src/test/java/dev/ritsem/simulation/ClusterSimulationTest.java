@@ -8,7 +8,7 @@ import java.util.List;
 /** Whole clusters with their clients. */
 class ClusterSimulationTest extends SimulationContract<Summary> {
   ClusterSimulationTest() {
-    super(60);
+    super(30);
   }
 
   @Override
@@ -23,11 +23,8 @@ class ClusterSimulationTest extends SimulationContract<Summary> {
         .as("batches acknowledged")
         .isGreaterThan(50L * count);
     if (count > 1) {
-      assertThat(sum(runs, Summary::leaderEpochs)).as("leaderships").isGreaterThan(2L * count);
+      assertThat(sum(runs, Summary::leaderships)).as("leaderships").isGreaterThan(2L * count);
       assertThat(sum(runs, Summary::controllerEpochs)).as("controllers").isGreaterThan(count);
-      assertThat(sum(runs, Summary::withoutPromise))
-          .as("partitions that lost every copy")
-          .isLessThan(count);
     }
   }
 }

@@ -2,17 +2,14 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.liveness.SimulatedLease.Status;
 import dev.ritsem.liveness.SimulatedWatch;
-import dev.ritsem.metadata.broker.BrokerRegistration;
-import dev.ritsem.metadata.broker.BrokerRequest.RegisterBroker;
+import dev.ritsem.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.metadata.controller.ControllerDecisions;
 import dev.ritsem.metadata.controller.ControllerDecisions.Decision;
+import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
-import dev.ritsem.metadata.topic.AlterPartitionResult;
-import dev.ritsem.metadata.topic.IsrProposal;
-import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.TopicPartition;
+import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,37 +171,18 @@ final class ControllerHost {
     }
   }
 
-  void register(RegisterBroker request, Consumer<BrokerRegistration> answer) {
-    request(now -> decisions.register(now, request), answer);
-  }
+  /**
+   * The response to a request.
+   *
+   * @param value null if the request was rejected
+   * @param imageVersion with the changes of the request
+   */
+  record Reply<R>(@Nullable R value, ErrorCode error, long imageVersion) {}
 
-  /** A leader proposes in-sync replicas. */
-  void alterPartitions(
-      BrokerId leader,
-      long brokerEpoch,
-      List<IsrProposal> proposals,
-      Consumer<List<AlterPartitionResult>> answer) {
-    request(now -> decisions.alterPartitions(now, leader, brokerEpoch, proposals), answer);
-  }
-
-  /** An operator wants every partition to be led by its first replica. */
-  void electPreferred() {
-    request(decisions::electPreferred, elected -> {});
-  }
-
-  /** An operator wants a partition to be elsewhere. */
-  void reassign(TopicPartition partition, List<Integer> brokers) {
-    request(now -> decisions.reassign(now, partition, brokers), begun -> {});
-  }
-
-  void createTopic(NewTopic topic) {
-    request(now -> decisions.createTopics(now, List.of(topic)), created -> {});
-  }
-
-  /** Decides in order; a rejected or uncommitted decision gets no response. */
-  private <T> void request(Function<ClusterImage, Decision<T>> decide, Consumer<T> answer) {
+  /** Decides on requests in order. A decision that is not committed gets no response. */
+  <R> void ask(ControllerRequest<R> request, Consumer<Reply<R>> answer) {
     if (leading && waiting.size() < WAITING_MAX) {
-      waiting.addLast(new Request<>(decide, answer));
+      waiting.addLast(new Request<>(request, answer));
       next();
     }
   }
@@ -220,9 +197,13 @@ final class ControllerHost {
     switch (verdict) {
       case RESPOND -> answer.accept(answerTo(present, beat));
       case DECIDE ->
-          request(
-              now -> decisions.heartbeat(now, beat.toController()),
-              reply -> answer.accept(answerTo(present, beat)));
+          ask(
+              beat.toController(),
+              reply -> {
+                if (reply.value() != null) {
+                  answer.accept(answerTo(present, beat));
+                }
+              });
       case IGNORE -> {}
       case SUPERSEDED -> {
         if (!committing) {
@@ -274,7 +255,7 @@ final class ControllerHost {
 
   private void fenceWhoIsGone(SimulatedWatch present) {
     for (SimulatedWatch.Gone gone : present.due(machine.clock().nanoTime())) {
-      request(now -> decisions.fence(now, gone.broker(), gone.brokerEpoch()), fenced -> {});
+      ask(new FenceBroker(gone.broker(), gone.brokerEpoch()), fenced -> {});
     }
   }
 
@@ -287,13 +268,19 @@ final class ControllerHost {
   private <T> void decide(Request<T> request) {
     Decision<T> decision;
     try {
-      decision = request.decide().apply(image);
+      decision = decisions.decide(image, request.request());
     } catch (WireException refused) {
       cluster.trace().note("controller %s refuses: %s".formatted(machine.id(), refused));
+      request.answer().accept(new Reply<>(null, refused.error(), image.version()));
       next();
       return;
     }
-    commit(decision, () -> request.answer().accept(decision.reply()));
+    commit(
+        decision,
+        () ->
+            request
+                .answer()
+                .accept(new Reply<>(decision.reply(), ErrorCode.NONE, image.version())));
   }
 
   private void commit(Decision<?> decision, Runnable then) {
@@ -343,7 +330,7 @@ final class ControllerHost {
     write();
   }
 
-  private record Request<T>(Function<ClusterImage, Decision<T>> decide, Consumer<T> answer) {}
+  private record Request<T>(ControllerRequest<T> request, Consumer<Reply<T>> answer) {}
 
   private record Parked(long version, Consumer<List<MetadataEvent>> listener) {
     void answer(List<MetadataEvent> history) {

@@ -1,7 +1,6 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.role.AppendResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,16 +74,11 @@ final class IdempotentProducer implements SimulatedProducer {
                 batch -> observer.isCommitted(client.partition(), producerId, batch.sequence()));
   }
 
-  @Override
-  public TopicIdPartition partition() {
-    return client.partition();
-  }
-
   private void produce() {
     if (stopped) {
       return;
     }
-    if (hasRoom() && outstanding.stream().noneMatch(Batch::isToBeSentAgain)) {
+    if (!client.rests() && hasRoom() && outstanding.stream().noneMatch(Batch::isToBeSentAgain)) {
       Batch batch = newBatch();
       outstanding.add(batch);
       send(batch);
@@ -102,7 +96,8 @@ final class IdempotentProducer implements SimulatedProducer {
 
   private Batch newBatch() {
     int records = 1 + client.random().nextInt(RECORDS_MAX);
-    Batch batch = new Batch(new ProducedBatch(producerId, produced++, nextSequence, records));
+    Batch batch =
+        new Batch(new ProducedBatch(producerId, produced++, nextSequence, records, client.nowMs()));
     nextSequence += records;
     return batch;
   }

@@ -2,9 +2,12 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.model.BrokerId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The machine of a process: a disk, a clock, and whether the process runs, is paused, or has ended.
@@ -12,9 +15,6 @@ import java.util.Random;
  * (SIGSTOP) runs them when it continues.
  */
 final class Machine {
-  /** Like the kernel's buffers: more is lost. */
-  private static final int BACKLOG_MAX = 5_000;
-
   private final BrokerId id;
   private final Scheduler scheduler;
   private final MachineClock clock;
@@ -31,6 +31,14 @@ final class Machine {
   private long resumedAtMs;
   private long stoodStillMs;
 
+  /** The thread of the simulation while it runs an action of the process; otherwise null. */
+  private volatile @Nullable Thread executing;
+
+  /** Whether the disk refuses all changes, because the process is about to die. */
+  private boolean dying;
+
+  private Runnable afterAction = () -> {};
+
   Machine(BrokerId id, Scheduler scheduler, MachineClock clock) {
     this.id = id;
     this.scheduler = scheduler;
@@ -39,6 +47,10 @@ final class Machine {
 
   BrokerId id() {
     return id;
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   MachineClock clock() {
@@ -94,7 +106,47 @@ final class Machine {
     votersDisk.crash(random);
   }
 
+  /**
+   * Lets the process, or the next one if there is none, die within an operation that makes several
+   * changes to the disk.
+   *
+   * @param changes how many more succeed
+   * @param death ends the process, after the action that has met the first failure
+   */
+  void dieAfter(int changes, Runnable death) {
+    int[] left = {changes};
+    disk.beforeChange(
+        () -> {
+          if (left[0]-- == 0 && !dying) {
+            dying = true;
+            scheduler.afterMs(0, death);
+          }
+          if (dying) {
+            throw new UncheckedIOException(new IOException("the process dies"));
+          }
+        });
+  }
+
+  /** Withdraws {@link #dieAfter}, unless the process is dying already. */
+  void spare() {
+    if (!dying) {
+      disk.beforeChange(() -> {});
+    }
+  }
+
+  /** Sets what follows each action of the process. */
+  void afterAction(Runnable listener) {
+    afterAction = listener;
+  }
+
+  /** Whether the caller is an action of the process. */
+  boolean isExecuting() {
+    return Thread.currentThread().equals(executing);
+  }
+
   private void died() {
+    dying = false;
+    spare();
     alive = false;
     paused = false;
     backlog.clear();
@@ -129,14 +181,24 @@ final class Machine {
 
   /** Does something in the process that lives now, or drops it if that one is dead by then. */
   void execute(int inLife, Runnable action) {
-    if (!alive || inLife != life) {
+    if (!alive || dying || inLife != life) {
       return;
     }
-    if (!paused) {
-      action.run();
-    } else if (backlog.size() < BACKLOG_MAX) {
+    if (paused) {
       backlog.addLast(() -> execute(inLife, action));
+      return;
     }
+    executing = Thread.currentThread();
+    try {
+      action.run();
+    } catch (UncheckedIOException e) {
+      if (!dying) {
+        throw e;
+      }
+    } finally {
+      executing = null;
+    }
+    afterAction.run();
   }
 
   /** A timer of the process that lives now. */

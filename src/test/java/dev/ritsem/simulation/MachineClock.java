@@ -7,7 +7,9 @@ import dev.ritsem.model.Clock;
  * are paused.
  */
 final class MachineClock implements Clock {
-  private static final long START_MS = 1_700_000_000_000L;
+  /** The time of day at the start of a simulation. */
+  static final long START_MS = 1_700_000_000_000L;
+
   private static final long US_PER_MS = 1_000L;
   private static final long NANOS_PER_US = 1_000L;
 

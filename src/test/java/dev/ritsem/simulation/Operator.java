@@ -1,25 +1,73 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.metadata.controller.ControllerRequest;
+import dev.ritsem.metadata.topic.ElectionType;
+import dev.ritsem.metadata.topic.NewReassignment;
+import dev.ritsem.metadata.topic.TopicRef;
+import dev.ritsem.metadata.topic.TopicRequest.AlterReassignments;
+import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
+import dev.ritsem.metadata.topic.TopicRequest.DeleteTopics;
+import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TopicPartition;
+import dev.ritsem.simulation.invariant.CommittedLog;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletionStage;
 
-/** Sends requests to the controller that move leaders and replicas while all brokers work. */
+/** An administrator who changes the cluster at random times, whatever else goes on. */
 final class Operator {
-  private static final int PAUSE_MS = 1_500;
+  private static final int PAUSE_MS = 1_200;
+  private static final int CREATE_AGAIN_MS = 200;
+  private static final int ONE_IN_RECREATES = 3;
+
+  /** What an operator does; each seed uses some of it. */
+  enum Operation {
+    ELECT_PREFERRED(50),
+    REASSIGN(40),
+    DELETE_RECORDS(0),
+    RECREATE_TOPIC(15),
+    /** Moves a replica to another log directory, if brokers have two. */
+    MOVE_REPLICA(70);
+
+    private final int percentOfSeeds;
+
+    Operation(int percentOfSeeds) {
+      this.percentOfSeeds = percentOfSeeds;
+    }
+
+    int percentOfSeeds() {
+      return percentOfSeeds;
+    }
+  }
 
   private final Cluster cluster;
   private final Random random;
-  private final List<TopicIdPartition> partitions;
+  private final FaultBudget budget;
+  private final List<Operation> operations;
+  private int reassignments;
   private boolean over;
 
-  Operator(Cluster cluster, List<TopicIdPartition> partitions) {
+  Operator(Cluster cluster, FaultBudget budget) {
     this.cluster = cluster;
     this.random = cluster.random();
-    this.partitions = partitions;
+    this.budget = budget;
+    this.operations = List.copyOf(cluster.scenario().operations());
+  }
+
+  /** From now on creates the topic whenever there is none. */
+  void keepTopic() {
+    if (cluster.observer().partitions().isEmpty()) {
+      ask(
+          new CreateTopics(List.of(cluster.scenario().topic()), /* validateOnly= */ false),
+          () -> {});
+    }
+    cluster.scheduler().afterMs(CREATE_AGAIN_MS, this::keepTopic);
   }
 
   void start() {
@@ -28,8 +76,11 @@ final class Operator {
         .afterMs(
             random.nextInt(2 * PAUSE_MS),
             () -> {
-              if (!over) {
-                act();
+              if (!over && !operations.isEmpty()) {
+                List<ObservedPartition> partitions = cluster.observer().partitions();
+                if (!partitions.isEmpty()) {
+                  act(any(operations), any(partitions));
+                }
                 start();
               }
             });
@@ -39,28 +90,110 @@ final class Operator {
     over = true;
   }
 
-  private void act() {
-    if (random.nextInt(3) == 0) {
-      reassign(partitions.get(random.nextInt(partitions.size())));
-    } else {
-      everywhere(ControllerHost::electPreferred);
+  private void act(Operation operation, ObservedPartition partition) {
+    switch (operation) {
+      case ELECT_PREFERRED -> ask(new ElectLeaders(ElectionType.PREFERRED, null), () -> {});
+      case REASSIGN -> reassign(partition);
+      case DELETE_RECORDS -> deleteRecords(partition);
+      case RECREATE_TOPIC -> deleteTopicSometimes(partition.id());
+      case MOVE_REPLICA -> move(partition.id().topicPartition());
     }
   }
 
   /** Other replicas, as many as before, or the same in another order. */
-  private void reassign(TopicIdPartition partition) {
-    List<Integer> brokers = new ArrayList<>();
-    cluster.brokers().forEach(broker -> brokers.add(broker.value()));
+  private void reassign(ObservedPartition partition) {
+    List<BrokerId> brokers = new ArrayList<>(cluster.brokers());
     Collections.shuffle(brokers, random);
-    List<Integer> target = List.copyOf(brokers.subList(0, cluster.scenario().replicationFactor()));
-    cluster.trace().note("%s is to be on %s".formatted(partition.topicPartition(), target));
-    everywhere(controller -> controller.reassign(partition.topicPartition(), target));
+    List<BrokerId> target = brokers.subList(0, ClusterScenario.REPLICATION_FACTOR);
+    if (!budget.takeReassignment(partition, target)) {
+      return;
+    }
+    int number = ++reassignments;
+    cluster.trace().fault("%s is to be on %s".formatted(partition.log(), target));
+    NewReassignment reassignment =
+        new NewReassignment(
+            partition.id().topicPartition(), target.stream().map(BrokerId::value).toList());
+    ask(
+        new AlterReassignments(List.of(reassignment), /* factorMayChange= */ true),
+        () -> {
+          if (number == reassignments) {
+            budget.reassignmentDecided(partition);
+          }
+        });
   }
 
-  private void everywhere(Consumer<ControllerHost> request) {
-    cluster
-        .brokers()
-        .forEach(
-            broker -> cluster.inProcess(broker, process -> request.accept(process.controller())));
+  private void deleteRecords(ObservedPartition partition) {
+    CommittedLog log = partition.log();
+    long offset = random.nextInt(5) == 0 ? log.endOffset() : random.nextLong(log.endOffset() + 1);
+    BrokerId leader = cluster.observer().registration(partition).leader();
+    if (leader == null) {
+      return;
+    }
+    cluster.trace().fault("%s is to delete the records before offset %d".formatted(log, offset));
+    log.deletionRequested(offset);
+    cluster.inProcess(
+        leader,
+        process ->
+            process
+                .broker()
+                .deleteRecords(
+                    partition.id(),
+                    offset,
+                    result -> {
+                      if (result.error() == ErrorCode.NONE) {
+                        cluster
+                            .scheduler()
+                            .afterMs(
+                                0,
+                                () -> {
+                                  cluster
+                                      .trace()
+                                      .fault(
+                                          "%s has deleted the records before offset %d"
+                                              .formatted(log, offset));
+                                  cluster
+                                      .observer()
+                                      .deleted(partition, offset, result.leaderEpoch());
+                                });
+                      }
+                    }));
+  }
+
+  private void deleteTopicSometimes(TopicIdPartition partition) {
+    if (random.nextInt(ONE_IN_RECREATES) == 0) {
+      cluster.trace().fault("the topic is to be deleted");
+      ask(new DeleteTopics(List.of(TopicRef.of(partition.topicId())), null), () -> {});
+    }
+  }
+
+  private void move(TopicPartition partition) {
+    List<Path> directories = cluster.scenario().logDirectories();
+    if (directories.size() > 1) {
+      Path to = any(directories);
+      cluster.trace().fault("%s is to be in %s".formatted(partition, to));
+      cluster
+          .brokers()
+          .forEach(
+              broker ->
+                  cluster.inProcess(
+                      broker,
+                      process -> {
+                        CompletionStage<ErrorCode> unused = process.replicas().move(partition, to);
+                      }));
+    }
+  }
+
+  /** Asks every process, of which at most one is a controller that can commit. */
+  private <R> void ask(ControllerRequest<R> request, Runnable decided) {
+    for (BrokerId broker : cluster.brokers()) {
+      if (!cluster.machine(broker).isPaused()) {
+        cluster.inProcess(
+            broker, process -> process.controller().ask(request, reply -> decided.run()));
+      }
+    }
+  }
+
+  private <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
   }
 }

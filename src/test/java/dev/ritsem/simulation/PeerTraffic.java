@@ -11,32 +11,40 @@ import dev.ritsem.replication.peer.LeaderLink;
 import dev.ritsem.replication.peer.LeaderLinkCore;
 import dev.ritsem.replication.peer.LinkTransport;
 import dev.ritsem.replication.peer.PeerBytes;
+import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.peer.ReplicationThrottle;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A broker's connections to its peers: the real sessions of both sides over simulated streams. */
-final class PeerTraffic {
+final class PeerTraffic implements PeerLinks {
   private static final long HANDED_OUT_BYTES_MAX = 4_000;
 
   private final BrokerProcess process;
   private final Machine machine;
-  private final int life;
+
+  /** The thread of all connections. Some partitions share it, and the others do not. */
+  private final SimulatedThreads.EventLoop loop;
+
   private final Map<BrokerId, LeaderLinkCore> links = new TreeMap<>();
 
   /** The newest connection of each follower: an earlier one ends before its successor begins. */
   private final Map<BrokerId, FollowerFetchSession> serving = new TreeMap<>();
 
-  PeerTraffic(BrokerProcess process) {
+  PeerTraffic(BrokerProcess process, SimulatedThreads threads) {
     this.process = process;
     this.machine = process.machine();
-    this.life = machine.life();
+    this.loop = threads.eventLoops().get(0);
   }
 
-  LeaderLink link(BrokerId leader) {
+  @Override
+  public LeaderLink link(BrokerId leader) {
     LeaderLinkCore known = links.get(leader);
     if (known == null) {
       Dialling transport = new Dialling(leader);
@@ -45,7 +53,7 @@ final class PeerTraffic {
               transport,
               machine.clock(),
               HANDED_OUT_BYTES_MAX,
-              new BrokerId(0),
+              machine.id(),
               ReplicationThrottle.NONE);
       transport.core = known;
       links.put(leader, known);
@@ -54,18 +62,22 @@ final class PeerTraffic {
   }
 
   private void inProcess(Runnable action) {
-    machine.execute(life, action);
+    loop.runNow(action);
   }
 
   private Waiter after(long delayMs, Runnable task) {
     boolean[] cancelled = {false};
-    machine.afterMs(
-        delayMs,
-        () -> {
-          if (!cancelled[0]) {
-            task.run();
-          }
-        });
+    machine
+        .scheduler()
+        .afterMs(
+            delayMs,
+            () ->
+                inProcess(
+                    () -> {
+                      if (!cancelled[0]) {
+                        task.run();
+                      }
+                    }));
     return () -> cancelled[0] = true;
   }
 
@@ -75,6 +87,9 @@ final class PeerTraffic {
     private @Nullable LeaderLinkCore core;
     private SimulatedNetwork.@Nullable Stream stream;
     private @Nullable Consumer<ByteBuffer> toLeader;
+
+    /** Frames that have arrived while the link does not read. */
+    private final Deque<ByteBuffer> unread = new ArrayDeque<>();
 
     Dialling(BrokerId leader) {
       this.leader = leader;
@@ -90,12 +105,12 @@ final class PeerTraffic {
 
     @Override
     public void connect() {
-      if (process.brokerEpoch() < 0) {
+      if (process.session().brokerEpoch() < 0) {
         // Not registered yet, so it has no broker epoch for its fetch requests.
         execute(core()::onDisconnected);
         return;
       }
-      FollowerId self = new FollowerId(machine.id(), process.brokerEpoch());
+      FollowerId self = new FollowerId(machine.id(), process.session().brokerEpoch());
       Runnable[] brokenThere = {() -> {}};
       SimulatedNetwork.Stream[] opened = {null};
       opened[0] =
@@ -117,6 +132,7 @@ final class PeerTraffic {
                       leader,
                       there ->
                           there
+                              .broker()
                               .peers()
                               .accept(
                                   self,
@@ -145,7 +161,15 @@ final class PeerTraffic {
 
     private void onFrame(SimulatedNetwork.Stream of, ByteBuffer frame) {
       if (stream == of) {
-        core().onFrame(frame, () -> {});
+        unread.add(frame);
+        core().onBytes();
+        read();
+      }
+    }
+
+    private void read() {
+      while (!unread.isEmpty() && core().isReading()) {
+        core().onFrame(unread.removeFirst(), () -> {});
       }
     }
 
@@ -153,6 +177,7 @@ final class PeerTraffic {
       if (stream == of && of != null) {
         stream = null;
         toLeader = null;
+        unread.clear();
         core().onDisconnected();
       }
     }
@@ -170,7 +195,7 @@ final class PeerTraffic {
 
     @Override
     public void sendFetch(long fetchId, FollowerFetchRequest fetch) {
-      send(PeerBytes.fetch(fetchId, fetch));
+      send(PeerBytes.fetch(fetchId, process.cluster().sabotage().fetchSent(fetch)));
     }
 
     @Override
@@ -193,17 +218,19 @@ final class PeerTraffic {
 
     @Override
     public void setReading(boolean reading) {
-      // Records are appended and released before the next frame arrives.
+      if (reading && !unread.isEmpty()) {
+        execute(this::read);
+      }
     }
 
     @Override
     public boolean inLoop() {
-      return true;
+      return loop.isCurrent();
     }
 
     @Override
     public void execute(Runnable task) {
-      machine.afterMs(0, task);
+      loop.execute(task);
     }
 
     @Override
@@ -232,7 +259,11 @@ final class PeerTraffic {
     Serving outbound = new Serving(stream, other);
     FollowerFetchSession session =
         new FollowerFetchSession(
-            follower, process::find, outbound, ReplicationThrottle.NONE, machine.clock());
+            follower,
+            process.cluster().sabotage().fetchTargets(process),
+            outbound,
+            ReplicationThrottle.NONE,
+            machine.clock());
     other.opened(
         frame ->
             inProcess(
@@ -264,7 +295,11 @@ final class PeerTraffic {
 
     @Override
     public void send(long fetchId, FollowerFetchResponse answer) {
-      other.frame(PeerBytes.answer(fetchId, answer));
+      try {
+        other.frame(PeerBytes.answer(fetchId, answer));
+      } catch (IOException e) {
+        close("the records cannot be read: " + e);
+      }
     }
 
     @Override
@@ -274,7 +309,7 @@ final class PeerTraffic {
 
     @Override
     public void execute(Runnable task) {
-      machine.afterMs(0, task);
+      loop.execute(task);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.role.AppendResult;
 import dev.ritsem.simulation.invariant.RefusedBatchesMayComeAgain;
 import java.util.ArrayList;
@@ -69,11 +68,6 @@ final class PipeliningProducer implements SimulatedProducer {
   }
 
   @Override
-  public TopicIdPartition partition() {
-    return client.partition();
-  }
-
-  @Override
   public boolean isDone() {
     return stopped && outstanding.isEmpty();
   }
@@ -92,7 +86,7 @@ final class PipeliningProducer implements SimulatedProducer {
     if (stopped) {
       return;
     }
-    if (!draining && outstanding.size() < IN_FLIGHT_MAX) {
+    if (!client.rests() && !draining && outstanding.size() < IN_FLIGHT_MAX) {
       sendNext();
     }
     client.afterMs(1 + client.random().nextInt(LINGER_MS), this::produce);
@@ -104,7 +98,8 @@ final class PipeliningProducer implements SimulatedProducer {
 
   private void sendNext() {
     int records = 1 + client.random().nextInt(RECORDS_MAX);
-    ProducedBatch batch = new ProducedBatch(producerId, produced++, nextSequence, records);
+    ProducedBatch batch =
+        new ProducedBatch(producerId, produced++, nextSequence, records, client.nowMs());
     nextSequence += records;
     outstanding.add(batch);
     send(batch);

@@ -2,6 +2,10 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.simulation.BrokerService.Fetched;
+import dev.ritsem.simulation.invariant.StoredBatch;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Reads a partition from its beginning, and sometimes reads all of it again. */
 final class PollingConsumer {
@@ -16,6 +20,7 @@ final class PollingConsumer {
   private int readEpoch = -1;
 
   private boolean settled;
+  private boolean rewinds;
 
   PollingConsumer(Client client, ClusterObserver observer) {
     this.client = client;
@@ -26,18 +31,20 @@ final class PollingConsumer {
     client.afterMs(client.random().nextInt(POLL_MS), this::poll);
   }
 
-  /** From now on it only goes forward. */
+  /** Reads everything once more, and from then on only goes forward. */
   void settle() {
     settled = true;
+    rewinds = true;
   }
 
-  /** It has read everything below. */
+  /** It has read everything below since it was settled. */
   long offset() {
-    return offset;
+    return rewinds ? 0 : offset;
   }
 
   private void poll() {
-    if (!settled && client.random().nextInt(ONE_IN_REWINDS) == 0) {
+    if (rewinds || (!settled && !client.rests() && client.random().nextInt(ONE_IN_REWINDS) == 0)) {
+      rewinds = false;
       offset = 0;
     }
     long from = offset;
@@ -50,17 +57,34 @@ final class PollingConsumer {
   private void onAnswer(long from, Fetched fetched) {
     if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE && fetched.leaderEpoch() >= readEpoch) {
       observer.readOutOfRange(client.partition(), from);
+      offset = fetched.logStartOffset();
     }
     if (fetched.error() != ErrorCode.NONE) {
       onFailure();
       return;
     }
-    observer.consumed(client.partition(), fetched.batches());
-    if (!fetched.batches().isEmpty()) {
+    List<StoredBatch> batches = verified(fetched.records());
+    observer.consumed(client.partition(), from, batches);
+    if (batches.isEmpty()) {
+      pollSoon();
+    } else {
       readEpoch = Math.max(readEpoch, fetched.leaderEpoch());
-      offset = fetched.batches().get(fetched.batches().size() - 1).nextOffset();
+      offset = batches.get(batches.size() - 1).nextOffset();
+      client.afterMs(settled ? 0 : client.random().nextInt(POLL_MS), this::poll);
     }
-    pollSoon();
+  }
+
+  /** Like Kafka's consumer, this one does not get past a batch with a wrong checksum. */
+  private static List<StoredBatch> verified(ByteBuffer records) {
+    List<StoredBatch> batches = new ArrayList<>();
+    int position = records.position();
+    for (StoredBatch next = StoredBatch.at(records, position);
+        next != null;
+        next = StoredBatch.at(records, position)) {
+      batches.add(next);
+      position += next.sizeInBytes();
+    }
+    return batches;
   }
 
   private void onFailure() {

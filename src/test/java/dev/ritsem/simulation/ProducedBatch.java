@@ -11,7 +11,10 @@ import java.util.List;
 
 /** A batch of an idempotent producer, which may send it several times. */
 final class ProducedBatch {
-  private static final long TIMESTAMP_MS = 1_700_000_000_000L;
+  /** Most records share these few keys, so that compaction has something to remove. */
+  private static final int SHARED_KEYS = 40;
+
+  private static final int ONE_IN_UNIQUE = 6;
 
   private final int number;
   private final int sequence;
@@ -21,18 +24,23 @@ final class ProducedBatch {
    * @param number counts the producer's batches from 0
    * @param sequence of its first record
    */
-  ProducedBatch(long producerId, int number, int sequence, int records) {
+  ProducedBatch(long producerId, int number, int sequence, int records, long nowMs) {
     this.number = number;
     this.sequence = sequence;
     try (BatchBuilder builder =
         new BatchBuilder(Compression.NONE).producer(producerId, (short) 0, sequence)) {
       for (int i = 0; i < records; i++) {
         String value = producerId + "-" + (sequence + i);
-        builder.append(
-            TIMESTAMP_MS, null, ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)), List.of());
+        String key =
+            (sequence + i) % ONE_IN_UNIQUE == 0 ? value : "k" + (sequence + i) % SHARED_KEYS;
+        builder.append(nowMs, bytesOf(key), bytesOf(value), List.of());
       }
       this.bytes = builder.build();
     }
+  }
+
+  private static ByteBuffer bytesOf(String text) {
+    return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
   int number() {
@@ -52,13 +60,8 @@ final class ProducedBatch {
 
   /** What an acknowledgement promises. */
   StoredBatch storedAs(AppendResult result) {
-    RecordBatch sent = RecordBatch.at(bytes, bytes.position());
-    return new StoredBatch(
-        result.baseOffset(),
-        sent.recordsCount(),
-        result.currentLeaderEpoch(),
-        sent.producerId(),
-        sent.baseSequence(),
-        sent.storedCrc());
+    RecordBatch sent = RecordBatch.at(bytes(), 0);
+    sent.assign(result.baseOffset(), result.currentLeaderEpoch());
+    return StoredBatch.of(sent);
   }
 }

@@ -2,6 +2,8 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.metadata.broker.BrokerEvent.BrokerUnfenced;
+import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
@@ -10,31 +12,44 @@ import dev.ritsem.metadata.quorum.QuorumParticipant;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionChange;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionsChanged;
+import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeadershipLease;
-import dev.ritsem.record.RecordBatch;
+import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
+import dev.ritsem.replication.peer.FollowerFetchTarget;
+import dev.ritsem.replication.peer.FollowerFetchTargets;
 import dev.ritsem.replication.peer.FollowerId;
 import dev.ritsem.replication.role.AppendRequest;
-import dev.ritsem.replication.role.RefusedBatches;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.lang.reflect.Proxy;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Rules of the cluster, each broken. */
 final class Sabotages {
   private Sabotages() {}
 
+  /** Has all seeds move leaderships often, which is when the protocols can go wrong. */
+  private abstract static class WithoutDiskFaults extends ClusterSabotage {
+    @Override
+    ClusterScenario scenario(ClusterScenario drawn) {
+      return drawn.with(
+          EnumSet.of(Fault.KILL, Fault.PAUSE, Fault.NETWORK_CUT),
+          EnumSet.of(Operator.Operation.ELECT_PREFERRED));
+    }
+  }
+
   /**
    * A follower keeps records that the leader does not have, as if it had received them from the
    * leader.
    */
-  static final class TruncationSkipped extends ClusterSabotage {
+  static final class TruncationSkipped extends WithoutDiskFaults {
     @Override
     FollowerFetchRequest fetchSent(FollowerFetchRequest fetch) {
       return new FollowerFetchRequest(
@@ -48,45 +63,48 @@ final class Sabotages {
     }
   }
 
-  /** A replica may lead, and only then remove what it had to remove as a follower. */
-  static final class TruncationInNextRole extends ClusterSabotage {
-    @Override
-    boolean roleWaitsForTruncation() {
-      return false;
-    }
-  }
-
   /** The leader takes any replica's progress for that of the in-sync ones. */
-  static final class NonMemberCounted extends ClusterSabotage {
+  static final class NonMemberCounted extends WithoutDiskFaults {
     @Override
-    List<FollowerId> countedAs(FollowerId follower, PartitionRegistration registration) {
-      List<FollowerId> counted = new ArrayList<>();
-      counted.add(follower);
-      registration.isr().stream()
-          .filter(member -> !member.equals(follower.id()) && !registration.isLedBy(member))
-          .forEach(member -> counted.add(new FollowerId(member, Long.MAX_VALUE)));
-      return counted;
+    FollowerFetchTargets fetchTargets(BrokerProcess process) {
+      return (topicId, partition) -> {
+        FollowerFetchTarget target =
+            process.replicas().followerFetchTargets().find(topicId, partition);
+        return target == null
+            ? null
+            : (FollowerFetchTarget)
+                Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {FollowerFetchTarget.class},
+                    (proxy, method, arguments) -> {
+                      if (method.getName().equals("answer")) {
+                        reportForAll(process, target, (FollowerFetchRequest) arguments[1]);
+                      }
+                      return method.invoke(target, arguments);
+                    });
+      };
     }
-  }
 
-  /** The leader assumes that every follower that fetches has all records. */
-  static final class JoinsWithoutCatchingUp extends ClusterSabotage {
-    @Override
-    long countedEnd(FollowerFetchRequest fetch, LogView leadersLog) {
-      return leadersLog.logEndOffset();
+    private static void reportForAll(
+        BrokerProcess leader, FollowerFetchTarget target, FollowerFetchRequest fetch) {
+      for (BrokerRegistration other : BrokersImage.of(leader.image()).byId().values()) {
+        if (!other.id().equals(leader.machine().id())) {
+          target.answer(new FollowerId(other.id(), other.epoch()), fetch, 0).payload().release();
+        }
+      }
     }
   }
 
   /** The leader answers once it has the records itself. */
-  static final class AcknowledgedBeforeHighWatermark extends ClusterSabotage {
+  static final class AcknowledgedBeforeHighWatermark extends WithoutDiskFaults {
     @Override
-    AppendRequest appendTaken(AppendRequest request) {
+    AppendRequest appends(Partition replica, AppendRequest request) {
       return new AppendRequest(request.batches(), (short) 1, request.timeoutMs());
     }
   }
 
   /** Consumers receive records that are not committed. */
-  static final class ReadBeyondHighWatermark extends ClusterSabotage {
+  static final class ReadBeyondHighWatermark extends WithoutDiskFaults {
     @Override
     long readableEnd(LogView leadersLog) {
       return leadersLog.logEndOffset();
@@ -94,15 +112,16 @@ final class Sabotages {
   }
 
   /** A replica takes each batch for one that comes again, without the one before it. */
-  static final class BatchesTakenForRepeated extends ClusterSabotage {
+  static final class BatchesTakenForRepeated extends WithoutDiskFaults {
     @Override
-    void recall(RefusedBatches refused, RecordBatch next) {
-      refused.add(next, ErrorCode.NOT_ENOUGH_REPLICAS);
+    AppendRequest appends(Partition replica, AppendRequest request) {
+      replica.refused(request.firstBatch(), ErrorCode.NOT_ENOUGH_REPLICAS);
+      return request;
     }
   }
 
   /** A leader acts without asking whether it still may. */
-  static final class LeaseIgnored extends ClusterSabotage {
+  static final class LeaseIgnored extends WithoutDiskFaults {
     @Override
     LeadershipLease lease(LeadershipLease lease) {
       return LeadershipLease.ALWAYS;
@@ -110,15 +129,17 @@ final class Sabotages {
   }
 
   /** A leader continues after the controller has elected another one. */
-  static final class LeaderEpochIgnored extends ClusterSabotage {
+  static final class LeaderEpochIgnored extends WithoutDiskFaults {
     @Override
-    boolean leadsOn(PartitionRegistration next) {
-      return true;
+    boolean ignores(ClusterImage next, ClusterImage current, BrokerId broker) {
+      TopicPartition first = new TopicPartition(ClusterScenario.TOPIC, 0);
+      PartitionRegistration known = TopicsImage.of(current).partition(first);
+      return known != null && known.isLedBy(broker);
     }
   }
 
   /** A voter accepts entries of any writer and epoch. */
-  static final class OlderWriterAppends extends ClusterSabotage {
+  static final class OlderWriterAppends extends WithoutDiskFaults {
     @Override
     void quorumReceives(BrokerProcess process, QuorumMessage message) {
       QuorumParticipant participant = process.quorum();
@@ -134,10 +155,15 @@ final class Sabotages {
     private int messages;
 
     @Override
+    ClusterScenario scenario(ClusterScenario drawn) {
+      return drawn.with(EnumSet.of(Fault.OUTAGE), Set.of());
+    }
+
+    @Override
     SimulatedDisk votersDisk(Machine machine) {
       SimulatedDisk copy = copies.get(machine.id());
       if (copy != null) {
-        machine.replaceVotersDisk(copyOf(copy));
+        machine.replaceVotersDisk(copy.copy());
       }
       return machine.votersDisk();
     }
@@ -146,63 +172,28 @@ final class Sabotages {
     void quorumReceives(BrokerProcess process, QuorumMessage message) {
       super.quorumReceives(process, message);
       if (messages++ % MESSAGES_PER_COPY == 0) {
-        copies.put(process.machine().id(), copyOf(process.machine().votersDisk()));
+        copies.put(process.machine().id(), process.machine().votersDisk().copy());
       }
-    }
-
-    private static SimulatedDisk copyOf(SimulatedDisk disk) {
-      SimulatedDisk copy = new SimulatedDisk();
-      try {
-        for (Path file : disk.files()) {
-          copy.put(file, disk.content(file));
-        }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-      return copy;
     }
   }
 
-  /** The controller lets replicas lead that are not in sync. */
-  static final class UncleanElection extends ClusterSabotage {
+  /** The controller lets a broker that returns lead at once, although it is not in sync. */
+  static final class UncleanElection extends WithoutDiskFaults {
     @Override
     List<MetadataEvent> decided(ClusterImage image, List<MetadataEvent> events) {
-      return events.stream().map(event -> uncleanly(image, event)).toList();
-    }
-
-    private static MetadataEvent uncleanly(ClusterImage image, MetadataEvent event) {
-      if (!(event instanceof PartitionsChanged changed)) {
-        return event;
+      TopicImage topic = TopicsImage.of(image).find(ClusterScenario.TOPIC);
+      if (topic == null
+          || events.size() != 1
+          || !(events.get(0) instanceof BrokerUnfenced unfenced)) {
+        return events;
       }
-      return new PartitionsChanged(
-          changed.changes().stream()
-              .map(
-                  change ->
-                      new PartitionChange(
-                          change.topicId(),
-                          change.partition(),
-                          uncleanly(image, change.registration())))
-              .toList());
-    }
-
-    private static PartitionRegistration uncleanly(
-        ClusterImage image, PartitionRegistration registration) {
-      if (registration.leader() != null) {
-        return registration;
+      PartitionRegistration now = topic.partitions().get(0);
+      if (!now.hasReplica(unfenced.broker())) {
+        return events;
       }
-      return registration.replicas().stream()
-          .filter(BrokersImage.of(image)::isActive)
-          .filter(replica -> !registration.isr().contains(replica))
-          .findFirst()
-          .map(
-              replica ->
-                  new PartitionRegistration(
-                      registration.replicas(),
-                      List.of(replica),
-                      replica,
-                      registration.leaderEpoch(),
-                      registration.partitionEpoch()))
-          .orElse(registration);
+      PartitionRegistration next = now.next(List.of(unfenced.broker()), unfenced.broker());
+      return List.of(
+          unfenced, new PartitionsChanged(List.of(new PartitionChange(topic.id(), 0, next))));
     }
   }
 }

@@ -6,23 +6,32 @@ import dev.ritsem.liveness.SimulatedLease.Status;
 import dev.ritsem.liveness.SimulatedWatch;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokerRequest.BrokerHeartbeat;
+import dev.ritsem.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.metadata.broker.BrokerRequest.RegisterBroker;
-import dev.ritsem.metadata.broker.BrokersImage;
-import dev.ritsem.metadata.broker.Endpoint;
+import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
+import dev.ritsem.metadata.publishing.ImageFile;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.LeadershipLease;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A broker's session with the controller and the voters: it registers, follows the metadata, sends
  * heartbeats, and renews its lease.
  */
-final class SessionDriver {
+final class SessionDriver implements LeadershipLease {
   private static final int REGISTER_AGAIN_MS = 300;
   private static final int ASK_AGAIN_MS = 500;
+  private static final int LEAVE_AGAIN_MS = 100;
+  private static final int LEAVE_LIMIT_MS = 2_000;
 
   /** The image is written down now and then. */
   private static final int ONE_IN_WRITTEN = 3;
@@ -32,21 +41,26 @@ final class SessionDriver {
   private final BrokerProcess process;
   private final SimulatedLease lease;
 
-  /** This life's name: drawn at its start. */
-  private final UUID incarnation;
+  private final ImageFile imageFile;
+  private final List<Runnable> lapseListeners = new ArrayList<>();
 
   private ClusterImage image = ClusterImage.EMPTY;
   private long brokerEpoch = -1;
-  private boolean answered;
+
+  /** Whether the logs are open, so that the broker can lead. */
+  private boolean ready;
+
+  private boolean leaving;
+  private boolean heldLease;
   private long heartbeats;
   private long asked;
   private @Nullable HeartbeatReplyToken confirmed;
 
-  SessionDriver(Machine machine, Cluster cluster, BrokerProcess process, UUID incarnation) {
+  SessionDriver(Machine machine, Cluster cluster, BrokerProcess process) {
     this.machine = machine;
     this.cluster = cluster;
     this.process = process;
-    this.incarnation = incarnation;
+    this.imageFile = new ImageFile(machine.disk(), SimulatedBroker.FIRST_DIRECTORY);
     this.lease = new SimulatedLease(cluster.brokers(), machine.clock());
   }
 
@@ -54,53 +68,82 @@ final class SessionDriver {
     return lease;
   }
 
-  ClusterImage image() {
-    return image;
+  @Override
+  public boolean held() {
+    return lease.held();
   }
 
-  UUID incarnation() {
-    return incarnation;
+  @Override
+  public void onLapse(Runnable listener) {
+    lapseListeners.add(listener);
+  }
+
+  ClusterImage image() {
+    return image;
   }
 
   long brokerEpoch() {
     return brokerEpoch;
   }
 
-  void start() {
-    image = cluster.durable(machine.id()).image();
+  /** Begins with the image in the broker's file, which may be old. */
+  void start(RegisterBroker registration) {
+    image = imageFile.read(Cluster.CLUSTER_ID).orElse(ClusterImage.EMPTY);
     process.imageChanged(image);
-    register();
+    register(registration);
     askForEvents();
   }
 
-  private void register() {
-    if (answered) {
-      return;
+  private void register(RegisterBroker request) {
+    if (brokerEpoch < 0 && !leaving) {
+      ask(request, this::registered);
+      machine.afterMs(REGISTER_AGAIN_MS, () -> register(request));
     }
-    RegisterBroker request =
-        new RegisterBroker(
-            machine.id(),
-            Cluster.CLUSTER_ID,
-            incarnation,
-            List.of(new Endpoint("PLAINTEXT", "PLAINTEXT", "", 9092)),
-            null,
-            List.of());
-    cluster.<BrokerRegistration>askController(
-        machine, (controller, answer) -> controller.register(request, answer), this::registered);
-    machine.afterMs(REGISTER_AGAIN_MS, this::register);
   }
 
   private void registered(BrokerRegistration registration) {
-    epochIs(registration);
-    if (!answered) {
-      // Not before: then all that the registration changes is committed.
-      answered = true;
+    if (brokerEpoch < 0) {
+      brokerEpoch = registration.epoch();
       heartbeat();
+      process.replicas().ready().thenRun(this::logsAreOpen);
     }
   }
 
-  private void epochIs(BrokerRegistration registration) {
-    brokerEpoch = Math.max(brokerEpoch, registration.epoch());
+  private void logsAreOpen() {
+    ready = true;
+    follow(image);
+  }
+
+  /** Hands over the leaderships and has the broker fenced, for a limited time. */
+  CompletionStage<Void> leave() {
+    CompletableFuture<Void> left = new CompletableFuture<>();
+    leaving = true;
+    machine.afterMs(brokerEpoch < 0 ? 0 : LEAVE_LIMIT_MS, () -> left.complete(null));
+    askToLeave(left);
+    return left;
+  }
+
+  private void askToLeave(CompletableFuture<Void> left) {
+    if (left.isDone() || brokerEpoch < 0) {
+      return;
+    }
+    ask(
+        new BrokerHeartbeat(
+            machine.id(), brokerEpoch, image.version(), ready, /* wantsShutdown= */ true),
+        reply -> {
+          if (reply.shouldShutDown()) {
+            ask(new FenceBroker(machine.id(), brokerEpoch), fenced -> left.complete(null));
+          }
+        });
+    machine.afterMs(LEAVE_AGAIN_MS, () -> askToLeave(left));
+  }
+
+  /** Sends a request that the caller repeats until it is accepted. */
+  private <R> void ask(ControllerRequest<R> request, Consumer<R> accepted) {
+    cluster.<ControllerHost.Reply<R>>askController(
+        machine,
+        (controller, answer) -> controller.ask(request, answer),
+        reply -> Optional.ofNullable(reply.value()).ifPresent(accepted));
   }
 
   // The metadata.
@@ -129,22 +172,40 @@ final class SessionDriver {
       image = image.apply(event);
       cluster.observer().metadataApplied(machine.id(), image.version(), event);
     }
-    BrokerRegistration self = BrokersImage.of(image).find(machine.id());
-    if (self != null && self.incarnation().equals(incarnation)) {
-      // The metadata may be quicker than the answer to the registration.
-      epochIs(self);
-    }
     process.imageChanged(image);
     if (cluster.random().nextInt(ONE_IN_WRITTEN) == 0) {
-      cluster.durable(machine.id()).note(image);
+      writeImage();
     }
-    lease.followed(image);
+    follow(image);
     askForEvents();
+  }
+
+  private void writeImage() {
+    try {
+      imageFile.write(image);
+    } catch (IOException e) {
+      cluster.trace().note("broker %s cannot write its image: %s".formatted(machine.id(), e));
+    }
+  }
+
+  /** The lease counts an image once the replicas have its roles. */
+  private void follow(ClusterImage newest) {
+    if (ready) {
+      process.following(newest).thenRun(() -> lease.followed(newest));
+    }
+  }
+
+  private void noticeLapse() {
+    if (heldLease && !lease.held()) {
+      lapseListeners.forEach(Runnable::run);
+    }
+    heldLease = lease.held();
   }
 
   // Heartbeats.
 
   private void heartbeat() {
+    noticeLapse();
     long sentAt = machine.clock().nanoTime();
     Beat beat =
         new Beat(
@@ -154,7 +215,7 @@ final class SessionDriver {
                 Cluster.uid(machine),
                 ++heartbeats,
                 image.version(),
-                true,
+                ready && !leaving,
                 confirmed));
     cluster.<BeatAnswer>askController(
         machine,
@@ -162,7 +223,6 @@ final class SessionDriver {
         answer -> {
           confirmed = answer.token();
           lease.controllerResponded(sentAt, answer.voter(), answer.imageVersion());
-          process.imageChanged(image);
         });
     BrokerId self = machine.id();
     long epoch = brokerEpoch;

@@ -1,7 +1,5 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.model.TopicIdPartition;
-
 /** A client that writes to one partition until it is stopped, and then until all is stored. */
 interface SimulatedProducer {
   void start();
@@ -14,8 +12,6 @@ interface SimulatedProducer {
 
   /** The number of batches that were acknowledged. */
   int acknowledged();
-
-  TopicIdPartition partition();
 
   /** Its state, for people. */
   String describe();

@@ -1,38 +1,36 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.liveness.SimulatedWatch;
-import dev.ritsem.metadata.topic.NewTopic;
-import dev.ritsem.metadata.topic.TopicImage;
-import dev.ritsem.metadata.topic.TopicsImage;
-import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.AcknowledgedRecordsStay;
 import dev.ritsem.simulation.invariant.CommittedMetadataStays;
+import dev.ritsem.simulation.invariant.ConsumersMissNothing;
+import dev.ritsem.simulation.invariant.DeletedRecordsStayDeleted;
 import dev.ritsem.simulation.invariant.InSyncReplicasAgree;
 import dev.ritsem.simulation.invariant.Invariant;
+import dev.ritsem.simulation.invariant.LogStartMovesForAReason;
 import dev.ritsem.simulation.invariant.NobodyServesThePast;
+import dev.ritsem.simulation.invariant.OneIntactCopyRemains;
 import dev.ritsem.simulation.invariant.OneLeaderPerEpoch;
 import dev.ritsem.simulation.invariant.OneWriterPerEpoch;
-import dev.ritsem.simulation.invariant.ReadRecordsNeverChange;
 import dev.ritsem.simulation.invariant.RefusedBatchesMayComeAgain;
 import dev.ritsem.simulation.invariant.SequencesAreWhole;
 import dev.ritsem.testing.Seeds;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
 
 /**
  * One run of a cluster: it starts and creates a topic; clients work while faults happen; then all
- * faults end, and all clients must finish. Equal seeds give equal runs.
+ * faults end, all clients must finish, and all replicas must become equal. Equal seeds give equal
+ * runs.
  */
 final class Simulation {
-  /** Clients' addresses begin here; brokers' are their ids. */
-  static final int FIRST_CLIENT = 100;
-
   private static final long FORMED_MS = 10_000;
   private static final long TROUBLED_MS = 12_000;
-  private static final long FINISHED_MS = 30_000;
+  private static final long FINISHED_MS = 40_000;
+
+  /** The interval at which all disks are compared with the committed logs. */
+  private static final long CHECK_MS = 150;
 
   /** After so long a pause no lease is left, however fast the clocks are. */
   static final long LONG_PAUSE_MS = 2 * SimulatedWatch.TIMINGS.lease().toMillis();
@@ -41,24 +39,24 @@ final class Simulation {
   static final long SILENT_AFTER_MS = 8_000;
 
   /** Ten times as many as a long run has. */
-  private static final long EVENTS_MAX = 500_000;
+  private static final long EVENTS_MAX = 2_000_000;
 
-  private final Random random;
-  private final ClusterObserver observer;
   private final Cluster cluster;
-  private final List<SimulatedProducer> producers = new ArrayList<>();
-  private final List<PollingConsumer> consumers = new ArrayList<>();
+  private final ClusterObserver observer;
+  private final Workload workload;
   private long events;
+  private long fingerprint;
 
   Simulation(long seed) {
     this(seed, ClusterSabotage.NONE, invariants());
   }
 
   Simulation(long seed, ClusterSabotage sabotage, List<Invariant> invariants) {
-    this.random = Seeds.random(seed);
-    ClusterScenario scenario = ClusterScenario.of(random);
-    this.observer = new ClusterObserver(invariants, scenario.flushBeforeAck());
-    this.cluster = new Cluster(random, scenario, sabotage, observer);
+    Random random = Seeds.random(Seeds.scramble(seed));
+    this.cluster =
+        new Cluster(random, sabotage.scenario(ClusterScenario.of(random)), sabotage, invariants);
+    this.observer = cluster.observer();
+    this.workload = new Workload(cluster);
   }
 
   /** Everything that is promised; each is for one run. */
@@ -68,7 +66,10 @@ final class Simulation {
         new OneWriterPerEpoch(),
         new OneLeaderPerEpoch(),
         new AcknowledgedRecordsStay(),
-        new ReadRecordsNeverChange(),
+        new OneIntactCopyRemains(),
+        new ConsumersMissNothing(),
+        new LogStartMovesForAReason(),
+        new DeletedRecordsStayDeleted(),
         new NobodyServesThePast(SILENT_AFTER_MS),
         new InSyncReplicasAgree(),
         new SequencesAreWhole(),
@@ -78,20 +79,31 @@ final class Simulation {
   /**
    * What a run was, to see that it was not empty.
    *
-   * @param events that happened
+   * @param fingerprint a hash of the times of all events, on which every random decision has an
+   *     effect
    * @param acknowledged batches
-   * @param leaderEpochs leaderships that were committed
-   * @param controllerEpochs controllers that were committed
-   * @param withoutPromise partitions whose every in-sync replica had lost its bytes
+   * @param damages how often stored bytes were damaged
    */
   record Summary(
-      long events, int acknowledged, int leaderEpochs, int controllerEpochs, int withoutPromise) {}
+      long events,
+      long fingerprint,
+      int acknowledged,
+      int leaderships,
+      int controllerEpochs,
+      int damages) {}
 
   Summary run() {
-    try {
-      return runToTheEnd();
+    try (ProductLog log = new ProductLog(cluster)) {
+      return runToTheEnd(log);
     } catch (AssertionError | RuntimeException failure) {
-      failure.addSuppressed(new WhatHappened(cluster.trace().text()));
+      failure.addSuppressed(
+          new WhatHappened(
+              "%s%n%s%n%s%s"
+                  .formatted(
+                      cluster.scenario(),
+                      cluster.trace().text(),
+                      cluster.describe(),
+                      observer.describeDisks())));
       throw failure;
     }
   }
@@ -105,127 +117,58 @@ final class Simulation {
     }
   }
 
-  private Summary runToTheEnd() {
+  private Summary runToTheEnd(ProductLog log) {
+    FaultBudget budget = new FaultBudget(cluster);
+    ClusterFaults faults = new ClusterFaults(cluster, budget);
+    Operator operator = new Operator(cluster, budget);
     cluster.brokers().forEach(cluster::start);
     cluster.singleton().start();
-    createTopic();
-    until(FORMED_MS, () -> topic() != null);
-    List<TopicIdPartition> partitions = partitions();
-    startClients(partitions);
-    ClusterFaults faults = new ClusterFaults(cluster, producers.size() + consumers.size());
+    operator.keepTopic();
+    if (!runUntil(FORMED_MS, log, this::isFormed)) {
+      throw new AssertionError("the cluster did not form");
+    }
     faults.start();
-    Operator operator = new Operator(cluster, partitions);
     operator.start();
-    long mended = cluster.scheduler().nowMs() + TROUBLED_MS;
-    until(mended, () -> false);
+    runUntil(TROUBLED_MS, log, () -> false);
     faults.mend();
     operator.stop();
-    producers.forEach(SimulatedProducer::stop);
-    consumers.forEach(PollingConsumer::settle);
-    boolean finished = until(mended + FINISHED_MS, () -> isFinished(partitions));
-    if (!finished) {
-      throw new AssertionError(
-          "the cluster did not come back: %s%n%s%n%s"
-              .formatted(
-                  cluster.describe(),
-                  producers.stream().map(SimulatedProducer::describe).toList(),
-                  consumers.stream().map(PollingConsumer::offset).toList()
-                      + String.join("", partitions.stream().map(observer::describe).toList())));
+    workload.end();
+    Convergence convergence = new Convergence(cluster, workload);
+    if (!runUntil(FINISHED_MS, log, () -> convergence.obstacle() == null)) {
+      throw new AssertionError("the cluster did not recover: " + convergence.obstacle());
     }
     return new Summary(
         events,
-        producers.stream().mapToInt(SimulatedProducer::acknowledged).sum(),
-        partitions.stream().mapToInt(observer::leaderEpoch).sum(),
+        fingerprint,
+        workload.acknowledged(),
+        observer.leaderships(),
         observer.image().controllerEpoch(),
-        (int) partitions.stream().filter(observer::isVoid).count());
+        faults.damages());
   }
 
-  /** Lets events happen until a time, or until something is so; whether it became so. */
-  private boolean until(long ms, Condition condition) {
-    while (!condition.holds()) {
-      if (!cluster.scheduler().step(ms)) {
-        return false;
+  private boolean isFormed() {
+    return !observer.partitions().isEmpty();
+  }
+
+  /** Lets events happen for some time, or until a condition holds; returns whether it does. */
+  private boolean runUntil(long forMs, ProductLog log, BooleanSupplier condition) {
+    Scheduler scheduler = cluster.scheduler();
+    long endMs = scheduler.nowMs() + forMs;
+    while (scheduler.nowMs() < endMs) {
+      long checkMs = scheduler.nowMs() + CHECK_MS;
+      while (scheduler.step(checkMs)) {
+        fingerprint = 31 * fingerprint + scheduler.nowUs();
+        log.check();
+        if (++events > EVENTS_MAX) {
+          throw new AssertionError("it never ends");
+        }
       }
-      events++;
-      if (events > EVENTS_MAX) {
-        throw new AssertionError("it never ends: " + cluster.describe());
-      }
-      observer.check();
-    }
-    return true;
-  }
-
-  private interface Condition {
-    boolean holds();
-  }
-
-  private void createTopic() {
-    NewTopic topic =
-        new NewTopic(
-            ClusterScenario.TOPIC,
-            cluster.scenario().partitions(),
-            cluster.scenario().replicationFactor(),
-            Map.of("min.insync.replicas", "2"));
-    cluster
-        .scheduler()
-        .afterMs(
-            200,
-            () -> {
-              if (topic() == null) {
-                cluster.brokers().stream()
-                    .forEach(
-                        broker ->
-                            cluster.inProcess(
-                                broker, process -> process.controller().createTopic(topic)));
-                createTopic();
-              }
-            });
-  }
-
-  private @Nullable TopicImage topic() {
-    return TopicsImage.of(observer.image()).find(ClusterScenario.TOPIC);
-  }
-
-  private List<TopicIdPartition> partitions() {
-    TopicImage topic = topic();
-    List<TopicIdPartition> partitions = new ArrayList<>();
-    for (int p = 0; topic != null && p < topic.partitions().size(); p++) {
-      partitions.add(new TopicIdPartition(topic.id(), topic.name(), p));
-    }
-    if (partitions.isEmpty()) {
-      throw new AssertionError("the cluster did not form: " + cluster.describe());
-    }
-    return partitions;
-  }
-
-  private void startClients(List<TopicIdPartition> partitions) {
-    int address = FIRST_CLIENT;
-    for (TopicIdPartition partition : partitions) {
-      Client careful = new Client(address, cluster, partition, random);
-      producers.add(new IdempotentProducer(careful, address++, observer));
-      Client quick = new Client(address, cluster, partition, random);
-      producers.add(new PipeliningProducer(quick, address++, observer));
-      consumers.add(
-          new PollingConsumer(new Client(address++, cluster, partition, random), observer));
-    }
-    producers.forEach(SimulatedProducer::start);
-    consumers.forEach(PollingConsumer::start);
-  }
-
-  private boolean isFinished(List<TopicIdPartition> partitions) {
-    if (!producers.stream()
-        .allMatch(producer -> producer.isDone() || observer.isVoid(producer.partition()))) {
-      return false;
-    }
-    for (int p = 0; p < partitions.size(); p++) {
-      if (observer.isVoid(partitions.get(p))) {
-        continue;
-      }
-      if (consumers.get(p).offset() < observer.committedEnd(partitions.get(p))
-          || observer.isrSize(partitions.get(p)) < cluster.scenario().replicationFactor()) {
-        return false;
+      observer.checkDisks();
+      workload.update();
+      if (condition.getAsBoolean()) {
+        return true;
       }
     }
-    return true;
+    return false;
   }
 }

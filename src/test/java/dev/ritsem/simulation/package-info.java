@@ -1,12 +1,13 @@
 /**
- * The simulation of a cluster in one thread, from a seed: the cores of controller, quorum journal,
- * leader, follower and log, with producers and consumers. The network delays, loses, repeats and
- * cuts, disks lose data that was not flushed, clocks differ, and processes pause. The invariants of
- * {@code invariant} are checked after each event.
+ * The simulation of a cluster in one thread, from a seed. Each broker runs the product's replicas,
+ * actors, journal and logs; the controller, the quorum and the session are the product's cores. The
+ * network delays, loses, repeats and cuts, disks lose and damage data, clocks differ, and processes
+ * pause, stop and die. The invariants of {@code invariant} compare disks and clients with what was
+ * committed.
  *
- * <p>May use all classes without Akka and Netty. If a core is package-private, a test class beside
- * it gives access. Start reading at {@code Simulation}; {@code ClusterFaults} has the faults,
- * {@code ClusterSabotage} tests the simulation itself.
+ * <p>May use all classes without Netty. If a core is package-private, a test class beside it gives
+ * access. Start reading at {@code Simulation}; {@code Fault} lists the faults, {@code FaultBudget}
+ * limits them, and {@code ClusterSabotage} tests the simulation itself.
  */
 @NullMarked
 package dev.ritsem.simulation;

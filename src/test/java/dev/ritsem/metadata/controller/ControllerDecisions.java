@@ -4,29 +4,19 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.metadata.MetadataSubjects;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokerRequest.BrokerHeartbeat;
-import dev.ritsem.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.metadata.broker.BrokerRequest.FenceBrokers;
 import dev.ritsem.metadata.broker.BrokerRequest.RegisterBroker;
 import dev.ritsem.metadata.broker.HeartbeatReply;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.quota.MutationQuotas;
-import dev.ritsem.metadata.topic.AlterPartitionResult;
-import dev.ritsem.metadata.topic.ElectionType;
-import dev.ritsem.metadata.topic.IsrProposal;
 import dev.ritsem.metadata.topic.LogConfigRules;
-import dev.ritsem.metadata.topic.NewReassignment;
 import dev.ritsem.metadata.topic.NewTopic;
-import dev.ritsem.metadata.topic.PartitionResult;
-import dev.ritsem.metadata.topic.TopicRequest.AlterPartitions;
-import dev.ritsem.metadata.topic.TopicRequest.AlterReassignments;
 import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
-import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
 import dev.ritsem.metadata.topic.TopicResult;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.SystemClock;
-import dev.ritsem.model.TopicPartition;
 import java.util.List;
 import java.util.Random;
 
@@ -64,10 +54,6 @@ public final class ControllerDecisions {
     return decision(core.decide(image, request));
   }
 
-  public Decision<BrokerRegistration> fence(ClusterImage image, BrokerId broker, long brokerEpoch) {
-    return decision(core.decide(image, new FenceBroker(broker, brokerEpoch)));
-  }
-
   /** Fences several brokers at once, as the failure detector requests it. */
   public Decision<Integer> fence(ClusterImage image, FenceBrokers request) {
     return decision(core.decide(image, request));
@@ -77,22 +63,9 @@ public final class ControllerDecisions {
     return decision(core.decide(image, heartbeat));
   }
 
-  public Decision<List<AlterPartitionResult>> alterPartitions(
-      ClusterImage image, BrokerId leader, long brokerEpoch, List<IsrProposal> proposals) {
-    return decision(core.decide(image, new AlterPartitions(leader, brokerEpoch, proposals)));
-  }
-
-  public Decision<List<PartitionResult>> electPreferred(ClusterImage image) {
-    return decision(core.decide(image, new ElectLeaders(ElectionType.PREFERRED, null)));
-  }
-
-  public Decision<List<PartitionResult>> reassign(
-      ClusterImage image, TopicPartition partition, List<Integer> brokers) {
-    return decision(
-        core.decide(
-            image,
-            new AlterReassignments(
-                List.of(new NewReassignment(partition, brokers)), /* factorMayChange= */ true)));
+  /** Decides on any request. */
+  public <R> Decision<R> decide(ClusterImage image, ControllerRequest<R> request) {
+    return decision(core.decide(image, request));
   }
 
   private static <T> Decision<T> decision(ControllerResult<T> result) {

@@ -1,7 +1,7 @@
 package dev.ritsem.replication.peer;
 
+import dev.ritsem.record.RecordsSlice;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /** Frames as whole buffers without their lengths, as the receiving session takes them. */
@@ -26,23 +26,20 @@ public final class PeerBytes {
     return withoutLength(frame);
   }
 
-  /** Takes the answer's records, and releases them. */
-  public static ByteBuffer answer(long fetchId, FollowerFetchResponse answer) {
-    ByteBuffer records = ByteBuffer.allocate(0);
-    if (answer instanceof FollowerFetchResponse.Records with) {
-      try {
-        records = with.records().toByteBuffer();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+  /**
+   * Takes the answer's payload, and releases it.
+   *
+   * @throws IOException if the records cannot be read
+   */
+  public static ByteBuffer answer(long fetchId, FollowerFetchResponse answer) throws IOException {
+    RecordsSlice payload = answer.payload();
+    try {
+      ByteBuffer frame = frame(PeerFrame.TO_FOLLOWER_BYTES_MAX + payload.sizeInBytes());
+      PeerFrame.writeAnswer(frame, fetchId, answer);
+      return withoutLength(frame.put(payload.toByteBuffer().duplicate()));
+    } finally {
+      payload.release();
     }
-    ByteBuffer frame = frame(PeerFrame.TO_FOLLOWER_BYTES_MAX + records.remaining());
-    PeerFrame.writeAnswer(frame, fetchId, answer);
-    frame.put(records.duplicate());
-    if (answer instanceof FollowerFetchResponse.Records with) {
-      with.records().release();
-    }
-    return withoutLength(frame);
   }
 
   private static ByteBuffer frame(int bytes) {

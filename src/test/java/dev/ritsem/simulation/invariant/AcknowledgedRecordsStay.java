@@ -1,55 +1,46 @@
 package dev.ritsem.simulation.invariant;
 
 import dev.ritsem.model.TopicIdPartition;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeMap;
 
 /**
- * A record that was acknowledged with acks=all is in the log of every later leader, at the same
- * offset. Later means a higher leader epoch than that of the acknowledgement.
+ * A batch that was acknowledged with acks=all is committed, at the offset of the acknowledgement.
+ * The log of each later leader reaches beyond it, and has it unless a fault has harmed that disk.
  */
 public final class AcknowledgedRecordsStay implements Invariant {
-  private final Map<TopicIdPartition, List<StoredBatch>> acknowledged = new HashMap<>();
-  private final Map<TopicIdPartition, ReplicaSight> newest = new HashMap<>();
+  /** Per partition and leader epoch, the end of what was acknowledged in that epoch. */
+  private final Map<TopicIdPartition, TreeMap<Integer, Long>> ends = new HashMap<>();
 
   @Override
-  public void acknowledged(TopicIdPartition partition, StoredBatch batch) {
-    acknowledged.computeIfAbsent(partition, p -> new ArrayList<>()).add(batch);
-    ReplicaSight leader = newest.get(partition);
-    if (leader != null && leader.leaderEpoch() > batch.leaderEpoch()) {
-      // The response was in flight while the leader changed.
-      require(partition, batch, leader);
+  public void acknowledged(CommittedLog log, StoredBatch batch) {
+    StoredBatch committed = log.at(batch.baseOffset());
+    if (committed == null || !committed.isAppendOf(batch) || committed.crc() != batch.crc()) {
+      throw violation(
+          "%s of %s was acknowledged, but %s is committed there".formatted(batch, log, committed));
     }
+    endsOf(log).merge(batch.leaderEpoch(), batch.nextOffset(), Math::max);
   }
 
   @Override
-  public void leads(TopicIdPartition partition, ReplicaSight leader) {
-    ReplicaSight before = newest.get(partition);
-    if (before == null || leader.leaderEpoch() > before.leaderEpoch()) {
-      newest.put(partition, leader);
-    }
-    for (StoredBatch batch : acknowledged.getOrDefault(partition, List.of())) {
-      if (leader.leaderEpoch() > batch.leaderEpoch()) {
-        require(partition, batch, leader);
-      }
+  public void leads(CommittedLog log, ReplicaSight leader, int leaderEpoch, long endOffset) {
+    long acknowledged =
+        endsOf(log).headMap(leaderEpoch).values().stream().max(Long::compare).orElse(0L);
+    int missing = leader.harmed() ? -1 : log.firstMissingIn(leader.files().intact());
+    if (endOffset < acknowledged || (missing >= 0 && missing < acknowledged)) {
+      throw violation(
+          "%s was acknowledged up to offset %d; broker %s leads in epoch %d with end offset %d and %s"
+              .formatted(
+                  log, acknowledged, leader.broker(), leaderEpoch, endOffset, leader.files()));
     }
   }
 
-  private static void require(TopicIdPartition partition, StoredBatch batch, ReplicaSight leader) {
-    @Nullable StoredBatch there = leader.mirror().at(batch.baseOffset());
-    boolean same =
-        there != null
-            && there.crc() == batch.crc()
-            && there.producerId() == batch.producerId()
-            && there.baseSequence() == batch.baseSequence();
-    if (!same) {
-      throw new Violation(
-          AcknowledgedRecordsStay.class,
-          "%s of %s was acknowledged; the leader %s of epoch %d has %s there"
-              .formatted(batch, partition, leader.broker(), leader.leaderEpoch(), there));
-    }
+  private TreeMap<Integer, Long> endsOf(CommittedLog log) {
+    return ends.computeIfAbsent(log.partition(), partition -> new TreeMap<>());
+  }
+
+  private static Violation violation(String message) {
+    return new Violation(AcknowledgedRecordsStay.class, message);
   }
 }

@@ -1,34 +1,24 @@
 package dev.ritsem.simulation.invariant;
 
 import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.TopicIdPartition;
 import java.util.List;
 
-/** Every in-sync replica has all that is below the high watermark, and all have the same there. */
+/**
+ * Each in-sync replica and each eligible leader has all committed records on its disk, unless an
+ * injected fault has harmed that disk.
+ */
 public final class InSyncReplicasAgree implements Invariant {
   @Override
-  public void after(
-      TopicIdPartition partition,
-      PartitionRegistration registration,
-      List<ReplicaSight> members,
-      List<StoredBatch> committed) {
-    for (ReplicaSight member : members) {
-      LogMirror mirror = member.mirror();
-      List<StoredBatch> batches = mirror.batches();
-      for (int i = mirror.verified(); i < committed.size(); i++) {
-        if (i >= batches.size() || !batches.get(i).equals(committed.get(i))) {
-          throw new Violation(
-              InSyncReplicasAgree.class,
-              "%s is committed in %s; broker %s, of the ISR %s, has %s there"
-                  .formatted(
-                      committed.get(i),
-                      partition,
-                      member.broker(),
-                      registration.isr(),
-                      i < batches.size() ? batches.get(i) : "nothing"));
-        }
+  public void disks(
+      CommittedLog log, PartitionRegistration registration, List<ReplicaSight> replicas) {
+    for (ReplicaSight replica : replicas) {
+      int missing = log.firstMissingIn(replica.files().intact());
+      if (missing >= 0 && registration.isComplete(replica.broker()) && !replica.harmed()) {
+        throw new Violation(
+            InSyncReplicasAgree.class,
+            "%s is committed in %s; broker %s, complete in %s, has %s"
+                .formatted(log.at(missing), log, replica.broker(), registration, replica.files()));
       }
-      mirror.verified(committed.size());
     }
   }
 }

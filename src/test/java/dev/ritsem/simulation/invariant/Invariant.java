@@ -21,25 +21,34 @@ public interface Invariant {
   /** An entry of a writer's own epoch is committed. */
   default void writerCommitted(BrokerId writer, int life, int epoch) {}
 
-  /** A replica begins to lead. */
-  default void leads(TopicIdPartition partition, ReplicaSight replica) {}
+  /** A replica begins to lead, and has the lease for it. */
+  default void leads(CommittedLog log, ReplicaSight replica, int leaderEpoch, long endOffset) {}
+
+  /** After each action of a broker, for each replica with a role. */
+  default void startsAt(CommittedLog log, BrokerId broker, long logStartOffset) {}
+
+  /** A client has received the confirmation of DeleteRecords from the leader of this epoch. */
+  default void deleted(CommittedLog log, long beforeOffset, int leaderEpoch) {}
+
+  /** A leader has given a consumer this log start offset. */
+  default void offered(CommittedLog log, int leaderEpoch, long logStartOffset) {}
 
   /**
    * A producer got a positive answer, for acks=all.
    *
    * @param batch with the offset of the answer; its leader epoch is the one of the answer
    */
-  default void acknowledged(TopicIdPartition partition, StoredBatch batch) {}
+  default void acknowledged(CommittedLog log, StoredBatch batch) {}
 
   /** A broker has answered a producer's batch with an error. */
   default void refused(
       TopicIdPartition partition, long producerId, int baseSequence, ErrorCode error) {}
 
-  /** A consumer was given these, from below the high watermark. */
-  default void consumed(TopicIdPartition partition, List<StoredBatch> batches) {}
+  /** A consumer has received these batches for a fetch offset. */
+  default void consumed(CommittedLog log, long fetchOffset, List<StoredBatch> batches) {}
 
-  /** A consumer that had read up to an offset received OFFSET_OUT_OF_RANGE for it. */
-  default void readOutOfRange(TopicIdPartition partition, long offset) {}
+  /** A consumer has received OFFSET_OUT_OF_RANGE for the offset up to which it had read. */
+  default void readOutOfRange(CommittedLog log, long offset) {}
 
   /**
    * A replica that led at an epoch answered a client.
@@ -54,19 +63,17 @@ public interface Invariant {
       long nowMs,
       long stoodStillUntilMs) {}
 
-  /** Below some leader's high watermark for the first time. */
-  default void committed(TopicIdPartition partition, StoredBatch batch) {}
+  /**
+   * A batch is below some leader's high watermark for the first time; the log does not have it yet.
+   */
+  default void committed(CommittedLog log, StoredBatch batch) {}
 
   /**
-   * After an event that concerned a partition.
+   * Periodically, and before each fault that takes bytes from a disk.
    *
    * @param registration the newest committed one
-   * @param members replicas in the ISR of it that are open and have kept their bytes
-   * @param committed all that has been below a leader's high watermark, in order
+   * @param replicas the disks of all its replicas, also of brokers that are down
    */
-  default void after(
-      TopicIdPartition partition,
-      PartitionRegistration registration,
-      List<ReplicaSight> members,
-      List<StoredBatch> committed) {}
+  default void disks(
+      CommittedLog log, PartitionRegistration registration, List<ReplicaSight> replicas) {}
 }

@@ -10,8 +10,8 @@ public final class OneLeaderPerEpoch implements Invariant {
   private final Map<Epoch, BrokerId> leaders = new HashMap<>();
 
   @Override
-  public void leads(TopicIdPartition partition, ReplicaSight replica) {
-    Epoch epoch = new Epoch(partition, replica.leaderEpoch());
+  public void leads(CommittedLog log, ReplicaSight replica, int leaderEpoch, long endOffset) {
+    Epoch epoch = new Epoch(log.partition(), leaderEpoch);
     BrokerId before = leaders.putIfAbsent(epoch, replica.broker());
     if (before != null && !before.equals(replica.broker())) {
       throw new Violation(

@@ -4,21 +4,32 @@ import dev.ritsem.model.TopicIdPartition;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The committed sequence numbers of a producer have no gaps and no duplicates. */
+/**
+ * The committed sequence numbers of a producer have no gaps and no duplicates, and a producer's
+ * records are in one partition, not also in that of a new topic with the same name.
+ *
+ * <p>As in Kafka, a log forgets a producer whose records are all deleted, and then accepts any
+ * sequence number from it.
+ */
 public final class SequencesAreWhole implements Invariant {
-  private final Map<Stream, Integer> next = new HashMap<>();
+  private final Map<Long, Last> byProducer = new HashMap<>();
+
+  private record Last(TopicIdPartition partition, StoredBatch batch) {}
 
   @Override
-  public void committed(TopicIdPartition partition, StoredBatch batch) {
-    Stream stream = new Stream(partition, batch.producerId());
-    int expected = next.getOrDefault(stream, 0);
-    if (batch.baseSequence() != expected) {
+  public void committed(CommittedLog log, StoredBatch batch) {
+    Last last = byProducer.put(batch.producerId(), new Last(log.partition(), batch));
+    if (last != null && !last.partition().equals(log.partition())) {
       throw new Violation(
           SequencesAreWhole.class,
-          "%s goes on with sequence %d: %s".formatted(stream, expected, batch));
+          "%s of %s is in %s".formatted(batch, last.partition(), log.partition()));
     }
-    next.put(stream, expected + batch.records());
+    int expected = last == null ? 0 : last.batch().baseSequence() + last.batch().records().size();
+    boolean forgotten = last != null && last.batch().nextOffset() <= log.deletableBefore();
+    if (batch.baseSequence() != expected && !forgotten) {
+      throw new Violation(
+          SequencesAreWhole.class,
+          "%s must continue with sequence %d: %s".formatted(log, expected, batch));
+    }
   }
-
-  private record Stream(TopicIdPartition partition, long producerId) {}
 }

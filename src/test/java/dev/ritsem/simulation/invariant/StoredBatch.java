@@ -1,28 +1,81 @@
 package dev.ritsem.simulation.invariant;
 
+import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
+import dev.ritsem.record.RecordIterator;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A batch in a log, as far as it matters whether two are the same.
  *
- * @param baseOffset of its first record
- * @param records how many it has
+ * @param nextOffset the offset after the batch; compaction does not change it
  * @param leaderEpoch under which it was first stored
  * @param crc of everything that the producer wrote
  */
 public record StoredBatch(
-    long baseOffset, int records, int leaderEpoch, long producerId, int baseSequence, long crc) {
+    long baseOffset,
+    long nextOffset,
+    int leaderEpoch,
+    long producerId,
+    int baseSequence,
+    long crc,
+    int sizeInBytes,
+    long timestampMs,
+    List<StoredRecord> records) {
+
+  /** A record, which compaction may remove from its batch. */
+  public record StoredRecord(long offset, String key, String value) {}
+
+  /** The batch at a position; null if the bytes there are not a batch with a valid checksum. */
+  public static @Nullable StoredBatch at(ByteBuffer bytes, int position) {
+    if (!RecordBatch.fits(bytes, position)) {
+      return null;
+    }
+    RecordBatch batch = RecordBatch.at(bytes, position);
+    return batch.magic() == RecordBatch.MAGIC_V2 && batch.hasValidCrc() ? of(batch) : null;
+  }
+
   public static StoredBatch of(RecordBatch batch) {
+    List<StoredRecord> records = new ArrayList<>();
+    for (LogRecord record : RecordIterator.toList(batch)) {
+      records.add(new StoredRecord(record.offset(), text(record.key()), text(record.value())));
+    }
     return new StoredBatch(
         batch.baseOffset(),
-        batch.recordsCount(),
+        batch.nextOffset(),
         batch.partitionLeaderEpoch(),
         batch.producerId(),
         batch.baseSequence(),
-        batch.storedCrc());
+        batch.storedCrc(),
+        batch.sizeInBytes(),
+        batch.maxTimestamp(),
+        records);
   }
 
-  public long nextOffset() {
-    return baseOffset + records;
+  private static String text(@Nullable ByteBuffer bytes) {
+    byte[] copy = new byte[bytes == null ? 0 : bytes.remaining()];
+    if (bytes != null) {
+      bytes.get(bytes.position(), copy);
+    }
+    return new String(copy, StandardCharsets.ISO_8859_1);
+  }
+
+  /** Whether both are the same batch of the same producer, at the same offsets. */
+  boolean isAppendOf(StoredBatch other) {
+    return baseOffset == other.baseOffset
+        && nextOffset == other.nextOffset
+        && producerId == other.producerId
+        && baseSequence == other.baseSequence;
+  }
+
+  @Override
+  public String toString() {
+    return "[offsets %d-%d, epoch %d, producer %d, sequence %d, %d records]"
+        .formatted(
+            baseOffset, nextOffset - 1, leaderEpoch, producerId, baseSequence, records.size());
   }
 }

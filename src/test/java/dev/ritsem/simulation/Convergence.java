@@ -1,0 +1,79 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.log.LogView;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.replication.Partition;
+import dev.ritsem.simulation.invariant.ReplicaFiles;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that a cluster must reach by itself after the last fault: all clients have finished,
+ * all replicas are in sync, and each disk has exactly the committed batches, intact.
+ */
+final class Convergence {
+  private final Cluster cluster;
+  private final Workload workload;
+
+  Convergence(Cluster cluster, Workload workload) {
+    this.cluster = cluster;
+    this.workload = workload;
+  }
+
+  /** The first thing that is not as it must be; null if there is none. */
+  @Nullable String obstacle() {
+    for (BrokerId broker : cluster.brokers()) {
+      if (!cluster.isRunning(broker)) {
+        return "broker " + broker + " does not stop";
+      }
+    }
+    List<ObservedPartition> partitions = cluster.observer().partitions();
+    for (ObservedPartition partition : partitions) {
+      String obstacle = obstacle(partition);
+      if (obstacle != null) {
+        return partition.log() + ": " + obstacle;
+      }
+    }
+    return partitions.isEmpty() ? "there is no topic" : null;
+  }
+
+  private @Nullable String obstacle(ObservedPartition partition) {
+    PartitionRegistration registration = cluster.observer().registration(partition);
+    if (registration.leader() == null) {
+      return "there is no leader";
+    }
+    if (registration.reassigning() || !registration.isr().containsAll(registration.replicas())) {
+      return "not all replicas are in sync";
+    }
+    for (BrokerId broker : registration.replicas()) {
+      String defect = defect(partition, broker);
+      if (defect != null) {
+        return "on broker " + broker + " " + defect;
+      }
+    }
+    return workload.unfinished(partition.log());
+  }
+
+  private @Nullable String defect(ObservedPartition partition, BrokerId broker) {
+    Partition replica =
+        cluster
+            .process(broker)
+            .replicas()
+            .find(partition.id().topicId(), partition.id().partition());
+    LogView view = replica == null ? null : replica.view().log();
+    if (view == null) {
+      return "the replica is offline";
+    }
+    if (view.logEndOffset() != partition.log().endOffset()) {
+      return "the log ends at offset " + view.logEndOffset();
+    }
+    if (view.logStartOffset() < partition.deletedBefore()) {
+      return "the log starts at offset " + view.logStartOffset();
+    }
+    ReplicaFiles files = partition.files(broker);
+    return partition.hasUncommitted(files, view.logStartOffset())
+        ? "a batch is not a committed one"
+        : partition.defect(files, view.logStartOffset());
+  }
+}

@@ -1,0 +1,130 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.TopicIdPartition;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The limit of all faults that take bytes from a disk, as in TigerBeetle's simulator: an intact
+ * copy of each committed record must remain on some replica. Which one has it, and whether any
+ * broker knows that, does not matter.
+ *
+ * <p>Copies on replicas that a reassignment adds or removes do not count: a broker deletes such a
+ * replica on request, and cannot know of damage elsewhere that nobody has detected yet.
+ */
+final class FaultBudget {
+  private final Cluster cluster;
+  private final ClusterObserver observer;
+
+  /** The replicas that a reassignment would remove whose result is not known yet. */
+  private final Map<TopicIdPartition, Set<BrokerId>> leaving = new HashMap<>();
+
+  private boolean anyDamage;
+
+  FaultBudget(Cluster cluster) {
+    this.cluster = cluster;
+    this.observer = cluster.observer();
+  }
+
+  /** Whether a machine may lose power now; if so, its disk counts as harmed. */
+  boolean takePowerLoss(BrokerId victim) {
+    observer.checkDisks();
+    if (cluster.scenario().flushBeforeAck() && !anyDamage) {
+      // The brokers promise that this takes no committed record.
+      return true;
+    }
+    SimulatedDisk worst = cluster.machine(victim).disk().durableCopy();
+    boolean allowed =
+        observer.partitions().stream()
+            .allMatch(partition -> leavesCopies(partition, victim, worst));
+    if (allowed) {
+      observer.partitions().forEach(partition -> partition.harm(victim));
+    }
+    return allowed;
+  }
+
+  /**
+   * Whether a disk may be changed to the given one now; if so, it counts as harmed. While its
+   * process runs, batches that are not committed yet are in the page cache and out of reach.
+   */
+  boolean takeDamage(BrokerId victim, SimulatedDisk damaged) {
+    observer.checkDisks();
+    for (ObservedPartition partition : observer.partitions()) {
+      if (!leavesCopies(partition, victim, damaged)
+          || (cluster.machine(victim).isAlive()
+              && !partition
+                  .scanner(victim)
+                  .scan(damaged)
+                  .uncommitted()
+                  .containsAll(partition.files(victim).uncommitted()))) {
+        return false;
+      }
+    }
+    anyDamage = true;
+    observer.partitions().forEach(partition -> partition.harm(victim));
+    return true;
+  }
+
+  /** Whether a partition may be moved to these brokers now. */
+  boolean takeReassignment(ObservedPartition partition, List<BrokerId> target) {
+    List<BrokerId> staying = holders(partition).stream().filter(target::contains).toList();
+    BitSet lost = copies(partition, observer.registration(partition).replicas());
+    lost.andNot(copies(partition, staying));
+    lost.clear(0, (int) partition.deletedBefore());
+    if (anyDamage && !lost.isEmpty()) {
+      return false;
+    }
+    cluster.brokers().stream()
+        .filter(broker -> !target.contains(broker))
+        .forEach(leavingOf(partition)::add);
+    return true;
+  }
+
+  /** The controller has decided on the last reassignment that was requested. */
+  void reassignmentDecided(ObservedPartition partition) {
+    leavingOf(partition).clear();
+  }
+
+  /** Also protects records that may be deleted or compacted away, but have not been. */
+  private boolean leavesCopies(ObservedPartition partition, BrokerId victim, SimulatedDisk after) {
+    List<BrokerId> others = new ArrayList<>(holders(partition));
+    boolean victimCounts = others.remove(victim);
+    BitSet remaining = copies(partition, others);
+    BitSet own = partition.scanner(victim).scan(after).intact();
+    BitSet lost = partition.files(victim).intact();
+    if (victimCounts) {
+      remaining.or(own);
+    }
+    lost.andNot(own);
+    lost.andNot(remaining);
+    return lost.nextSetBit((int) partition.deletedBefore()) < 0;
+  }
+
+  private List<BrokerId> holders(ObservedPartition partition) {
+    PartitionRegistration registration = observer.registration(partition);
+    return registration.targetReplicas().stream()
+        .filter(
+            broker ->
+                !registration.addingReplicas().contains(broker)
+                    && !leavingOf(partition).contains(broker))
+        .toList();
+  }
+
+  private Set<BrokerId> leavingOf(ObservedPartition partition) {
+    return leaving.computeIfAbsent(partition.id(), id -> new HashSet<>());
+  }
+
+  private static BitSet copies(ObservedPartition partition, List<BrokerId> brokers) {
+    BitSet copies = new BitSet();
+    brokers.forEach(broker -> copies.or(partition.files(broker).intact()));
+    return copies;
+  }
+}

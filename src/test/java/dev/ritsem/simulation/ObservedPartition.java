@@ -1,0 +1,150 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.log.LogView;
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.simulation.invariant.CommittedLog;
+import dev.ritsem.simulation.invariant.ReplicaFiles;
+import dev.ritsem.simulation.invariant.ReplicaSight;
+import dev.ritsem.simulation.invariant.StoredBatch;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** One partition as the checker knows it: its committed log, and what the disks contain of it. */
+final class ObservedPartition {
+  private final CommittedLog log;
+  private final Map<BrokerId, Machine> machines;
+  private final Map<BrokerId, SegmentScanner> scanners = new TreeMap<>();
+
+  /**
+   * The disks from which a fault has taken bytes, with the end of their logs at that time. The
+   * batches before it may still be committed, because the replica may have confirmed them.
+   */
+  private final Map<BrokerId, Long> harmedBefore = new TreeMap<>();
+
+  /** The newest epoch in which each broker was seen to lead. */
+  private final Map<BrokerId, Integer> ledEpochs = new TreeMap<>();
+
+  /** The highest offset before which a client has been told that all records are deleted. */
+  private long deletedBefore;
+
+  ObservedPartition(CommittedLog log, Map<BrokerId, Machine> machines, List<Path> logDirectories) {
+    this.log = log;
+    this.machines = machines;
+    machines
+        .keySet()
+        .forEach(broker -> scanners.put(broker, new SegmentScanner(log, logDirectories)));
+  }
+
+  CommittedLog log() {
+    return log;
+  }
+
+  TopicIdPartition id() {
+    return log.partition();
+  }
+
+  SegmentScanner scanner(BrokerId broker) {
+    return Objects.requireNonNull(scanners.get(broker));
+  }
+
+  private SimulatedDisk disk(BrokerId broker) {
+    return Objects.requireNonNull(machines.get(broker)).disk();
+  }
+
+  ReplicaFiles files(BrokerId broker) {
+    return scanner(broker).scan(disk(broker));
+  }
+
+  ReplicaSight sight(BrokerId broker) {
+    ReplicaFiles files = files(broker);
+    Long harmed = harmedBefore.get(broker);
+    if (harmed != null
+        && files.intact().length() > harmed
+        && defect(files, log.deletableBefore()) == null) {
+      harmedBefore.remove(broker);
+    }
+    return new ReplicaSight(broker, files, harmedBefore.containsKey(broker));
+  }
+
+  /** A fault is about to take bytes from a disk. */
+  void harm(BrokerId broker) {
+    long end = log.endOffset();
+    for (StoredBatch batch : files(broker).uncommitted()) {
+      end = batch.baseOffset() == end ? batch.nextOffset() : end;
+    }
+    harmedBefore.merge(broker, end, Math::max);
+  }
+
+  void beginsToLead(BrokerId broker, int leaderEpoch) {
+    ledEpochs.put(broker, leaderEpoch);
+  }
+
+  boolean isKnownToLead(BrokerId broker, int leaderEpoch) {
+    return ledEpochs.getOrDefault(broker, -1) == leaderEpoch;
+  }
+
+  void deleted(long beforeOffset) {
+    deletedBefore = Math.max(deletedBefore, beforeOffset);
+  }
+
+  long deletedBefore() {
+    return deletedBefore;
+  }
+
+  /**
+   * The batch that a leader commits next: from its disk, or from another one if that copy is
+   * damaged.
+   */
+  StoredBatch nextBatch(BrokerId leader, LogView view) {
+    StoredBatch own = scanner(leader).findNext(disk(leader));
+    if (own != null) {
+      return own;
+    }
+    for (BrokerId other :
+        harmedBefore.containsKey(leader) ? machines.keySet() : Set.<BrokerId>of()) {
+      StoredBatch copy = scanner(other).findNext(disk(other));
+      if (copy != null && copy.leaderEpoch() == view.epochAt(copy.baseOffset())) {
+        return copy;
+      }
+    }
+    throw new AssertionError(
+        "the leader %s of %s has the high watermark %d, but no batch at offset %d: %s"
+            .formatted(leader, log, view.highWatermark(), log.endOffset(), files(leader)));
+  }
+
+  /** How files differ from the committed log from an offset on; null if they do not. */
+  @Nullable String defect(ReplicaFiles files, long logStartOffset) {
+    BitSet missing = log.requiredFrom(logStartOffset);
+    missing.andNot(files.intact());
+    if (!missing.isEmpty()) {
+      return "offset " + missing.nextSetBit(0) + " is missing";
+    }
+    if (files.garbage().stream().anyMatch(garbage -> garbage.afterOffset() >= logStartOffset)) {
+      return "it has unreadable bytes";
+    }
+    return null;
+  }
+
+  /** Whether files have a batch that is not committed, and that no deletion covers. */
+  boolean hasUncommitted(ReplicaFiles files, long logStartOffset) {
+    return files.uncommitted().stream().anyMatch(batch -> !isDeletedCopy(batch, logStartOffset));
+  }
+
+  /** A fault may have changed the offset of a deleted batch, but not its checksum. */
+  private boolean isDeletedCopy(StoredBatch batch, long logStartOffset) {
+    return log.batches().stream()
+        .anyMatch(
+            original ->
+                original.nextOffset() <= logStartOffset
+                    && original.producerId() == batch.producerId()
+                    && original.baseSequence() == batch.baseSequence());
+  }
+}

@@ -1,0 +1,84 @@
+package dev.ritsem.simulation;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import ch.qos.logback.core.AppenderBase;
+import java.util.ConcurrentModificationException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log output of the simulated brokers, which goes into the trace. Actors catch and log all
+ * exceptions, so this is also where the simulation learns of those that only a bug can cause.
+ */
+final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+  private static final List<Class<?>> BUGS =
+      List.of(
+          Error.class,
+          NullPointerException.class,
+          ClassCastException.class,
+          IndexOutOfBoundsException.class,
+          ConcurrentModificationException.class,
+          NoSuchElementException.class);
+
+  private final Cluster cluster;
+  private final Map<Logger, @Nullable Level> levelsBefore = new HashMap<>();
+  private @Nullable Throwable bug;
+
+  ProductLog(Cluster cluster) {
+    this.cluster = cluster;
+    start();
+    for (String name : List.of("dev.ritsem", "akka")) {
+      Logger logger = (Logger) LoggerFactory.getLogger(name);
+      levelsBefore.put(logger, logger.getLevel());
+      logger.setLevel(Level.INFO);
+      logger.setAdditive(false);
+      logger.addAppender(this);
+    }
+  }
+
+  @Override
+  protected void append(ILoggingEvent event) {
+    Machine machine = cluster.runningMachine();
+    if (machine == null) {
+      // Another test has left a thread behind.
+      return;
+    }
+    StringBuilder line =
+        new StringBuilder("broker " + machine.id() + " logs: " + event.getFormattedMessage());
+    Throwable cause =
+        event.getThrowableProxy() instanceof ThrowableProxy proxy ? proxy.getThrowable() : null;
+    for (; cause != null; cause = cause.getCause()) {
+      line.append(" <- ").append(cause);
+      bug = bug == null && isBug(cause) ? cause : bug;
+    }
+    cluster.trace().note(line.toString());
+  }
+
+  private static boolean isBug(Throwable failure) {
+    return BUGS.stream().anyMatch(type -> type.isInstance(failure));
+  }
+
+  /** Fails if a broker has logged a bug. */
+  void check() {
+    if (bug != null) {
+      throw new AssertionError("a broker has logged " + bug, bug);
+    }
+  }
+
+  @Override
+  public void close() {
+    levelsBefore.forEach(
+        (logger, level) -> {
+          logger.detachAppender(this);
+          logger.setAdditive(true);
+          logger.setLevel(level);
+        });
+  }
+}

@@ -1,0 +1,171 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.simulation.invariant.CommittedLog;
+import dev.ritsem.simulation.invariant.ReplicaFiles;
+import dev.ritsem.simulation.invariant.ReplicaFiles.Garbage;
+import dev.ritsem.simulation.invariant.StoredBatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checker's reader of one replica's segment files. It uses none of the product's log code, and
+ * finds every batch with a valid checksum, also behind damaged bytes.
+ */
+final class SegmentScanner {
+  private final CommittedLog log;
+  private final List<Path> directories;
+
+  /** The last result for each file, which is valid while the file has the same bytes. */
+  private final Map<Path, Scanned> cache = new HashMap<>();
+
+  /** The file in which {@link #findNext} was last successful. */
+  private @Nullable Path newest;
+
+  SegmentScanner(CommittedLog log, List<Path> logDirectories) {
+    this.log = log;
+    this.directories =
+        logDirectories.stream()
+            .map(one -> one.resolve(log.partition().topicPartition().toString()))
+            .toList();
+  }
+
+  /** The directories of the replica on a disk: one, except during a move. */
+  List<Path> directories(SimulatedDisk disk) {
+    return directories.stream().filter(disk::exists).toList();
+  }
+
+  /**
+   * The segment files, with a compacted one that is being swapped in, in the order of their
+   * offsets.
+   */
+  List<Path> segments(SimulatedDisk disk) {
+    List<Path> segments = new ArrayList<>();
+    for (Path directory : directories) {
+      for (Path file : disk.filesBelow(directory)) {
+        if (file.toString().endsWith(".log") || file.toString().endsWith(".log.swap")) {
+          segments.add(file);
+        }
+      }
+    }
+    return segments;
+  }
+
+  ReplicaFiles scan(SimulatedDisk disk) {
+    ReplicaFiles all = new ReplicaFiles(new BitSet(), new ArrayList<>(), new ArrayList<>());
+    for (Path file : segments(disk)) {
+      Scanned scanned = scan(disk, file);
+      scanned.judge();
+      all.intact().or(scanned.intact);
+      all.uncommitted().addAll(scanned.uncommitted);
+      all.garbage().addAll(scanned.garbage);
+    }
+    return all;
+  }
+
+  /** The batch that begins at the end of the committed log; null if the disk has none. */
+  @Nullable StoredBatch findNext(SimulatedDisk disk) {
+    StoredBatch found = newest != null && disk.exists(newest) ? findNext(disk, newest) : null;
+    List<Path> segments = found == null ? segments(disk) : List.of();
+    for (int i = segments.size() - 1; i >= 0 && found == null; i--) {
+      newest = segments.get(i);
+      found = findNext(disk, segments.get(i));
+    }
+    return found;
+  }
+
+  private @Nullable StoredBatch findNext(SimulatedDisk disk, Path file) {
+    Scanned scanned = scan(disk, file);
+    scanned.judge();
+    for (StoredBatch batch : scanned.uncommitted) {
+      if (batch.baseOffset() == log.endOffset()) {
+        return batch;
+      }
+    }
+    return null;
+  }
+
+  /** The positions of the batches with a valid checksum in a file. */
+  List<Integer> batchPositions(SimulatedDisk disk, Path file) {
+    return List.copyOf(scan(disk, file).positions);
+  }
+
+  static byte[] content(SimulatedDisk disk, Path file) {
+    try {
+      return disk.content(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Scanned scan(SimulatedDisk disk, Path file) {
+    byte[] bytes = content(disk, file);
+    Scanned scanned = cache.get(file);
+    if (scanned == null || !scanned.isContinuedBy(bytes)) {
+      scanned = new Scanned(file);
+      cache.put(file, scanned);
+    }
+    scanned.read(bytes);
+    return scanned;
+  }
+
+  private final class Scanned {
+    private final Path file;
+    private final BitSet intact = new BitSet();
+    private final List<StoredBatch> uncommitted = new ArrayList<>();
+    private final List<Garbage> garbage = new ArrayList<>();
+    private final List<Integer> positions = new ArrayList<>();
+    private byte[] bytes = {};
+    private long nextOffset;
+
+    Scanned(Path file) {
+      this.file = file;
+      this.nextOffset = Long.parseLong(file.getFileName().toString().replaceFirst("\\..*", ""));
+    }
+
+    /** Whether the file is unchanged, or has only grown after a complete batch. */
+    boolean isContinuedBy(byte[] now) {
+      int changedAt = Arrays.mismatch(bytes, now);
+      return changedAt < 0 || (changedAt == bytes.length && garbage.isEmpty());
+    }
+
+    void read(byte[] now) {
+      ByteBuffer buffer = ByteBuffer.wrap(now);
+      boolean inGarbage = false;
+      for (int position = bytes.length; position < now.length; ) {
+        StoredBatch batch = StoredBatch.at(buffer, position);
+        if (batch != null) {
+          uncommitted.add(batch);
+          positions.add(position);
+          nextOffset = batch.nextOffset();
+        } else if (!inGarbage) {
+          garbage.add(new Garbage(file, position, nextOffset));
+        }
+        inGarbage = batch == null;
+        position += batch == null ? 1 : batch.sizeInBytes();
+      }
+      bytes = now;
+    }
+
+    /** Notes the batches that have been committed since the last call. */
+    void judge() {
+      uncommitted.removeIf(
+          batch -> {
+            boolean committed = log.contains(batch);
+            if (committed) {
+              batch.records().forEach(record -> intact.set((int) record.offset()));
+            }
+            return committed;
+          });
+    }
+  }
+}

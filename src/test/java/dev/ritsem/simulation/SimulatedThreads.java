@@ -1,0 +1,127 @@
+package dev.ritsem.simulation;
+
+import akka.actor.setup.Setup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads of one broker process. Each task is an event of the simulation's {@link Scheduler}
+ * after a random delay, so tasks of different threads overtake each other. A task is never
+ * interrupted by another one.
+ */
+final class SimulatedThreads extends Setup {
+  static final int EVENT_LOOPS = 2;
+
+  private static final Delay CPU = new Delay(60, 200, 5_000);
+  private static final Delay DISK = new Delay(2_000, 100, 400_000);
+
+  private final Machine machine;
+  private final Random random;
+  private final int life;
+  private final List<EventLoop> loops = new ArrayList<>();
+  private @Nullable EventLoop running;
+
+  SimulatedThreads(Machine machine, Random random) {
+    this.machine = machine;
+    this.random = random;
+    this.life = machine.life();
+    for (int i = 0; i < EVENT_LOOPS; i++) {
+      loops.add(new EventLoop());
+    }
+  }
+
+  List<EventLoop> eventLoops() {
+    return loops;
+  }
+
+  /** A pool for tasks that do not block. */
+  ExecutorService pool() {
+    return new Pool(CPU);
+  }
+
+  /** A pool for tasks that wait for the disk. */
+  ExecutorService blockingPool() {
+    return new Pool(DISK);
+  }
+
+  /** How long a task waits: usually briefly, and once in a while for long. */
+  private record Delay(int usualMaxUs, int oneInSlow, int slowMaxUs) {
+    long drawUs(Random random) {
+      return random.nextInt(random.nextInt(oneInSlow) == 0 ? slowMaxUs : usualMaxUs);
+    }
+  }
+
+  /** A thread that runs its tasks in order. */
+  final class EventLoop extends Endless {
+    private long lastDueUs;
+
+    @Override
+    public void execute(Runnable task) {
+      long nowUs = machine.scheduler().nowUs();
+      lastDueUs = Math.max(lastDueUs, nowUs + CPU.drawUs(random));
+      machine.scheduler().afterUs(lastDueUs - nowUs, () -> runNow(task));
+    }
+
+    /** Runs the handler of a socket or a timer, which does not wait behind the queued tasks. */
+    void runNow(Runnable task) {
+      machine.execute(
+          life,
+          () -> {
+            running = this;
+            try {
+              task.run();
+            } finally {
+              running = null;
+            }
+          });
+    }
+
+    boolean isCurrent() {
+      return running == this;
+    }
+  }
+
+  private final class Pool extends Endless {
+    private final Delay delay;
+
+    Pool(Delay delay) {
+      this.delay = delay;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      machine.scheduler().afterUs(delay.drawUs(random), () -> machine.execute(life, task));
+    }
+  }
+
+  /** An executor that ends only with its process. */
+  private abstract static class Endless extends AbstractExecutorService {
+    @Override
+    public void shutdown() {}
+
+    @Override
+    public List<Runnable> shutdownNow() {
+      return List.of();
+    }
+
+    @Override
+    public boolean isShutdown() {
+      return false;
+    }
+
+    @Override
+    public boolean isTerminated() {
+      return false;
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.simulation.invariant.CommittedLog;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The clients: two producers and a consumer for each partition that exists. */
+final class Workload {
+  /** Clients' addresses begin here; brokers' are their ids. */
+  static final int FIRST_ADDRESS = 100;
+
+  static final int CLIENTS_PER_PARTITION = 3;
+
+  private final Cluster cluster;
+  private final Map<TopicIdPartition, Clients> byPartition = new LinkedHashMap<>();
+  private long lastProducerId;
+  private boolean ending;
+
+  private record Clients(List<SimulatedProducer> producers, PollingConsumer consumer) {
+    void end() {
+      producers.forEach(SimulatedProducer::stop);
+      consumer.settle();
+    }
+  }
+
+  Workload(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Starts the clients of new partitions. */
+  void update() {
+    cluster
+        .observer()
+        .partitions()
+        .forEach(partition -> byPartition.computeIfAbsent(partition.id(), this::start));
+  }
+
+  private Clients start(TopicIdPartition partition) {
+    ClusterObserver observer = cluster.observer();
+    Clients clients =
+        new Clients(
+            List.of(
+                new IdempotentProducer(client(partition, 0), ++lastProducerId, observer),
+                new PipeliningProducer(client(partition, 1), ++lastProducerId, observer)),
+            new PollingConsumer(client(partition, 2), observer));
+    clients.producers().forEach(SimulatedProducer::start);
+    clients.consumer().start();
+    if (ending) {
+      clients.end();
+    }
+    return clients;
+  }
+
+  private Client client(TopicIdPartition partition, int number) {
+    return new Client(
+        FIRST_ADDRESS + CLIENTS_PER_PARTITION * partition.partition() + number,
+        cluster,
+        partition,
+        cluster.random());
+  }
+
+  /** The producers send no new records, and the consumers read everything once more. */
+  void end() {
+    ending = true;
+    byPartition.values().forEach(Clients::end);
+  }
+
+  int acknowledged() {
+    return byPartition.values().stream()
+        .flatMap(clients -> clients.producers().stream())
+        .mapToInt(SimulatedProducer::acknowledged)
+        .sum();
+  }
+
+  /** What the clients of a partition still have to do; null if nothing. */
+  @Nullable String unfinished(CommittedLog log) {
+    Clients clients = Objects.requireNonNull(byPartition.get(log.partition()));
+    for (SimulatedProducer producer : clients.producers()) {
+      if (!producer.isDone()) {
+        return producer.describe();
+      }
+    }
+    long read = clients.consumer().offset();
+    return read < log.endOffset() ? "the consumer is at offset " + read : null;
+  }
+}

@@ -1,0 +1,141 @@
+package dev.ritsem.simulation.invariant;
+
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.simulation.invariant.StoredBatch.StoredRecord;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a partition must contain: every batch that was ever below a leader's high watermark, and the
+ * reasons for which records may be gone. It is the reference for all disks and consumers.
+ */
+public final class CommittedLog {
+  /** More than the producers have in flight: retention by size also counts uncommitted batches. */
+  private static final int UNCOMMITTED_BYTES_MAX = 2_000;
+
+  /**
+   * The topic's cleanup settings.
+   *
+   * @param retentionBytes -1 for no limit
+   * @param retentionMs -1 for no limit
+   */
+  public record Cleanup(boolean compacts, long retentionBytes, long retentionMs) {}
+
+  private final TopicIdPartition partition;
+  private final Cleanup cleanup;
+  private final List<StoredBatch> batches = new ArrayList<>();
+
+  /** The batch of each offset. */
+  private final List<StoredBatch> byOffset = new ArrayList<>();
+
+  /** The offsets that compaction must keep. */
+  private final BitSet newest = new BitSet();
+
+  private final Map<String, Integer> offsetByKey = new HashMap<>();
+
+  /** How many batches retention may have removed, and the size of the others. */
+  private int expired;
+
+  private long retainedBytes;
+  private long deletionRequestedBefore;
+
+  public CommittedLog(TopicIdPartition partition, Cleanup cleanup) {
+    this.partition = partition;
+    this.cleanup = cleanup;
+  }
+
+  public TopicIdPartition partition() {
+    return partition;
+  }
+
+  public long endOffset() {
+    return byOffset.size();
+  }
+
+  public List<StoredBatch> batches() {
+    return Collections.unmodifiableList(batches);
+  }
+
+  /** The batch that contains an offset; null if none does. */
+  public @Nullable StoredBatch at(long offset) {
+    return offset >= 0 && offset < endOffset() ? byOffset.get((int) offset) : null;
+  }
+
+  /** Adds the batch that begins at the end offset. */
+  public void commit(StoredBatch batch) {
+    batches.add(batch);
+    retainedBytes += batch.sizeInBytes();
+    while (endOffset() < batch.nextOffset()) {
+      byOffset.add(batch);
+    }
+    for (StoredRecord record : batch.records()) {
+      newest.set((int) record.offset());
+      Integer older =
+          cleanup.compacts() ? offsetByKey.put(record.key(), (int) record.offset()) : null;
+      if (older != null) {
+        newest.clear(older);
+      }
+    }
+  }
+
+  /** A client has sent DeleteRecords, which may or may not take effect. */
+  public void deletionRequested(long beforeOffset) {
+    deletionRequestedBefore = Math.max(deletionRequestedBefore, beforeOffset);
+  }
+
+  /** Applies the retention settings, with the time of the clock that is furthest ahead. */
+  public void expire(long nowMs) {
+    while (expired < batches.size() && hasExpired(batches.get(expired), nowMs)) {
+      retainedBytes -= batches.get(expired++).sizeInBytes();
+    }
+  }
+
+  private boolean hasExpired(StoredBatch oldest, long nowMs) {
+    long restBytes = retainedBytes - oldest.sizeInBytes() + UNCOMMITTED_BYTES_MAX;
+    // A batch that compaction has removed does not keep its segment young.
+    boolean compacted = newest.nextSetBit((int) oldest.baseOffset()) >= oldest.nextOffset();
+    return (cleanup.retentionMs() >= 0
+            && (compacted || nowMs - oldest.timestampMs() > cleanup.retentionMs()))
+        || (cleanup.retentionBytes() >= 0 && restBytes >= cleanup.retentionBytes());
+  }
+
+  /** The highest log start offset for which there is a reason. */
+  public long deletableBefore() {
+    return Math.max(
+        deletionRequestedBefore, expired == 0 ? 0 : batches.get(expired - 1).nextOffset());
+  }
+
+  /** Whether a batch is a committed one, or what compaction may have made of it. */
+  public boolean contains(StoredBatch batch) {
+    StoredBatch original = at(batch.baseOffset());
+    return original != null
+        && original.isAppendOf(batch)
+        && original.leaderEpoch() == batch.leaderEpoch()
+        && (original.crc() == batch.crc()
+            || (cleanup.compacts() && original.records().containsAll(batch.records())));
+  }
+
+  /** The offsets from one on that neither deletion nor compaction may have removed. */
+  public BitSet requiredFrom(long offset) {
+    BitSet required = (BitSet) newest.clone();
+    required.clear(0, (int) offset);
+    return required;
+  }
+
+  /** The first offset that must exist and is not among these; -1 if there is none. */
+  public int firstMissingIn(BitSet offsets) {
+    BitSet missing = requiredFrom(deletableBefore());
+    missing.andNot(offsets);
+    return missing.nextSetBit(0);
+  }
+
+  @Override
+  public String toString() {
+    return partition.topicPartition().toString();
+  }
+}

@@ -48,12 +48,9 @@ record ClusterScenario(
 
   static ClusterScenario of(Random random) {
     boolean flushBeforeAck = random.nextInt(4) == 0;
-
+    boolean damages = random.nextInt(3) > 0;
     Set<Fault> faults =
-        some(
-            Fault.class,
-            random,
-            fault -> fault.isDamage() || (fault == Fault.POWER_LOSS && !flushBeforeAck) ? 0 : 50);
+        some(Fault.class, random, fault -> !fault.isDamage() ? 50 : damages ? 25 : 0);
     return new ClusterScenario(
         random.nextInt(4) == 0 ? 5 : 3,
         1 + random.nextInt(2),

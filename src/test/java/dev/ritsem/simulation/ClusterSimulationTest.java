@@ -25,6 +25,7 @@ class ClusterSimulationTest extends SimulationContract<Summary> {
     if (count > 1) {
       assertThat(sum(runs, Summary::leaderships)).as("leaderships").isGreaterThan(2L * count);
       assertThat(sum(runs, Summary::controllerEpochs)).as("controllers").isGreaterThan(count);
+      assertThat(sum(runs, Summary::damages)).as("damaged disks").isPositive();
     }
   }
 }

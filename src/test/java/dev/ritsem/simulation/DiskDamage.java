@@ -1,8 +1,12 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.log.Log;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.record.RecordBatch;
+import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.PartitionHandle;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,14 +71,13 @@ final class DiskDamage {
     if (partitions.isEmpty()) {
       return null;
     }
-    SegmentScanner scanner = any(partitions).scanner(victim);
-    boolean running = cluster.machine(victim).isAlive();
+    ObservedPartition partition = any(partitions);
     return switch (fault) {
       case DAMAGED_SIDE_FILE -> ofSideFile(disk);
-      case LOST_PARTITION_DIRECTORY -> lose(scanner.directories(disk));
+      case LOST_PARTITION_DIRECTORY -> lose(partition.scanner(victim).directories(disk));
       case WIPED_DISK -> lose(cluster.scenario().logDirectories());
       case RESTORED_BACKUP -> restore(backups.get(victim));
-      default -> ofSegment(fault, scanner, disk, running);
+      default -> ofSegment(fault, partition, victim);
     };
   }
 
@@ -88,8 +91,10 @@ final class DiskDamage {
     return backup == null ? null : new Damage("all files", disk -> disk.restore(backup));
   }
 
-  private @Nullable Damage ofSegment(
-      Fault fault, SegmentScanner scanner, SimulatedDisk disk, boolean running) {
+  private @Nullable Damage ofSegment(Fault fault, ObservedPartition partition, BrokerId victim) {
+    SegmentScanner scanner = partition.scanner(victim);
+    SimulatedDisk disk = cluster.machine(victim).disk();
+    boolean running = cluster.machine(victim).isAlive();
     List<Path> segments = scanner.segments(disk);
     if (segments.isEmpty()) {
       return null;
@@ -109,7 +114,10 @@ final class DiskDamage {
               file,
               bytes,
               random.nextInt(batch + RecordBatch.CRC_AT, positionOf(index + 1, batches, bytes)));
-      case FLIPPED_HEADER_BIT -> flip(file, bytes, batch + random.nextInt(RecordBatch.CRC_AT));
+      case FLIPPED_HEADER_BIT ->
+          running && isInPageCache(partition, victim, ByteBuffer.wrap(bytes).getLong(batch))
+              ? null
+              : flip(file, bytes, batch + random.nextInt(RecordBatch.CRC_AT));
       case ZEROED_BLOCK ->
           zero(
               file,
@@ -128,6 +136,20 @@ final class DiskDamage {
       case LOST_SEGMENT -> running && file.equals(newest) ? null : loseSegment(file, disk);
       default -> throw new IllegalArgumentException(fault + " is no damage of a segment");
     };
+  }
+
+  /**
+   * A broker trusts the page cache: it sends records without verifying them for a while after it
+   * has appended or verified them. A client notices all damage there except in these header fields.
+   */
+  private boolean isInPageCache(ObservedPartition partition, BrokerId victim, long offset) {
+    Partition replica =
+        cluster
+            .process(victim)
+            .replicas()
+            .find(partition.id().topicId(), partition.id().partition());
+    Log log = replica instanceof PartitionHandle handle ? handle.log() : null;
+    return log != null && !log.view().mayBlock(offset);
   }
 
   private static int positionOf(int index, List<Integer> batches, byte[] bytes) {

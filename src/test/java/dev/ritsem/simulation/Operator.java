@@ -30,7 +30,7 @@ final class Operator {
   enum Operation {
     ELECT_PREFERRED(50),
     REASSIGN(40),
-    DELETE_RECORDS(0),
+    DELETE_RECORDS(30),
     RECREATE_TOPIC(15),
     /** Moves a replica to another log directory, if brokers have two. */
     MOVE_REPLICA(70);

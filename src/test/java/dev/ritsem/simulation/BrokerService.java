@@ -1,10 +1,13 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.replication.role.AppendResult;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +19,13 @@ interface BrokerService {
   /** Appends a batch with acks=all. */
   void produce(TopicIdPartition partition, ByteBuffer batch, Consumer<AppendResult> answer);
 
-  /** Reads committed records from the leader. */
-  void fetch(TopicIdPartition partition, long offset, Consumer<Fetched> answer);
+  /** Appends the marker of a transaction, as its coordinator does. */
+  void endTransaction(
+      TopicIdPartition partition, TransactionEnd end, Consumer<AppendResult> answer);
+
+  /** Reads from the leader, up to the high watermark or the last stable offset. */
+  void fetch(
+      TopicIdPartition partition, long offset, boolean readCommitted, Consumer<Fetched> answer);
 
   /** Moves the log start offset up. */
   void deleteRecords(TopicIdPartition partition, long beforeOffset, Consumer<Deleted> answer);
@@ -29,9 +37,14 @@ interface BrokerService {
    * @param leaderEpoch of the replica that answered; -1 if it had none
    * @param records as they are on the disk, so they may be damaged
    */
-  record Fetched(ErrorCode error, int leaderEpoch, long logStartOffset, ByteBuffer records) {
+  record Fetched(
+      ErrorCode error,
+      int leaderEpoch,
+      long logStartOffset,
+      ByteBuffer records,
+      List<AbortedTransaction> aborted) {
     static Fetched refused(ErrorCode error, int leaderEpoch, long logStartOffset) {
-      return new Fetched(error, leaderEpoch, logStartOffset, ByteBuffer.allocate(0));
+      return new Fetched(error, leaderEpoch, logStartOffset, ByteBuffer.allocate(0), List.of());
     }
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.topic.PartitionRegistration;
@@ -10,6 +11,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.ReplicaStatus;
@@ -22,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -197,6 +200,15 @@ final class ClusterObserver {
 
   void consumed(TopicIdPartition partition, long fetchOffset, List<StoredBatch> batches) {
     report(partition, (invariant, log) -> invariant.consumed(log, fetchOffset, batches));
+  }
+
+  void decided(TopicIdPartition id, TransactionEnd end) {
+    Optional.ofNullable(partitions.get(id)).ifPresent(partition -> partition.log().decided(end));
+  }
+
+  void consumedCommitted(
+      TopicIdPartition partition, List<StoredBatch> batches, List<AbortedTransaction> aborted) {
+    report(partition, (invariant, log) -> invariant.consumedCommitted(log, batches, aborted));
   }
 
   void readOutOfRange(TopicIdPartition partition, long offset) {

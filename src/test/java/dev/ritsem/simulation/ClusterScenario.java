@@ -34,6 +34,7 @@ record ClusterScenario(
     int segmentBytes,
     Cleanup cleanup,
     int restMs,
+    boolean transactions,
     List<Path> logDirectories,
     Set<Fault> faults,
     Set<Operator.Operation> operations,
@@ -58,6 +59,7 @@ record ClusterScenario(
         1_500 + random.nextInt(8_000),
         cleanup(random),
         random.nextInt(3) == 0 ? 1_000 + random.nextInt(2_000) : 0,
+        random.nextInt(3) == 0,
         random.nextInt(4) == 0
             ? List.of(SimulatedBroker.FIRST_DIRECTORY, Path.of("/more"))
             : List.of(SimulatedBroker.FIRST_DIRECTORY),
@@ -115,6 +117,7 @@ record ClusterScenario(
         segmentBytes,
         cleanup,
         restMs,
+        transactions,
         logDirectories,
         otherFaults,
         otherOperations,
@@ -150,7 +153,7 @@ record ClusterScenario(
 
   @Override
   public String toString() {
-    return "%d brokers with %s, %d partitions, %s, flush before ack %s, clients rest for %d ms, %s, %s"
+    return "%d brokers with %s, %d partitions, %s, flush before ack %s, clients rest for %d ms, transactions %s, %s, %s"
         .formatted(
             brokers,
             logDirectories,
@@ -158,6 +161,7 @@ record ClusterScenario(
             topic().configs(),
             flushBeforeAck,
             restMs,
+            transactions,
             faults,
             operations);
   }

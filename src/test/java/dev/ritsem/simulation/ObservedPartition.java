@@ -145,6 +145,7 @@ final class ObservedPartition {
             original ->
                 original.nextOffset() <= logStartOffset
                     && original.producerId() == batch.producerId()
+                    && original.producerEpoch() == batch.producerEpoch()
                     && original.baseSequence() == batch.baseSequence());
   }
 }

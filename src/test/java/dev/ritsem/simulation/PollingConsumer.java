@@ -48,13 +48,14 @@ final class PollingConsumer {
       offset = 0;
     }
     long from = offset;
+    boolean readCommitted = client.random().nextBoolean();
     client.<Fetched>askLeader(
-        (broker, answer) -> broker.fetch(client.partition(), from, answer),
-        fetched -> onAnswer(from, fetched),
+        (broker, answer) -> broker.fetch(client.partition(), from, readCommitted, answer),
+        fetched -> onAnswer(from, readCommitted, fetched),
         this::onFailure);
   }
 
-  private void onAnswer(long from, Fetched fetched) {
+  private void onAnswer(long from, boolean readCommitted, Fetched fetched) {
     if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE && fetched.leaderEpoch() >= readEpoch) {
       observer.readOutOfRange(client.partition(), from);
       offset = fetched.logStartOffset();
@@ -65,6 +66,9 @@ final class PollingConsumer {
     }
     List<StoredBatch> batches = verified(fetched.records());
     observer.consumed(client.partition(), from, batches);
+    if (readCommitted) {
+      observer.consumedCommitted(client.partition(), batches, fetched.aborted());
+    }
     if (batches.isEmpty()) {
       pollSoon();
     } else {

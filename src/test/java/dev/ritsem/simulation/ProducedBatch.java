@@ -25,14 +25,35 @@ final class ProducedBatch {
    * @param sequence of its first record
    */
   ProducedBatch(long producerId, int number, int sequence, int records, long nowMs) {
+    this(producerId, (short) 0, false, number, sequence, records, nowMs);
+  }
+
+  /** A batch of a transaction. Its records have keys of their own. */
+  static ProducedBatch transactional(
+      long producerId, short producerEpoch, int sequence, int records, long nowMs) {
+    return new ProducedBatch(producerId, producerEpoch, true, 0, sequence, records, nowMs);
+  }
+
+  private ProducedBatch(
+      long producerId,
+      short producerEpoch,
+      boolean transactional,
+      int number,
+      int sequence,
+      int records,
+      long nowMs) {
     this.number = number;
     this.sequence = sequence;
     try (BatchBuilder builder =
-        new BatchBuilder(Compression.NONE).producer(producerId, (short) 0, sequence)) {
+        new BatchBuilder(Compression.NONE)
+            .producer(producerId, producerEpoch, sequence)
+            .transactional(transactional)) {
       for (int i = 0; i < records; i++) {
-        String value = producerId + "-" + (sequence + i);
+        String value = producerId + "/" + producerEpoch + "-" + (sequence + i);
         String key =
-            (sequence + i) % ONE_IN_UNIQUE == 0 ? value : "k" + (sequence + i) % SHARED_KEYS;
+            transactional || (sequence + i) % ONE_IN_UNIQUE == 0
+                ? value
+                : "k" + (sequence + i) % SHARED_KEYS;
         builder.append(nowMs, bytesOf(key), bytesOf(value), List.of());
       }
       this.bytes = builder.build();

@@ -2,6 +2,7 @@ package dev.ritsem.simulation;
 
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.config.Settings;
+import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.directory.LogDirectory;
@@ -14,11 +15,11 @@ import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchValidator;
 import dev.ritsem.record.Origin;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordsSlice;
 import dev.ritsem.record.ValidatedBatches;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionHandle;
@@ -29,6 +30,7 @@ import dev.ritsem.replication.hosting.LocalReplicas;
 import dev.ritsem.replication.hosting.ReplicaHost;
 import dev.ritsem.replication.role.AppendRequest;
 import dev.ritsem.replication.role.AppendResult;
+import dev.ritsem.replication.role.VerificationGuard;
 import dev.ritsem.server.handler.ColdReads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -144,27 +146,68 @@ final class SimulatedBroker implements BrokerService {
       return;
     }
     try {
-      replica.checkAppendable(RecordBatch.at(batch, batch.position()));
+      RecordBatch header = RecordBatch.at(batch, batch.position());
+      replica.checkAppendable(header);
+      ValidatedBatches valid =
+          BatchValidator.validate(
+              batch, replica.view().config().batchRules(), machine.clock().nowMs(), Origin.CLIENT);
+      append(
+          replica,
+          new AppendRequest(
+              valid,
+              AppendRequest.ACKS_ALL,
+              ACKS_TIMEOUT_MS,
+              AppendRequest.ANY_EPOCH,
+              header.isTransactional() ? verified(replica, header) : null,
+              (short) 0),
+          answer);
     } catch (WireException refused) {
       answer.accept(AppendResults.refused(refused.error(), replica.view().leaderEpoch()));
-      return;
     }
-    ValidatedBatches valid =
-        BatchValidator.validate(
-            batch, replica.view().config().batchRules(), machine.clock().nowMs(), Origin.CLIENT);
-    AppendRequest request = new AppendRequest(valid, AppendRequest.ACKS_ALL, ACKS_TIMEOUT_MS);
+  }
+
+  /**
+   * The coordinator agrees at once; the producer epoch fences a batch that comes after its marker.
+   */
+  private static @Nullable VerificationGuard verified(Partition replica, RecordBatch batch) {
+    VerificationGuard guard =
+        replica.verificationGuard(
+            batch.producerId(), batch.producerEpoch(), batch.baseSequence(), /* adds= */ true);
+    if (guard != null && guard.await(verdict -> {})) {
+      guard.settle(ErrorCode.NONE);
+    }
+    return guard;
+  }
+
+  @Override
+  public void endTransaction(
+      TopicIdPartition partition, TransactionEnd end, Consumer<AppendResult> answer) {
+    Partition replica = find(partition);
+    if (replica == null) {
+      answer.accept(AppendResults.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, -1));
+    } else {
+      append(
+          replica,
+          AppendRequest.ending(
+              end, machine.clock().nowMs(), ACKS_TIMEOUT_MS, AppendRequest.ANY_EPOCH),
+          answer);
+    }
+  }
+
+  private void append(Partition replica, AppendRequest request, Consumer<AppendResult> answer) {
     replica.append(
         cluster.sabotage().appends(replica, request),
         result -> {
           if (result.isStored()) {
-            served(partition, result.currentLeaderEpoch());
+            served(replica.id(), result.currentLeaderEpoch());
           }
           answer.accept(result);
         });
   }
 
   @Override
-  public void fetch(TopicIdPartition partition, long offset, Consumer<Fetched> answer) {
+  public void fetch(
+      TopicIdPartition partition, long offset, boolean readCommitted, Consumer<Fetched> answer) {
     Partition replica = find(partition);
     if (replica == null) {
       answer.accept(Fetched.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, -1, -1));
@@ -172,23 +215,34 @@ final class SimulatedBroker implements BrokerService {
     }
     ColdReads cold = new ColdReads(blockingIo, task -> machine.afterMs(0, task));
     cold.addIfCold(replica, offset, FETCH_BYTES_MAX);
-    cold.then(() -> answer.accept(read(partition, replica.view(), offset)));
+    cold.then(() -> answer.accept(read(partition, replica.view(), offset, readCommitted)));
   }
 
-  private Fetched read(TopicIdPartition partition, PartitionView view, long offset) {
+  private Fetched read(
+      TopicIdPartition partition, PartitionView view, long offset, boolean readCommitted) {
     LogView known = view.log();
     long logStartOffset = known == null ? -1 : known.logStartOffset();
     try {
       LogView log = view.leaderLog(PartitionRead.NO_EPOCH);
       served(partition, view.leaderEpoch());
       reports.add(() -> cluster.observer().offered(partition, view.leaderEpoch(), logStartOffset));
-      RecordsSlice records =
-          log.read(offset, FETCH_BYTES_MAX, true, cluster.sabotage().readableEnd(log)).records();
+      LogRead read =
+          log.read(
+              offset,
+              FETCH_BYTES_MAX,
+              true,
+              readCommitted ? log.lastStableOffset() : cluster.sabotage().readableEnd(log));
       try {
         return new Fetched(
-            ErrorCode.NONE, view.leaderEpoch(), logStartOffset, records.toByteBuffer());
+            ErrorCode.NONE,
+            view.leaderEpoch(),
+            logStartOffset,
+            read.records().toByteBuffer(),
+            readCommitted && !read.isEmpty()
+                ? log.abortedTransactions(offset, read.upToOffset())
+                : List.of());
       } finally {
-        records.release();
+        read.records().release();
       }
     } catch (WireException refused) {
       return Fetched.refused(refused.error(), view.leaderEpoch(), logStartOffset);

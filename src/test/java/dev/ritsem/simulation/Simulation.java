@@ -12,6 +12,7 @@ import dev.ritsem.simulation.invariant.NobodyServesThePast;
 import dev.ritsem.simulation.invariant.OneIntactCopyRemains;
 import dev.ritsem.simulation.invariant.OneLeaderPerEpoch;
 import dev.ritsem.simulation.invariant.OneWriterPerEpoch;
+import dev.ritsem.simulation.invariant.ReadCommittedIsExact;
 import dev.ritsem.simulation.invariant.RefusedBatchesMayComeAgain;
 import dev.ritsem.simulation.invariant.SequencesAreWhole;
 import dev.ritsem.testing.Seeds;
@@ -68,6 +69,7 @@ final class Simulation {
         new AcknowledgedRecordsStay(),
         new OneIntactCopyRemains(),
         new ConsumersMissNothing(),
+        new ReadCommittedIsExact(),
         new LogStartMovesForAReason(),
         new DeletedRecordsStayDeleted(),
         new NobodyServesThePast(SILENT_AFTER_MS),

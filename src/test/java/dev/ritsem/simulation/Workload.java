@@ -2,18 +2,19 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.CommittedLog;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The clients: two producers and a consumer for each partition that exists. */
+/** The clients: two or three producers and a consumer for each partition that exists. */
 final class Workload {
   /** Clients' addresses begin here; brokers' are their ids. */
   static final int FIRST_ADDRESS = 100;
 
-  static final int CLIENTS_PER_PARTITION = 3;
+  static final int CLIENTS_PER_PARTITION = 4;
 
   private final Cluster cluster;
   private final Map<TopicIdPartition, Clients> byPartition = new LinkedHashMap<>();
@@ -41,12 +42,13 @@ final class Workload {
 
   private Clients start(TopicIdPartition partition) {
     ClusterObserver observer = cluster.observer();
-    Clients clients =
-        new Clients(
-            List.of(
-                new IdempotentProducer(client(partition, 0), ++lastProducerId, observer),
-                new PipeliningProducer(client(partition, 1), ++lastProducerId, observer)),
-            new PollingConsumer(client(partition, 2), observer));
+    List<SimulatedProducer> producers = new ArrayList<>();
+    producers.add(new IdempotentProducer(client(partition, 0), ++lastProducerId, observer));
+    producers.add(new PipeliningProducer(client(partition, 1), ++lastProducerId, observer));
+    if (cluster.scenario().transactions()) {
+      producers.add(new TransactionalProducer(client(partition, 2), ++lastProducerId, observer));
+    }
+    Clients clients = new Clients(producers, new PollingConsumer(client(partition, 3), observer));
     clients.producers().forEach(SimulatedProducer::start);
     clients.consumer().start();
     if (ending) {

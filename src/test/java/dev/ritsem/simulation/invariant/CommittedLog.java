@@ -1,6 +1,7 @@
 package dev.ritsem.simulation.invariant;
 
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.simulation.invariant.StoredBatch.StoredRecord;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -8,6 +9,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,15 @@ public final class CommittedLog {
   private final BitSet newest = new BitSet();
 
   private final Map<String, Integer> offsetByKey = new HashMap<>();
+
+  /** The batches of each producer's open transaction. */
+  private final Map<Long, List<StoredBatch>> open = new HashMap<>();
+
+  /** The marker that has ended the transaction of a batch, by the batch's base offset. */
+  private final Map<Long, StoredBatch> markers = new HashMap<>();
+
+  /** The last decision about each producer's transactions. */
+  private final Map<Long, TransactionEnd> decisions = new HashMap<>();
 
   /** How many batches retention may have removed, and the size of the others. */
   private int expired;
@@ -73,14 +85,48 @@ public final class CommittedLog {
     while (endOffset() < batch.nextOffset()) {
       byOffset.add(batch);
     }
-    for (StoredRecord record : batch.records()) {
-      newest.set((int) record.offset());
-      Integer older =
-          cleanup.compacts() ? offsetByKey.put(record.key(), (int) record.offset()) : null;
-      if (older != null) {
-        newest.clear(older);
+    newest.set((int) batch.baseOffset(), (int) batch.nextOffset());
+    switch (batch.kind()) {
+      case PLAIN -> batch.records().forEach(this::replaceOlder);
+      // Records in transactions have keys of their own.
+      case TRANSACTIONAL ->
+          open.computeIfAbsent(batch.producerId(), id -> new ArrayList<>()).add(batch);
+      case COMMIT_MARKER, ABORT_MARKER -> endTransaction(batch);
+    }
+  }
+
+  private void replaceOlder(StoredRecord record) {
+    Integer older = offsetByKey.put(record.key(), (int) record.offset());
+    if (older != null && cleanup.compacts()) {
+      newest.clear(older);
+    }
+  }
+
+  private void endTransaction(StoredBatch marker) {
+    for (StoredBatch batch :
+        Objects.requireNonNullElse(open.remove(marker.producerId()), List.<StoredBatch>of())) {
+      markers.put(batch.baseOffset(), marker);
+      if (cleanup.compacts() && marker.kind() == StoredBatch.Kind.ABORT_MARKER) {
+        newest.clear((int) batch.baseOffset(), (int) batch.nextOffset());
       }
     }
+  }
+
+  /**
+   * The coordinator has decided a transaction, which is final before any replica has the marker.
+   */
+  public void decided(TransactionEnd end) {
+    decisions.put(end.producerId(), end);
+  }
+
+  /** Whether the transaction of a batch is committed; empty while it is open. */
+  public Optional<Boolean> outcomeOf(StoredBatch batch) {
+    StoredBatch marker = markers.get(batch.baseOffset());
+    return marker != null
+        ? Optional.of(marker.kind() == StoredBatch.Kind.COMMIT_MARKER)
+        : Optional.ofNullable(decisions.get(batch.producerId()))
+            .filter(end -> end.producerEpoch() > batch.producerEpoch())
+            .map(TransactionEnd::committed);
   }
 
   /** A client has sent DeleteRecords, which may or may not take effect. */

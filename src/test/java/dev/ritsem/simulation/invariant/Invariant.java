@@ -1,5 +1,6 @@
 package dev.ritsem.simulation.invariant;
 
+import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
@@ -46,6 +47,12 @@ public interface Invariant {
 
   /** A consumer has received these batches for a fetch offset. */
   default void consumed(CommittedLog log, long fetchOffset, List<StoredBatch> batches) {}
+
+  /**
+   * A read_committed consumer has received these batches, and the aborted transactions among them.
+   */
+  default void consumedCommitted(
+      CommittedLog log, List<StoredBatch> batches, List<AbortedTransaction> aborted) {}
 
   /** A consumer has received OFFSET_OUT_OF_RANGE for the offset up to which it had read. */
   default void readOutOfRange(CommittedLog log, long offset) {}

@@ -24,7 +24,14 @@ public final class SequencesAreWhole implements Invariant {
           SequencesAreWhole.class,
           "%s of %s is in %s".formatted(batch, last.partition(), log.partition()));
     }
-    int expected = last == null ? 0 : last.batch().baseSequence() + last.batch().records().size();
+    if (batch.isMarker()) {
+      return;
+    }
+    // Each transaction has an epoch of its own, and begins with sequence 0.
+    int expected =
+        last == null || last.batch().isMarker()
+            ? 0
+            : last.batch().baseSequence() + last.batch().records().size();
     boolean forgotten = last != null && last.batch().nextOffset() <= log.deletableBefore();
     if (batch.baseSequence() != expected && !forgotten) {
       throw new Violation(

@@ -1,5 +1,7 @@
 package dev.ritsem.simulation.invariant;
 
+import dev.ritsem.record.ControlRecordType;
+import dev.ritsem.record.EndTransactionMarker;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
@@ -20,12 +22,22 @@ public record StoredBatch(
     long baseOffset,
     long nextOffset,
     int leaderEpoch,
+    Kind kind,
     long producerId,
+    short producerEpoch,
     int baseSequence,
     long crc,
     int sizeInBytes,
     long timestampMs,
     List<StoredRecord> records) {
+
+  /** The part of a batch in a transaction. */
+  public enum Kind {
+    PLAIN,
+    TRANSACTIONAL,
+    COMMIT_MARKER,
+    ABORT_MARKER
+  }
 
   /** A record, which compaction may remove from its batch. */
   public record StoredRecord(long offset, String key, String value) {}
@@ -48,12 +60,26 @@ public record StoredBatch(
         batch.baseOffset(),
         batch.nextOffset(),
         batch.partitionLeaderEpoch(),
+        kindOf(batch),
         batch.producerId(),
+        batch.producerEpoch(),
         batch.baseSequence(),
         batch.storedCrc(),
         batch.sizeInBytes(),
         batch.maxTimestamp(),
         records);
+  }
+
+  private static Kind kindOf(RecordBatch batch) {
+    EndTransactionMarker marker = batch.isControl() ? EndTransactionMarker.in(batch) : null;
+    if (marker == null) {
+      return batch.isTransactional() ? Kind.TRANSACTIONAL : Kind.PLAIN;
+    }
+    return marker.outcome() == ControlRecordType.COMMIT ? Kind.COMMIT_MARKER : Kind.ABORT_MARKER;
+  }
+
+  boolean isMarker() {
+    return kind == Kind.COMMIT_MARKER || kind == Kind.ABORT_MARKER;
   }
 
   private static String text(@Nullable ByteBuffer bytes) {
@@ -69,13 +95,21 @@ public record StoredBatch(
     return baseOffset == other.baseOffset
         && nextOffset == other.nextOffset
         && producerId == other.producerId
+        && producerEpoch == other.producerEpoch
         && baseSequence == other.baseSequence;
   }
 
   @Override
   public String toString() {
-    return "[offsets %d-%d, epoch %d, producer %d, sequence %d, %d records]"
+    return "[offsets %d-%d, epoch %d, %s of producer %d/%d, sequence %d, %d records]"
         .formatted(
-            baseOffset, nextOffset - 1, leaderEpoch, producerId, baseSequence, records.size());
+            baseOffset,
+            nextOffset - 1,
+            leaderEpoch,
+            kind,
+            producerId,
+            producerEpoch,
+            baseSequence,
+            records.size());
   }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -50,6 +51,7 @@ public final class SimulatedDisk implements Disk {
   private volatile Runnable beforeForce = () -> {};
   private boolean refusesForce;
   private boolean refusesTruncate;
+  private boolean refusesOpen;
   private int forces;
   private int openFiles;
 
@@ -89,6 +91,7 @@ public final class SimulatedDisk implements Disk {
     bytesUntilFull = Long.MAX_VALUE;
     refusesForce = false;
     refusesTruncate = false;
+    refusesOpen = false;
   }
 
   private void namesAreDurable() {
@@ -139,6 +142,7 @@ public final class SimulatedDisk implements Disk {
     bytesUntilFull = Long.MAX_VALUE;
     refusesForce = false;
     refusesTruncate = false;
+    refusesOpen = false;
   }
 
   /** Limits the bytes that can still be written; the write that exceeds the limit is incomplete. */
@@ -167,6 +171,17 @@ public final class SimulatedDisk implements Disk {
 
   public synchronized void refuseTruncate(boolean refuse) {
     refusesTruncate = refuse;
+  }
+
+  /** Whether the process has run out of file handles. */
+  public synchronized void refuseOpen(boolean refuse) {
+    refusesOpen = refuse;
+  }
+
+  private void checkHandles(Path file) throws IOException {
+    if (refusesOpen) {
+      throw new FileSystemException(file.toString(), null, "Too many open files");
+    }
   }
 
   /** How often a file or directory was forced. */
@@ -258,6 +273,7 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized DiskFile open(Path file) throws IOException {
+    checkHandles(file);
     if (!directories.contains(file.getParent())) {
       throw new NoSuchFileException(file.toString());
     }
@@ -275,6 +291,7 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized DiskFile openForReading(Path file) throws IOException {
+    checkHandles(file);
     Inode inode = inode(file);
     openFiles++;
     return new OpenFile(inode, generation);

@@ -76,6 +76,7 @@ final class ClusterFaults {
       case OUTAGE -> outage();
       case PAUSE -> standStill(victim);
       case NETWORK_CUT -> cut(victim);
+      case NO_FILE_HANDLES -> exhaustHandles(victim);
       case FULL_DISK -> fill(victim);
       default -> damage(victim, fault);
     }
@@ -166,6 +167,27 @@ final class ClusterFaults {
         .afterMs(
             over ? 0 : 50 + random.nextInt(random.nextBoolean() ? DOWN_MS : DOWN_MS / 8),
             () -> cluster.start(broker));
+  }
+
+  private void exhaustHandles(BrokerId victim) {
+    Machine machine = cluster.machine(victim);
+    if (machine.isAlive()) {
+      int ms = random.nextInt(DOWN_MS / 2);
+      cluster.trace().fault("broker %s has no file handles for %d ms".formatted(victim, ms));
+      machine.disk().refuseOpen(true);
+      cluster.scheduler().afterMs(ms, () -> machine.disk().refuseOpen(false));
+    }
+  }
+
+  /** A broker leaves the cluster, and later a new machine joins with its id. */
+  void replace(BrokerId broker, Runnable unregister) {
+    end(
+        broker,
+        Fault.CLEAN_STOP,
+        () -> {
+          unregister.run();
+          damage.inject(Fault.WIPED_DISK, broker);
+        });
   }
 
   private void fill(BrokerId victim) {

@@ -99,6 +99,7 @@ record ClusterScenario(
     values.put(LogSettings.RETENTION_CHECK_INTERVAL_MS, String.valueOf(100 + random.nextInt(600)));
     values.put(LogSettings.SEGMENT_DELETE_DELAY_MS, "300");
     values.put(LogSettings.STRAY_RETENTION_MS, "3000");
+    values.put(LogSettings.SCRUB_INTERVAL_MS, String.valueOf(2_000 + random.nextInt(8_000)));
     values.put(CleanerSettings.BACKOFF_MS, "500");
     values.put(CleanerSettings.DEDUPE_BUFFER_SIZE, "20000");
     values.put(CleanerSettings.IO_BUFFER_SIZE, "4096");

@@ -11,6 +11,8 @@ enum Fault {
   OUTAGE,
   PAUSE,
   NETWORK_CUT,
+  /** For a while the process cannot open files. */
+  NO_FILE_HANDLES,
   /** The disk fills up; an operator frees space and restarts the broker later. */
   FULL_DISK,
   /** A bit of a batch that its checksum covers. */

@@ -1,10 +1,14 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.metadata.broker.BrokerRequest.UnregisterBroker;
+import dev.ritsem.metadata.config.ConfigAlteration;
+import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.topic.ElectionType;
 import dev.ritsem.metadata.topic.NewReassignment;
 import dev.ritsem.metadata.topic.TopicRef;
 import dev.ritsem.metadata.topic.TopicRequest.AlterReassignments;
+import dev.ritsem.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicRequest.DeleteTopics;
 import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
@@ -23,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 /** An administrator who changes the cluster at random times, whatever else goes on. */
 final class Operator {
   private static final int PAUSE_MS = 1_200;
-  private static final int CREATE_AGAIN_MS = 200;
+  private static final int AGAIN_MS = 200;
   private static final int ONE_IN_RECREATES = 3;
 
   /** What an operator does; each seed uses some of it. */
@@ -32,6 +36,10 @@ final class Operator {
     REASSIGN(40),
     DELETE_RECORDS(30),
     RECREATE_TOPIC(15),
+    /** Changes a topic config that does not affect which records are kept. */
+    RECONFIGURE(25),
+    /** Drains a broker, which leaves; a new one joins. Needs more brokers than replicas. */
+    REPLACE_BROKER(50),
     /** Moves a replica to another log directory, if brokers have two. */
     MOVE_REPLICA(70);
 
@@ -49,11 +57,13 @@ final class Operator {
   private final Cluster cluster;
   private final Random random;
   private final FaultBudget budget;
+  private final ClusterFaults faults;
   private final List<Operation> operations;
   private int reassignments;
   private boolean over;
 
-  Operator(Cluster cluster, FaultBudget budget) {
+  Operator(Cluster cluster, FaultBudget budget, ClusterFaults faults) {
+    this.faults = faults;
     this.cluster = cluster;
     this.random = cluster.random();
     this.budget = budget;
@@ -67,7 +77,7 @@ final class Operator {
           new CreateTopics(List.of(cluster.scenario().topic()), /* validateOnly= */ false),
           () -> {});
     }
-    cluster.scheduler().afterMs(CREATE_AGAIN_MS, this::keepTopic);
+    cluster.scheduler().afterMs(AGAIN_MS, this::keepTopic);
   }
 
   void start() {
@@ -93,7 +103,9 @@ final class Operator {
   private void act(Operation operation, ObservedPartition partition) {
     switch (operation) {
       case ELECT_PREFERRED -> ask(new ElectLeaders(ElectionType.PREFERRED, null), () -> {});
-      case REASSIGN -> reassign(partition);
+      case REASSIGN -> reassign(partition, cluster.brokers());
+      case RECONFIGURE -> reconfigure();
+      case REPLACE_BROKER -> replace(any(cluster.brokers()));
       case DELETE_RECORDS -> deleteRecords(partition);
       case RECREATE_TOPIC -> deleteTopicSometimes(partition.id());
       case MOVE_REPLICA -> move(partition.id().topicPartition());
@@ -101,8 +113,8 @@ final class Operator {
   }
 
   /** Other replicas, as many as before, or the same in another order. */
-  private void reassign(ObservedPartition partition) {
-    List<BrokerId> brokers = new ArrayList<>(cluster.brokers());
+  private void reassign(ObservedPartition partition, List<BrokerId> candidates) {
+    List<BrokerId> brokers = new ArrayList<>(candidates);
     Collections.shuffle(brokers, random);
     List<BrokerId> target = brokers.subList(0, ClusterScenario.REPLICATION_FACTOR);
     if (!budget.takeReassignment(partition, target)) {
@@ -120,6 +132,48 @@ final class Operator {
             budget.reassignmentDecided(partition);
           }
         });
+  }
+
+  private void replace(BrokerId leaving) {
+    List<BrokerId> others =
+        cluster.brokers().stream().filter(broker -> !broker.equals(leaving)).toList();
+    if (others.size() >= ClusterScenario.REPLICATION_FACTOR) {
+      partitionsOn(leaving).forEach(partition -> reassign(partition, others));
+      leaveOnceDrained(leaving);
+    }
+  }
+
+  private void leaveOnceDrained(BrokerId leaving) {
+    cluster
+        .scheduler()
+        .afterMs(
+            AGAIN_MS,
+            () -> {
+              if (!over && partitionsOn(leaving).isEmpty()) {
+                faults.replace(leaving, () -> ask(new UnregisterBroker(leaving), () -> {}));
+              } else if (!over) {
+                leaveOnceDrained(leaving);
+              }
+            });
+  }
+
+  private List<ObservedPartition> partitionsOn(BrokerId broker) {
+    return cluster.observer().partitions().stream()
+        .filter(partition -> cluster.observer().registration(partition).hasReplica(broker))
+        .toList();
+  }
+
+  private void reconfigure() {
+    ConfigOperation change =
+        ConfigOperation.set(
+            any(List.of("segment.ms", "index.interval.bytes")),
+            String.valueOf(100 + random.nextInt(2_000)));
+    cluster.trace().fault("the topic is to get %s=%s".formatted(change.key(), change.value()));
+    ask(
+        new AlterTopicConfigs(
+            List.of(ConfigAlteration.incremental(ClusterScenario.TOPIC, List.of(change))),
+            /* validateOnly= */ false),
+        () -> {});
   }
 
   private void deleteRecords(ObservedPartition partition) {

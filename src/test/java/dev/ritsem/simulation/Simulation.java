@@ -122,7 +122,7 @@ final class Simulation {
   private Summary runToTheEnd(ProductLog log) {
     FaultBudget budget = new FaultBudget(cluster);
     ClusterFaults faults = new ClusterFaults(cluster, budget);
-    Operator operator = new Operator(cluster, budget);
+    Operator operator = new Operator(cluster, budget, faults);
     cluster.brokers().forEach(cluster::start);
     cluster.singleton().start();
     operator.keepTopic();

@@ -282,7 +282,7 @@ record PublishedView(
             prefetch.hasFoundBatch() || end < endOffsetOf(index) || index == segments.size() - 1;
         index += found ? 0 : 1;
       }
-      source.readAheads().add(offset, end);
+      source.readAheads().add(offset, end, segments.get(index).health());
     } catch (IOException e) {
       throw new LogIoException("read ahead", segments.get(index).file().path(), e);
     }

@@ -20,9 +20,17 @@ final class ReadAheads {
   /** Appended records are fresh for at least this long, and at most three times as long. */
   private static final long FRESH_NANOS = 500_000_000L;
 
-  private record Range(long fromOffset, long toOffset, long readNanos) {
+  /**
+   * Verified records.
+   *
+   * @param segment the one that has them. Its compacted successor may have no record in this range.
+   */
+  private record Range(long fromOffset, long toOffset, SegmentHealth segment, long readNanos) {
     boolean covers(long offset, long nowNanos) {
-      return offset >= fromOffset && offset < toOffset && nowNanos - readNanos < KEPT_NANOS;
+      return offset >= fromOffset
+          && offset < toOffset
+          && nowNanos - readNanos < KEPT_NANOS
+          && !segment.isRemoved();
     }
   }
 
@@ -79,12 +87,12 @@ final class ReadAheads {
     return end;
   }
 
-  synchronized void add(long fromOffset, long toOffset) {
+  synchronized void add(long fromOffset, long toOffset, SegmentHealth segment) {
     long now = clock.nanoTime();
     kept.removeIf(range -> !range.covers(range.fromOffset(), now));
     if (kept.size() == KEPT_MAX) {
       kept.remove(0);
     }
-    kept.add(new Range(fromOffset, toOffset, now));
+    kept.add(new Range(fromOffset, toOffset, segment, now));
   }
 }

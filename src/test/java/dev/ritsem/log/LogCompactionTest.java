@@ -127,6 +127,21 @@ class LogCompactionTest {
   }
 
   @Test
+  void aPrefetchOfRecordsThatAreCompactedAwayDoesNotLimitLaterReads() {
+    fill(40);
+    log.flush();
+    clock.advanceMs(2_000);
+    log.view().readAhead(0, 300);
+
+    clean(0);
+
+    assertThat(log.view().mayBlock(0)).as("the new segment is not verified").isTrue();
+    LogRead read = log.view().read(0, 300, true, 40);
+    assertThat(read.isEmpty()).isFalse();
+    read.records().release();
+  }
+
+  @Test
   void aTruncationCancelsACompaction() {
     fill(40);
     log.flush();

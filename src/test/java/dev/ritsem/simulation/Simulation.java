@@ -39,8 +39,8 @@ final class Simulation {
   /** A controller that works on although its successor is at work makes the news late. */
   static final long SILENT_AFTER_MS = 8_000;
 
-  /** Ten times as many as a long run has. */
-  private static final long EVENTS_MAX = 2_000_000;
+  /** Several times as many as a long run has, so only a busy loop reaches it. */
+  private static final long EVENTS_MAX = 300_000;
 
   private final Cluster cluster;
   private final ClusterObserver observer;

@@ -20,11 +20,13 @@ import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.ReplicaSight;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -247,5 +249,16 @@ final class ClusterObserver {
     return Objects.requireNonNull(partitions.get(id)).log().batches().stream()
         .anyMatch(
             batch -> batch.producerId() == producerId && batch.baseSequence() == baseSequence);
+  }
+
+  /**
+   * Whether the log has accepted an old batch of a producer again, after all its records were
+   * deleted. It then refuses the next one, and a Kafka client begins a new epoch (KIP-360).
+   */
+  boolean hasRepeatedSequence(TopicIdPartition id, long producerId) {
+    Set<Integer> sequences = new HashSet<>();
+    return Objects.requireNonNull(partitions.get(id)).log().batches().stream()
+        .anyMatch(
+            batch -> batch.producerId() == producerId && !sequences.add(batch.baseSequence()));
   }
 }

@@ -69,9 +69,11 @@ final class IdempotentProducer implements SimulatedProducer {
   @Override
   public boolean isDone() {
     return stopped
-        && outstanding.stream()
-            .allMatch(
-                batch -> observer.isCommitted(client.partition(), producerId, batch.sequence()));
+        && (observer.hasRepeatedSequence(client.partition(), producerId)
+            || outstanding.stream()
+                .allMatch(
+                    batch ->
+                        observer.isCommitted(client.partition(), producerId, batch.sequence())));
   }
 
   private void produce() {

@@ -41,6 +41,7 @@ record ClusterScenario(
     Settings settings) {
   static final String TOPIC = "topic";
   static final int REPLICATION_FACTOR = 3;
+  static final int MIN_IN_SYNC = 2;
 
   /** Narrows down a failure: the names of the only faults and operations that seeds may use. */
   private static final String ONLY = System.getProperty("ritsem.simulation.only", "");
@@ -132,7 +133,7 @@ record ClusterScenario(
             || cleanup.retentionMs() >= 0
             || operations.contains(Operator.Operation.DELETE_RECORDS);
     Map<String, @Nullable String> configs = new TreeMap<>();
-    configs.put("min.insync.replicas", "2");
+    configs.put("min.insync.replicas", String.valueOf(MIN_IN_SYNC));
     configs.put("internal.segment.bytes", String.valueOf(segmentBytes));
     configs.put("index.interval.bytes", "400");
     configs.put(

@@ -11,14 +11,24 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The limit of all faults that take bytes from a disk, as in TigerBeetle's simulator: an intact
  * copy of each committed record must remain on some replica. Which one has it, and whether any
  * broker knows that, does not matter.
  *
- * <p>Copies on replicas that a reassignment adds or removes do not count: a broker deletes such a
- * replica on request, and cannot know of damage elsewhere that nobody has detected yet.
+ * <p>The budget is smaller in three cases, in which the promise of docs/guarantees.md ends:
+ *
+ * <ul>
+ *   <li>Copies behind damage that is above a replica's last recorded flush do not count. After a
+ *       crash the replica takes the damage for an interrupted write, and truncates its log there.
+ *   <li>The end of the log must remain on a replica for which an election waits, or be known there
+ *       from a checkpoint. An election does not wait for a stopped replica that was out of sync.
+ *   <li>Copies on replicas that a reassignment adds or removes do not count. A broker deletes such
+ *       a replica on request, and cannot know of damage elsewhere that nobody has detected yet.
+ * </ul>
  */
 final class FaultBudget {
   private final Cluster cluster;
@@ -98,14 +108,39 @@ final class FaultBudget {
     List<BrokerId> others = new ArrayList<>(holders(partition));
     boolean victimCounts = others.remove(victim);
     BitSet remaining = copies(partition, others);
-    BitSet own = partition.scanner(victim).scan(after).intact();
     BitSet lost = partition.files(victim).intact();
+    BitSet own = partition.scanner(victim).survivors(after);
     if (victimCounts) {
       remaining.or(own);
     }
     lost.andNot(own);
     lost.andNot(remaining);
-    return lost.nextSetBit((int) partition.deletedBefore()) < 0;
+    return lost.nextSetBit((int) partition.deletedBefore()) < 0
+        && (!knowsEnd(partition, victim)
+            || partition.scanner(victim).knowsEnd(after)
+            || isEndAwaitedWithout(partition, victim));
+  }
+
+  /**
+   * The controller may fence any member of the ISR next, and forgets it if as many others remain as
+   * min.insync.replicas asks for.
+   */
+  private boolean isEndAwaitedWithout(ObservedPartition partition, BrokerId victim) {
+    PartitionRegistration registration = observer.registration(partition);
+    Predicate<BrokerId> keepsEnd = broker -> !broker.equals(victim) && knowsEnd(partition, broker);
+    return registration.isr().stream().filter(keepsEnd.negate()).count()
+            < ClusterScenario.MIN_IN_SYNC
+        && Stream.of(
+                registration.isr(),
+                registration.eligibleLeaders(),
+                registration.recovery().candidates())
+            .flatMap(List::stream)
+            .filter(holders(partition)::contains)
+            .anyMatch(keepsEnd);
+  }
+
+  private boolean knowsEnd(ObservedPartition partition, BrokerId broker) {
+    return partition.scanner(broker).knowsEnd(cluster.machine(broker).disk());
   }
 
   private List<BrokerId> holders(ObservedPartition partition) {
@@ -122,9 +157,10 @@ final class FaultBudget {
     return leaving.computeIfAbsent(partition.id(), id -> new HashSet<>());
   }
 
-  private static BitSet copies(ObservedPartition partition, List<BrokerId> brokers) {
+  private BitSet copies(ObservedPartition partition, List<BrokerId> brokers) {
     BitSet copies = new BitSet();
-    brokers.forEach(broker -> copies.or(partition.files(broker).intact()));
+    brokers.forEach(
+        broker -> copies.or(partition.scanner(broker).survivors(cluster.machine(broker).disk())));
     return copies;
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.model.TopicPartition;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.ReplicaFiles;
 import dev.ritsem.simulation.invariant.ReplicaFiles.Garbage;
@@ -8,6 +9,7 @@ import dev.ritsem.simulation.invariant.StoredBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +17,8 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +74,38 @@ final class SegmentScanner {
       all.garbage().addAll(scanned.garbage);
     }
     return all;
+  }
+
+  /** The intact offsets that the recovery after a crash keeps. */
+  BitSet survivors(SimulatedDisk disk) {
+    ReplicaFiles files = scan(disk);
+    long flushed = recoveryPoint(disk);
+    BitSet missing = log.requiredFrom(Math.max(flushed, log.deletableBefore()));
+    missing.andNot(files.intact());
+    files.garbage().stream()
+        .filter(garbage -> garbage.afterOffset() >= flushed)
+        .forEach(garbage -> missing.set((int) garbage.afterOffset()));
+    int cut = missing.nextSetBit(0);
+    return cut < 0 ? files.intact() : files.intact().get(0, cut);
+  }
+
+  /** Whether the replica keeps the last committed record after a crash, or would miss it. */
+  boolean knowsEnd(SimulatedDisk disk) {
+    return Math.max(survivors(disk).length(), recoveryPoint(disk)) >= log.endOffset();
+  }
+
+  /** From the checkpoint file; 0 if that has no readable line for the replica. */
+  private long recoveryPoint(SimulatedDisk disk) {
+    TopicPartition name = log.partition().topicPartition();
+    Pattern line = Pattern.compile("(?m)^%s %d (\\d+)\n".formatted(name.topic(), name.partition()));
+    for (Path directory : directories(disk)) {
+      Path file = directory.resolveSibling("recovery-point-offset-checkpoint");
+      if (disk.exists(file)) {
+        Matcher found = line.matcher(new String(content(disk, file), StandardCharsets.US_ASCII));
+        return found.find() ? Long.parseLong(found.group(1)) : 0;
+      }
+    }
+    return 0;
   }
 
   /** The batch that begins at the end of the committed log; null if the disk has none. */

@@ -4,7 +4,9 @@ import dev.ritsem.metrics.Histogram;
 import dev.ritsem.model.Clock;
 import dev.ritsem.tier.config.TierSettings;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -77,6 +79,15 @@ final class Downloads {
       timeRecorder.record(micros);
       usualMicros = (3 * usualMicros + micros) / 4;
     }
+  }
+
+  /** Like {@link CompletableFuture#completeOnTimeout}, with the tier's own timer. */
+  CompletableFuture<Void> completeAfter(CompletableFuture<Void> wait, long delayMs) {
+    if (wait.isDone()) {
+      return wait;
+    }
+    Future<?> timeout = timer.schedule(() -> wait.complete(null), delayMs, TimeUnit.MILLISECONDS);
+    return wait.whenComplete((nothing, failure) -> timeout.cancel(false));
   }
 
   /** How many parts a fast consumer reads during a download; at least one. */

@@ -124,9 +124,18 @@ final class RemoteReader {
     services.streams().close();
   }
 
-  /** Counts a response that was sent before the records were there. */
-  void responseWasLate() {
-    metrics.count(Event.LATE_FETCHES);
+  /**
+   * Completes with a download, or after the time that a response waits for it; that counts as late.
+   */
+  CompletableFuture<Void> awaitAtMost(CompletableFuture<Void> download, long waitMs) {
+    return downloads
+        .completeAfter(download.copy(), waitMs)
+        .thenRun(
+            () -> {
+              if (!download.isDone()) {
+                metrics.count(Event.LATE_FETCHES);
+              }
+            });
   }
 
   /** Counts a search by time that took too long. */

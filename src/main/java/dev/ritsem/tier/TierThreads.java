@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * The threads of tiered storage. Plug-ins block them, so nothing else uses them. They begin with
@@ -23,7 +24,8 @@ final class TierThreads {
   private static final long IDLE_S = 30;
   private static final long CLOSE_S_MAX = 1;
 
-  private final ScheduledThreadPoolExecutor timer;
+  private final ScheduledExecutorService timer;
+  private final UnaryOperator<Executor> executorOf;
   private final StorageCalls calls;
   private final Pool copiers;
   private final Pool expirations;
@@ -35,10 +37,21 @@ final class TierThreads {
   private final Supplier<Settings> settings;
 
   TierThreads(Supplier<Settings> settings) {
+    this(settings, newTimer(), pool -> pool);
+  }
+
+  /**
+   * Creates threads that a simulation controls.
+   *
+   * @param executorOf gives what runs the tasks of a pool
+   */
+  TierThreads(
+      Supplier<Settings> settings,
+      ScheduledExecutorService timer,
+      UnaryOperator<Executor> executorOf) {
     this.settings = settings;
-    this.timer = new ScheduledThreadPoolExecutor(1, named("tier-timer"));
-    timer.setRemoveOnCancelPolicy(true);
-    timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    this.timer = timer;
+    this.executorOf = executorOf;
     this.calls = new StorageCalls(timer);
     // Each partition has at most one task, so these queues need no limit.
     this.copiers =
@@ -70,9 +83,17 @@ final class TierThreads {
     adapt();
   }
 
+  private static ScheduledExecutorService newTimer() {
+    ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, named("tier-timer"));
+    timer.setRemoveOnCancelPolicy(true);
+    timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    return timer;
+  }
+
   /** Some threads for one kind of task; their number follows a setting. */
   final class Pool implements Executor {
     private final ThreadPoolExecutor threads;
+    private final Executor executor;
     private final ToIntFunction<Settings> size;
 
     private Pool(String name, BlockingQueue<Runnable> queue, ToIntFunction<Settings> size) {
@@ -80,11 +101,12 @@ final class TierThreads {
       int now = size.applyAsInt(settings.get());
       this.threads = new ThreadPoolExecutor(now, now, IDLE_S, TimeUnit.SECONDS, queue, named(name));
       threads.allowCoreThreadTimeOut(true);
+      this.executor = executorOf.apply(threads);
     }
 
     @Override
     public void execute(Runnable task) {
-      threads.execute(task);
+      executor.execute(task);
     }
 
     /** The share of the threads that have no task. */

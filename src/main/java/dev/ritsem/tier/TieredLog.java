@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
@@ -188,8 +187,8 @@ final class TieredLog implements RemoteLog {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> download = reader.fetch(known, segment, offset);
-    return download
-        .handle(
+    CompletableFuture<Void> ended =
+        download.handle(
             (part, failure) -> {
               if (failure != null) {
                 updateDamage();
@@ -197,14 +196,8 @@ final class TieredLog implements RemoteLog {
               lastFailure =
                   failure == null ? null : new Failure(offset, CompletionCause.of(failure));
               return (Void) null;
-            })
-        .completeOnTimeout(null, waitMsMax.getAsInt(), TimeUnit.MILLISECONDS)
-        .thenRun(
-            () -> {
-              if (!download.isDone()) {
-                reader.responseWasLate();
-              }
             });
+    return reader.awaitAtMost(ended, waitMsMax.getAsInt());
   }
 
   @Override

@@ -85,12 +85,16 @@ public final class TieredStorage {
       Sources sources) {}
 
   public TieredStorage(Parts parts) {
+    this(parts, new TierThreads(parts.settings()));
+  }
+
+  TieredStorage(Parts parts, TierThreads threads) {
     this.parts = parts;
     Settings settings = parts.settings().get();
     TierMetrics metrics = new TierMetrics();
     TransferLimit fetchLimit = limit(TierSettings.FETCH_MAX_BYTES_PER_SECOND);
     long memory = Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
-    this.threads = new TierThreads(parts.settings());
+    this.threads = threads;
     this.indexes =
         new RemoteIndexes(
             parts.storage(),

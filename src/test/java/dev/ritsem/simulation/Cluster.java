@@ -29,6 +29,7 @@ final class Cluster {
   private final Scheduler scheduler = new Scheduler();
   private final Trace trace = new Trace(scheduler);
   private final SimulatedNetwork network;
+  private final SimulatedTier tier;
   private final ClusterObserver observer;
   private final ClusterScenario scenario;
   private final ClusterSabotage sabotage;
@@ -58,7 +59,8 @@ final class Cluster {
       double rate = 1 + CLOCK_DRIFT * (random.nextDouble() - 0.5);
       machines.put(id, new Machine(id, scheduler, new MachineClock(scheduler, offsetMs, rate)));
     }
-    this.observer = new ClusterObserver(invariants, scenario, scheduler, machines);
+    this.tier = new SimulatedTier(random);
+    this.observer = new ClusterObserver(invariants, scenario, scheduler, machines, tier.finished());
     this.singleton = new Singleton(this, random);
   }
 
@@ -72,6 +74,10 @@ final class Cluster {
 
   SimulatedNetwork network() {
     return network;
+  }
+
+  SimulatedTier tier() {
+    return tier;
   }
 
   ClusterObserver observer() {

@@ -78,6 +78,7 @@ final class ClusterFaults {
       case NETWORK_CUT -> cut(victim);
       case NO_FILE_HANDLES -> exhaustHandles(victim);
       case FULL_DISK -> fill(victim);
+      case TIER_FAILURE -> failTier();
       default -> damage(victim, fault);
     }
   }
@@ -207,6 +208,21 @@ final class ClusterFaults {
       machine.disk().emptied();
       end(broker, random.nextBoolean() ? Fault.KILL : Fault.CLEAN_STOP, () -> {});
     }
+  }
+
+  private void failTier() {
+    boolean outage = random.nextBoolean();
+    cluster.trace().fault(outage ? "the tier is not available" : "the tier damages uploads");
+    cluster.tier().setAvailable(!outage);
+    cluster.tier().setDamagesUploads(!outage);
+    cluster
+        .scheduler()
+        .afterMs(
+            random.nextInt(DOWN_MS),
+            () -> {
+              cluster.tier().setAvailable(true);
+              cluster.tier().setDamagesUploads(false);
+            });
   }
 
   private void cut(BrokerId victim) {

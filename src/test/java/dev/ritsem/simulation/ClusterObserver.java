@@ -2,6 +2,7 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
@@ -39,6 +40,7 @@ final class ClusterObserver {
   private final ClusterScenario scenario;
   private final Scheduler scheduler;
   private final Map<BrokerId, Machine> machines;
+  private final SimulatedDisk tier;
 
   /** The partitions of the committed metadata. */
   private final Map<TopicIdPartition, ObservedPartition> partitions = new LinkedHashMap<>();
@@ -50,7 +52,9 @@ final class ClusterObserver {
       List<Invariant> invariants,
       ClusterScenario scenario,
       Scheduler scheduler,
-      Map<BrokerId, Machine> machines) {
+      Map<BrokerId, Machine> machines,
+      SimulatedDisk tier) {
+    this.tier = tier;
     this.invariants = invariants;
     this.scenario = scenario;
     this.scheduler = scheduler;
@@ -96,7 +100,10 @@ final class ClusterObserver {
           new TopicIdPartition(topic.id(), topic.name(), number),
           id ->
               new ObservedPartition(
-                  new CommittedLog(id, scenario.cleanup()), machines, scenario.logDirectories()));
+                  new CommittedLog(id, scenario.cleanup()),
+                  machines,
+                  scenario.logDirectories(),
+                  tier));
     }
   }
 
@@ -184,6 +191,7 @@ final class ClusterObserver {
       for (BrokerId broker : registration(partition).replicas()) {
         text.append("%n  broker %s: %s".formatted(broker, partition.files(broker)));
       }
+      text.append("%n  tier: %s".formatted(partition.tierFiles()));
     }
     return text.toString();
   }

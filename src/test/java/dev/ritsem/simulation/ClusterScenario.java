@@ -7,6 +7,7 @@ import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.simulation.invariant.CommittedLog.Cleanup;
+import dev.ritsem.tier.config.TierSettings;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -33,6 +34,7 @@ record ClusterScenario(
     boolean flushBeforeAck,
     int segmentBytes,
     Cleanup cleanup,
+    boolean tiered,
     int restMs,
     boolean transactions,
     List<Path> logDirectories,
@@ -53,12 +55,18 @@ record ClusterScenario(
     boolean damages = random.nextInt(3) > 0;
     Set<Fault> faults =
         some(Fault.class, random, fault -> !fault.isDamage() ? 50 : damages ? 25 : 0);
+    Cleanup cleanup = cleanup(random);
+    boolean tiered = !cleanup.compacts() && random.nextInt(4) == 0;
+    if (!tiered) {
+      faults.remove(Fault.TIER_FAILURE);
+    }
     return new ClusterScenario(
         random.nextInt(4) == 0 ? 5 : 3,
         1 + random.nextInt(2),
         flushBeforeAck,
         1_500 + random.nextInt(8_000),
-        cleanup(random),
+        cleanup,
+        tiered,
         random.nextInt(3) == 0 ? 1_000 + random.nextInt(2_000) : 0,
         random.nextInt(3) == 0,
         random.nextInt(4) == 0
@@ -104,6 +112,11 @@ record ClusterScenario(
     values.put(CleanerSettings.BACKOFF_MS, "500");
     values.put(CleanerSettings.DEDUPE_BUFFER_SIZE, "20000");
     values.put(CleanerSettings.IO_BUFFER_SIZE, "4096");
+    values.put(TierSettings.TASK_INTERVAL_MS, "500");
+    values.put(TierSettings.TASK_RETRY_BACKOFF_MS, "20");
+    values.put(TierSettings.TASK_RETRY_BACKOFF_MAX_MS, "500");
+    values.put(TierSettings.SCRUB_INTERVAL_MS, "5000");
+    values.put(TierSettings.FETCH_MAX_WAIT_MS, "200");
     return Settings.defaults().overriddenBy(values, "the simulation");
   }
 
@@ -118,6 +131,7 @@ record ClusterScenario(
         flushBeforeAck,
         segmentBytes,
         cleanup,
+        tiered,
         restMs,
         transactions,
         logDirectories,
@@ -141,6 +155,10 @@ record ClusterScenario(
     configs.put("min.cleanable.dirty.ratio", "0.2");
     configs.put("retention.bytes", String.valueOf(cleanup.retentionBytes()));
     configs.put("retention.ms", String.valueOf(cleanup.retentionMs()));
+    if (tiered) {
+      configs.put("remote.storage.enable", "true");
+      configs.put("local.retention.bytes", String.valueOf(segmentBytes / 2));
+    }
     return new NewTopic(TOPIC, partitions, REPLICATION_FACTOR, configs);
   }
 

@@ -5,6 +5,7 @@ import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.simulation.invariant.ReplicaFiles;
+import dev.ritsem.simulation.invariant.StoredBatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * all replicas are in sync, and each disk has exactly the committed batches, intact.
  */
 final class Convergence {
+  /** Each replica has other segment borders, so a new leader uploads some records again. */
+  private static final int TIER_COPIES_MAX = 3;
+
   private final Cluster cluster;
   private final Workload workload;
 
@@ -52,6 +56,12 @@ final class Convergence {
         return "on broker " + broker + " " + defect;
       }
     }
+    long committedBytes =
+        partition.log().batches().stream().mapToLong(StoredBatch::sizeInBytes).sum();
+    if (partition.tierBytes() > TIER_COPIES_MAX * committedBytes) {
+      return "the tier has %d bytes of a log with %d"
+          .formatted(partition.tierBytes(), committedBytes);
+    }
     return workload.unfinished(partition.log());
   }
 
@@ -72,8 +82,8 @@ final class Convergence {
       return "the log starts at offset " + view.logStartOffset();
     }
     ReplicaFiles files = partition.files(broker);
-    return partition.hasUncommitted(files, view.logStartOffset())
+    return partition.hasUncommitted(files, view.localLogStartOffset())
         ? "a batch is not a committed one"
-        : partition.defect(files, view.logStartOffset());
+        : partition.defect(files, Math.max(view.logStartOffset(), view.localLogStartOffset()));
   }
 }

@@ -15,6 +15,8 @@ enum Fault {
   NO_FILE_HANDLES,
   /** The disk fills up; an operator frees space and restarts the broker later. */
   FULL_DISK,
+  /** The remote storage is not available, or damages uploads. */
+  TIER_FAILURE,
   /** A bit of a batch that its checksum covers. */
   FLIPPED_BIT,
   /**

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * The limit of all faults that take bytes from a disk, as in TigerBeetle's simulator: an intact
- * copy of each committed record must remain on some replica. Which one has it, and whether any
- * broker knows that, does not matter.
+ * copy of each committed record must remain on some replica or in the tier. Which one has it, and
+ * whether any broker knows that, does not matter.
  *
  * <p>The budget is smaller in three cases, in which the promise of docs/guarantees.md ends:
  *
@@ -109,6 +109,7 @@ final class FaultBudget {
     boolean victimCounts = others.remove(victim);
     BitSet remaining = copies(partition, others);
     BitSet lost = partition.files(victim).intact();
+    boolean hadEnd = lost.length() >= partition.log().endOffset();
     BitSet own = partition.scanner(victim).survivors(after);
     if (victimCounts) {
       remaining.or(own);
@@ -116,7 +117,7 @@ final class FaultBudget {
     lost.andNot(own);
     lost.andNot(remaining);
     return lost.nextSetBit((int) partition.deletedBefore()) < 0
-        && (!knowsEnd(partition, victim)
+        && ((!hadEnd && !knowsEnd(partition, victim))
             || partition.scanner(victim).knowsEnd(after)
             || isEndAwaitedWithout(partition, victim));
   }
@@ -158,7 +159,7 @@ final class FaultBudget {
   }
 
   private BitSet copies(ObservedPartition partition, List<BrokerId> brokers) {
-    BitSet copies = new BitSet();
+    BitSet copies = partition.tierFiles().intact();
     brokers.forEach(
         broker -> copies.or(partition.scanner(broker).survivors(cluster.machine(broker).disk())));
     return copies;

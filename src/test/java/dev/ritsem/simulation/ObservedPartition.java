@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class ObservedPartition {
   private final CommittedLog log;
   private final Map<BrokerId, Machine> machines;
+  private final SimulatedDisk tier;
+  private final SegmentScanner tierScanner;
   private final Map<BrokerId, SegmentScanner> scanners = new TreeMap<>();
 
   /**
@@ -35,7 +37,14 @@ final class ObservedPartition {
   /** The highest offset before which a client has been told that all records are deleted. */
   private long deletedBefore;
 
-  ObservedPartition(CommittedLog log, Map<BrokerId, Machine> machines, List<Path> logDirectories) {
+  ObservedPartition(
+      CommittedLog log,
+      Map<BrokerId, Machine> machines,
+      List<Path> logDirectories,
+      SimulatedDisk tier) {
+    this.tier = tier;
+    this.tierScanner =
+        new SegmentScanner(log, List.of(SimulatedTier.directoryOf(log.partition().topicId())));
     this.log = log;
     this.machines = machines;
     machines
@@ -63,8 +72,21 @@ final class ObservedPartition {
     return scanner(broker).scan(disk(broker));
   }
 
+  ReplicaFiles tierFiles() {
+    return tierScanner.scan(tier);
+  }
+
+  /** The size of the partition's objects in the tier. */
+  long tierBytes() {
+    return tierScanner.segments(tier).stream()
+        .mapToLong(file -> SegmentScanner.content(tier, file).length)
+        .sum();
+  }
+
+  /** A replica has the records in the tier as if they were on its disk. */
   ReplicaSight sight(BrokerId broker) {
     ReplicaFiles files = files(broker);
+    files.intact().or(tierFiles().intact());
     Long harmed = harmedBefore.get(broker);
     if (harmed != null
         && files.intact().length() > harmed

@@ -10,10 +10,12 @@ import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.metadata.broker.BrokerRequest.RegisterBroker;
 import dev.ritsem.metadata.broker.Endpoint;
 import dev.ritsem.metadata.broker.RegisteredLogDir;
+import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.Sources;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.model.WireException;
@@ -32,6 +34,8 @@ import dev.ritsem.replication.role.AppendRequest;
 import dev.ritsem.replication.role.AppendResult;
 import dev.ritsem.replication.role.VerificationGuard;
 import dev.ritsem.server.handler.ColdReads;
+import dev.ritsem.tier.TieredStorage;
+import dev.ritsem.tier.TieredStorageOnExecutors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -79,6 +83,7 @@ final class SimulatedBroker implements BrokerService {
         locked.open(Cluster.CLUSTER_ID, cluster.ids(), machine.clock());
     ActorSystem<Void> system =
         SimulatedActorSystem.start(machine, threads, FIRST_DIRECTORY.resolve("ritsem-decisions"));
+    Controller controller = new SimulatedController(cluster, machine, images);
     this.replicas =
         LocalReplicas.start(
             system,
@@ -93,7 +98,7 @@ final class SimulatedBroker implements BrokerService {
                 SimulatedThreads.EVENT_LOOPS,
                 cluster.sabotage().lease(process.session()),
                 peers,
-                new SimulatedController(cluster, machine, images),
+                controller,
                 process.session()::brokerEpoch,
                 ReplicaHost.spawned()));
     this.registration =
@@ -106,6 +111,25 @@ final class SimulatedBroker implements BrokerService {
             RegisteredLogDir.of(locked.paths(), directories, settings),
             locked.previousBrokerEpoch(directories),
             locked.clusterId().isEmpty());
+    if (cluster.scenario().tiered()) {
+      startTier(threads, images, controller);
+    }
+  }
+
+  private void startTier(SimulatedThreads threads, ImagePublisher images, Controller controller) {
+    TieredStorageOnExecutors.of(
+            new TieredStorage.Parts(
+                machine.id(),
+                NonBlockingReplicas.of(replicas),
+                images,
+                controller,
+                new RemoteObjects(cluster.tier(), machine),
+                new RemoteMetadata(cluster.tier(), machine, cluster.random()),
+                cluster.scenario()::settings,
+                Sources.of(machine.clock(), cluster.random())),
+            threads.timer(),
+            threads.blockingPool())
+        .start();
   }
 
   Replicas replicas() {

@@ -5,7 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Delayed;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +53,10 @@ final class SimulatedThreads extends Setup {
   /** A pool for tasks that wait for the disk. */
   ExecutorService blockingPool() {
     return new Pool(DISK);
+  }
+
+  ScheduledExecutorService timer() {
+    return new Timer();
   }
 
   /** How long a task waits: usually briefly, and once in a while for long. */
@@ -96,6 +106,61 @@ final class SimulatedThreads extends Setup {
     @Override
     public void execute(Runnable task) {
       machine.scheduler().afterUs(delay.drawUs(random), () -> machine.execute(life, task));
+    }
+  }
+
+  private final class Timer extends Endless implements ScheduledExecutorService {
+    @Override
+    public void execute(Runnable task) {
+      machine.afterMs(0, task);
+    }
+
+    @Override
+    public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+      return schedule(Executors.callable(task), delay, unit);
+    }
+
+    @Override
+    public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
+      Scheduled<V> scheduled = new Scheduled<>(task);
+      machine.afterMs(unit.toMillis(delay), scheduled);
+      return scheduled;
+    }
+
+    @Override
+    public ScheduledFuture<?> scheduleAtFixedRate(
+        Runnable task, long first, long period, TimeUnit unit) {
+      return scheduleWithFixedDelay(task, first, period, unit);
+    }
+
+    /** Only the first run can be cancelled. */
+    @Override
+    public ScheduledFuture<?> scheduleWithFixedDelay(
+        Runnable task, long first, long delay, TimeUnit unit) {
+      return schedule(
+          () -> {
+            task.run();
+            return scheduleWithFixedDelay(task, delay, delay, unit);
+          },
+          first,
+          unit);
+    }
+  }
+
+  /** A task of the {@link Timer}; nothing asks for its delay. */
+  private static final class Scheduled<V> extends FutureTask<V> implements ScheduledFuture<V> {
+    Scheduled(Callable<V> task) {
+      super(task);
+    }
+
+    @Override
+    public long getDelay(TimeUnit unit) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public int compareTo(Delayed other) {
+      throw new UnsupportedOperationException();
     }
   }
 

@@ -28,7 +28,7 @@ public final class ControllerDecisions {
     this.core =
         MetadataSubjects.control(
             ControllerSettings.of(Settings.defaults()),
-            ClusterFixture.configRules(new LogConfigRules(Settings::defaults)),
+            ClusterFixture.configRules(new LogConfigRules(Settings::defaults, settings -> true)),
             registered -> false,
             new MutationQuotas(Settings.defaults(), SystemClock.INSTANCE),
             Sources.of(SystemClock.INSTANCE, random));

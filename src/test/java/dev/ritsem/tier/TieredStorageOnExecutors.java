@@ -1,0 +1,14 @@
+package dev.ritsem.tier;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** Tiered storage without threads of its own, for the simulation. */
+public final class TieredStorageOnExecutors {
+  private TieredStorageOnExecutors() {}
+
+  public static TieredStorage of(
+      TieredStorage.Parts parts, ScheduledExecutorService timer, Executor pools) {
+    return new TieredStorage(parts, new TierThreads(parts.settings(), timer, pool -> pools));
+  }
+}

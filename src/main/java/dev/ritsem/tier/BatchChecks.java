@@ -3,6 +3,7 @@ package dev.ritsem.tier;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.tier.ScannedObject.Piece;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
@@ -13,6 +14,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 final class BatchChecks {
   /** What has to be downloaded of the next batch to confirm a single one: its base offset. */
   static final int SUCCESSOR_BYTES = Long.BYTES;
+
+  private static final int NO_EPOCH = -1;
 
   private BatchChecks() {}
 
@@ -36,7 +39,20 @@ final class BatchChecks {
         && batch.sizeInBytes() <= segment.segmentSizeInBytes() - position
         && batch.baseOffset() >= fromOffset
         && batch.lastOffset() >= batch.baseOffset()
-        && batch.lastOffset() <= segment.endOffset();
+        && batch.lastOffset() <= segment.endOffset()
+        && hasRightEpoch(segment, batch);
+  }
+
+  /** The checksum does not cover the leader epoch either. Old batches may have none. */
+  private static boolean hasRightEpoch(RemoteLogSegmentMetadata segment, RecordBatch batch) {
+    for (Map.Entry<Integer, Long> epoch :
+        segment.segmentLeaderEpochs().descendingMap().entrySet()) {
+      if (epoch.getValue() <= batch.baseOffset()) {
+        return batch.partitionLeaderEpoch() == epoch.getKey()
+            || batch.partitionLeaderEpoch() == NO_EPOCH;
+      }
+    }
+    return true;
   }
 
   private static boolean isIntact(

@@ -91,6 +91,7 @@ class DamagedObjectTest extends TieredPartitionInMemory {
       RecordBatch.LENGTH_AT - 1,
       RecordBatch.LENGTH_AT,
       RecordBatch.PARTITION_LEADER_EPOCH_AT - 1,
+      RecordBatch.MAGIC_AT - 1,
       RecordBatch.MAGIC_AT,
       RecordBatch.CRC_AT,
       RecordBatch.HEADER_BYTES + 30

@@ -45,6 +45,11 @@ class ClusterSabotage {
     return request;
   }
 
+  /** The offset that a leader gets for a DeleteRecords request with this one. */
+  long deletesBefore(long offset) {
+    return offset;
+  }
+
   /** The replicas that get the fetch requests of followers. */
   FollowerFetchTargets fetchTargets(BrokerProcess process) {
     return process.replicas().followerFetchTargets();

@@ -4,20 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.simulation.Sabotages.AcknowledgedBeforeHighWatermark;
 import dev.ritsem.simulation.Sabotages.BatchesTakenForRepeated;
+import dev.ritsem.simulation.Sabotages.DeletionIncomplete;
+import dev.ritsem.simulation.Sabotages.FlushSkipped;
 import dev.ritsem.simulation.Sabotages.LeaderEpochIgnored;
 import dev.ritsem.simulation.Sabotages.LeaseIgnored;
 import dev.ritsem.simulation.Sabotages.NonMemberCounted;
 import dev.ritsem.simulation.Sabotages.OlderWriterAppends;
 import dev.ritsem.simulation.Sabotages.ReadBeyondHighWatermark;
+import dev.ritsem.simulation.Sabotages.RetentionShortened;
 import dev.ritsem.simulation.Sabotages.TruncationSkipped;
 import dev.ritsem.simulation.Sabotages.UncleanElection;
 import dev.ritsem.simulation.Sabotages.VoterForgets;
 import dev.ritsem.simulation.invariant.AcknowledgedRecordsStay;
 import dev.ritsem.simulation.invariant.CommittedMetadataStays;
 import dev.ritsem.simulation.invariant.ConsumersMissNothing;
+import dev.ritsem.simulation.invariant.DeletedRecordsStayDeleted;
 import dev.ritsem.simulation.invariant.InSyncReplicasAgree;
 import dev.ritsem.simulation.invariant.Invariant;
+import dev.ritsem.simulation.invariant.LogStartMovesForAReason;
 import dev.ritsem.simulation.invariant.NobodyServesThePast;
+import dev.ritsem.simulation.invariant.OneIntactCopyRemains;
 import dev.ritsem.simulation.invariant.RefusedBatchesMayComeAgain;
 import dev.ritsem.simulation.invariant.Violation;
 import dev.ritsem.testing.QuietLogs;
@@ -65,6 +71,21 @@ class ClusterSabotageTest {
   @Test
   void aReplicaTakesNewBatchesForRepeatedOnes() {
     assertCaught(BatchesTakenForRepeated::new, RefusedBatchesMayComeAgain::new);
+  }
+
+  @Test
+  void aDeletionThatIsConfirmedAndIncomplete() {
+    assertCaught(DeletionIncomplete::new, DeletedRecordsStayDeleted::new);
+  }
+
+  @Test
+  void aRetentionThatDeletesTooMuch() {
+    assertCaught(RetentionShortened::new, LogStartMovesForAReason::new);
+  }
+
+  @Test
+  void anAcknowledgementBeforeTheFlush() {
+    assertCaught(FlushSkipped::new, OneIntactCopyRemains::new);
   }
 
   @Test

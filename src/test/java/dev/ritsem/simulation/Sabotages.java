@@ -12,6 +12,8 @@ import dev.ritsem.metadata.quorum.QuorumParticipant;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionChange;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionsChanged;
+import dev.ritsem.metadata.topic.TopicEvent.TopicConfigsChanged;
+import dev.ritsem.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
@@ -19,6 +21,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchTarget;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
@@ -117,6 +120,54 @@ final class Sabotages {
     AppendRequest appends(Partition replica, AppendRequest request) {
       replica.refused(request.firstBatch(), ErrorCode.NOT_ENOUGH_REPLICAS);
       return request;
+    }
+  }
+
+  /** A leader confirms DeleteRecords, and keeps some of the records. */
+  static final class DeletionIncomplete extends ClusterSabotage {
+    @Override
+    ClusterScenario scenario(ClusterScenario drawn) {
+      return drawn.with(Set.of(), EnumSet.of(Operator.Operation.DELETE_RECORDS));
+    }
+
+    @Override
+    long deletesBefore(long offset) {
+      return offset / 2;
+    }
+  }
+
+  /** The brokers keep fewer records than the topic was created with. */
+  static final class RetentionShortened extends WithoutDiskFaults {
+    @Override
+    List<MetadataEvent> decided(ClusterImage image, List<MetadataEvent> events) {
+      return events.size() == 1 && events.get(0) instanceof TopicCreated created
+          ? List.of(
+              created,
+              new TopicConfigsChanged(
+                  created.topic().id(), Map.of("retention.bytes", "1"), Set.of()))
+          : events;
+    }
+  }
+
+  /** The brokers do not flush before they acknowledge, although they are told to. */
+  static final class FlushSkipped extends ClusterSabotage {
+    @Override
+    ClusterScenario scenario(ClusterScenario drawn) {
+      return new ClusterScenario(
+          drawn.brokers(),
+          drawn.partitions(),
+          /* flushBeforeAck= */ true,
+          drawn.segmentBytes(),
+          drawn.cleanup(),
+          drawn.tiered(),
+          drawn.restMs(),
+          drawn.transactions(),
+          drawn.logDirectories(),
+          EnumSet.of(Fault.OUTAGE, Fault.POWER_LOSS),
+          Set.of(),
+          drawn
+              .settings()
+              .overriddenBy(Map.of(ReplicationSettings.FLUSH_BEFORE_ACK, "false"), "the sabotage"));
     }
   }
 

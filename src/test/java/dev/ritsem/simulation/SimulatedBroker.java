@@ -284,7 +284,7 @@ final class SimulatedBroker implements BrokerService {
       return;
     }
     replica
-        .deleteRecords(beforeOffset)
+        .deleteRecords(cluster.sabotage().deletesBefore(beforeOffset))
         .thenAccept(
             result -> answer.accept(new Deleted(result.error(), replica.view().leaderEpoch())));
   }

@@ -22,6 +22,7 @@ import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.ReplicaSight;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,9 @@ final class ClusterObserver {
 
   /** The partitions of the committed metadata. */
   private final Map<TopicIdPartition, ObservedPartition> partitions = new LinkedHashMap<>();
+
+  /** The logs of the replicas that were leaders after their last action. */
+  private final Map<PartitionHandle, Log> leading = new IdentityHashMap<>();
 
   private ClusterImage image = ClusterImage.EMPTY;
   private int leaderships;
@@ -129,6 +133,11 @@ final class ClusterObserver {
     if (status.idle() != null
         || (leads && !partition.isKnownToLead(broker, status.leaderEpoch().value()))) {
       lookForNewLeader(partition, broker, replica.view());
+    }
+    // One action can advance the high watermark and end the leadership.
+    Log led = leads && open != null ? leading.put(replica, open) : leading.remove(replica);
+    if (led != null && !leads) {
+      commit(partition, broker, led.view());
     }
     if (open != null) {
       if (leads) {

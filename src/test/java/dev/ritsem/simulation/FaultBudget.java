@@ -4,6 +4,7 @@ import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.simulation.invariant.StoredBatch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -61,20 +62,12 @@ final class FaultBudget {
     return allowed;
   }
 
-  /**
-   * Whether a disk may be changed to the given one now; if so, it counts as harmed. While its
-   * process runs, batches that are not committed yet are in the page cache and out of reach.
-   */
+  /** Whether a disk may be changed to the given one now; if so, it counts as harmed. */
   boolean takeDamage(BrokerId victim, SimulatedDisk damaged) {
     observer.checkDisks();
     for (ObservedPartition partition : observer.partitions()) {
       if (!leavesCopies(partition, victim, damaged)
-          || (cluster.machine(victim).isAlive()
-              && !partition
-                  .scanner(victim)
-                  .scan(damaged)
-                  .uncommitted()
-                  .containsAll(partition.files(victim).uncommitted()))) {
+          || !sparesUncommitted(partition, victim, damaged)) {
         return false;
       }
     }
@@ -101,6 +94,25 @@ final class FaultBudget {
   /** The controller has decided on the last reassignment that was requested. */
   void reassignmentDecided(ObservedPartition partition) {
     leavingOf(partition).clear();
+  }
+
+  /**
+   * Batches that are not committed yet may still be, and nothing protects their other copies. So
+   * they are only lost from the end of the log, and not while its process runs.
+   */
+  private boolean sparesUncommitted(
+      ObservedPartition partition, BrokerId victim, SimulatedDisk after) {
+    List<StoredBatch> kept = partition.scanner(victim).scan(after).uncommitted();
+    boolean anyLost = false;
+    for (StoredBatch batch : partition.files(victim).uncommitted()) {
+      anyLost |= !kept.contains(batch);
+      if (anyLost
+          && (cluster.machine(victim).isAlive()
+              || kept.stream().anyMatch(other -> other.crc() == batch.crc()))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Also protects records that may be deleted or compacted away, but have not been. */

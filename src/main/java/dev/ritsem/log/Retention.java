@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.model.FileFaults;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.util.OptionalLong;
@@ -123,9 +124,24 @@ final class Retention {
   /**
    * By the time index, like Kafka: this runs on the log's event loop, which must not read a whole
    * segment. The age of records without timestamps is that of their file; a segment with a damaged
-   * index does not age.
+   * index or an unreadable file does not age before its repair.
    */
   private long newestMs(int index) throws IOException {
+    try {
+      return indexedNewestMs(index);
+    } catch (IOException e) {
+      if (FileFaults.isPassing(e)) {
+        throw e;
+      }
+      SegmentHealth health = view.segments().get(index).health();
+      if (health.damage().isEmpty()) {
+        health.suspect();
+      }
+      return nowMs;
+    }
+  }
+
+  private long indexedNewestMs(int index) throws IOException {
     OptionalLong indexed = new TimeLookup(view).largestIndexedTimestamp(index);
     if (indexed.isEmpty()) {
       return nowMs;

@@ -104,6 +104,21 @@ class LogDamageTest extends LogFixture {
     assertThat(readUntilError()).isEqualTo(RECORDS);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void retentionKeepsACutSegmentForItsRepair(boolean whileClosed) throws IOException {
+    Path segment = segments().get(0);
+    byte[] cut = Arrays.copyOf(disk.content(segment), 100);
+    restart(whileClosed ? () -> disk.put(segment, cut) : () -> {});
+    disk.put(segment, cut);
+
+    assertThat(log.applyRetention()).isZero();
+
+    assertThat(readUntilError()).isOne();
+    repair();
+    assertThat(readUntilError()).isEqualTo(RECORDS);
+  }
+
   @Test
   void aSegmentThatIsCutBetweenTwoBatchesLacksTheRest() throws IOException {
     Path segment = segments().get(1);

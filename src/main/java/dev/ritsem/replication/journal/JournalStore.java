@@ -84,11 +84,18 @@ final class JournalStore implements AutoCloseable {
             .mapToLong(JournalSegment::baseOffsetOf)
             .sorted()
             .toArray();
-    for (long baseOffset : baseOffsets) {
-      store.recover(baseOffset, baseOffset == baseOffsets[baseOffsets.length - 1]);
-    }
-    if (store.segments.isEmpty()) {
-      store.beginSegment();
+    try {
+      for (long baseOffset : baseOffsets) {
+        store.recover(baseOffset, baseOffset == baseOffsets[baseOffsets.length - 1]);
+      }
+      if (store.segments.isEmpty()) {
+        store.beginSegment();
+      }
+    } catch (IOException e) {
+      for (JournalSegment segment : store.segments) {
+        segment.close();
+      }
+      throw e;
     }
     // A process that was killed may have left bytes that only the page cache has.
     store.forceDue = store.last().sizeInBytes() > 0;

@@ -1,32 +1,41 @@
 package dev.ritsem.replication.journal;
 
+import dev.ritsem.model.FileFaults;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Files that were opened, or the reason why they could not be. A plugin keeps the reason instead of
- * failing to start, so that recovering actors fail at once and not after a timeout.
+ * failing to start, so that recovering actors fail at once and not after a timeout. After a lack of
+ * file handles or memory, the next use tries again.
  */
 final class OpenedFiles<T> {
   private final String what;
-  private final @Nullable T files;
-  private final @Nullable Exception failure;
+  private final Callable<T> open;
+  private @Nullable T files;
+  private @Nullable Exception failure;
 
-  private OpenedFiles(String what, @Nullable T files, @Nullable Exception failure) {
+  private OpenedFiles(String what, Callable<T> open) {
     this.what = what;
-    this.files = files;
-    this.failure = failure;
+    this.open = open;
   }
 
   /**
    * @param what the name of the files in the error message: "the journal"
    */
   static <T> OpenedFiles<T> attempt(String what, Callable<T> open) {
+    OpenedFiles<T> opened = new OpenedFiles<>(what, open);
+    opened.tryToOpen();
+    return opened;
+  }
+
+  private void tryToOpen() {
     try {
-      return new OpenedFiles<>(what, open.call(), null);
+      files = open.call();
+      failure = null;
     } catch (Exception e) {
-      return new OpenedFiles<>(what, null, e);
+      failure = e;
     }
   }
 
@@ -38,6 +47,9 @@ final class OpenedFiles<T> {
    * @throws IOException if they could not be opened
    */
   T get() throws IOException {
+    if (FileFaults.isPassing(failure)) {
+      tryToOpen();
+    }
     if (files == null) {
       throw new IOException(what + " could not be opened", failure);
     }

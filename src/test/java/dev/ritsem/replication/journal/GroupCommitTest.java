@@ -16,6 +16,7 @@ import akka.persistence.PersistentEnvelope;
 import akka.persistence.PersistentRepr;
 import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.log.SimulatedDisk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -88,6 +89,19 @@ class GroupCommitTest {
       probe.expectMsgClass(JournalSystem.TIMEOUT, WriteMessagesFailed.class);
       probe.expectMsgClass(JournalSystem.TIMEOUT, WriteMessageFailure.class);
     }
+  }
+
+  @Test
+  void aJournalThatLackedFileHandlesIsOpenedByALaterWrite() {
+    SimulatedDisk simulated = new SimulatedDisk();
+    simulated.refuseOpen(true);
+    journals.close();
+    journals = JournalSystem.start(simulated, directory, ConfigFactory.empty());
+    write("a", 1).expectMsgClass(JournalSystem.TIMEOUT, WriteMessagesFailed.class);
+
+    simulated.refuseOpen(false);
+
+    assertWritten(write("a", 1));
   }
 
   private TestKit write(String id, long sequenceNr) {

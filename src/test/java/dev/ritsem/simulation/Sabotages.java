@@ -198,12 +198,10 @@ final class Sabotages {
     }
   }
 
-  /** A restarted voter has lost the newest entries that it had confirmed. */
+  /** All voters return to the same old copy of their files, so none has evidence of the loss. */
   static final class VoterForgets extends ClusterSabotage {
-    private static final int MESSAGES_PER_COPY = 150;
 
     private final Map<BrokerId, SimulatedDisk> copies = new HashMap<>();
-    private int messages;
 
     @Override
     ClusterScenario scenario(ClusterScenario drawn) {
@@ -222,8 +220,9 @@ final class Sabotages {
     @Override
     void quorumReceives(BrokerProcess process, QuorumMessage message) {
       super.quorumReceives(process, message);
-      if (messages++ % MESSAGES_PER_COPY == 0) {
-        copies.put(process.machine().id(), process.machine().votersDisk().copy());
+      Cluster cluster = process.cluster();
+      if (copies.isEmpty() && !cluster.observer().partitions().isEmpty()) {
+        cluster.brokers().forEach(id -> copies.put(id, cluster.machine(id).votersDisk().copy()));
       }
     }
   }

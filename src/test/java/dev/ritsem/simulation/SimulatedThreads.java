@@ -140,7 +140,7 @@ final class SimulatedThreads extends Setup {
       return schedule(
           () -> {
             task.run();
-            return scheduleWithFixedDelay(task, delay, delay, unit);
+            ScheduledFuture<?> unused = scheduleWithFixedDelay(task, delay, delay, unit);
           },
           first,
           unit);

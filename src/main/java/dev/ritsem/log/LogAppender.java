@@ -83,7 +83,8 @@ final class LogAppender {
     LogConfig config = log.config();
     int bytes = buffer.remaining();
     LeaderEpochs withNew = epochs.epochs().withThoseOf(buffer);
-    if (withNew.latest() != epochs.writtenLatest()) {
+    if (withNew.latest() != epochs.writtenLatest()
+        || !withNew.entries().equals(epochs.epochs().entries())) {
       log.writeEpochs(withNew);
     }
     if (RollRule.beforeAppend(chain.active(), config, bytes, lastOffset, newestMs, log.nowMs())) {

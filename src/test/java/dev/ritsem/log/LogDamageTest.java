@@ -183,6 +183,22 @@ class LogDamageTest extends LogFixture {
     assertThat(log.integrity().requiredEnd()).isEqualTo(RECORDS);
   }
 
+  /** A leader that has lost its newest records begins its epoch again, too early. */
+  @Test
+  void oneFetchOfTwoEpochsCorrectsTheStartOfTheSecond() throws IOException {
+    long end = log.published().endOffsetOf(0);
+    log.truncateTo(end);
+    log.startEpoch(1);
+    // This writes the file of the epochs.
+    log.deleteRecordsBefore(1);
+
+    LogRead read = twin.view().read(end, 1_000, true, RECORDS);
+    log.appendAsFollower(read.records().toByteBuffer());
+    read.records().release();
+
+    assertThat(log.view().endOffsetFor(0).offset()).isEqualTo(15);
+  }
+
   @Test
   void theScrubberFindsDamageThatNoReaderHasMet() throws IOException {
     disk.corrupt(segments().get(1), RecordBatch.HEADER_BYTES + 3);

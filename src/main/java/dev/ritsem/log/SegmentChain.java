@@ -82,7 +82,8 @@ final class SegmentChain {
     Segment active = active();
     DiskFile opened = active.openForAppends();
     long bytes = opened.size();
-    if (bytes < active.sizeInBytes()) {
+    // Known damage is repaired in place, so appends continue behind it.
+    if (bytes < active.sizeInBytes() && active.health().damage().isEmpty()) {
       active.file().release();
       throw new CorruptFileException(
           active.file().path(),

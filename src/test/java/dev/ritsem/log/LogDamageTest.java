@@ -200,6 +200,22 @@ class LogDamageTest extends LogFixture {
   }
 
   @Test
+  void appendsContinueBehindKnownDamageAtTheEndOfAnIdleLog() throws IOException {
+    log.appendAsLeader(TestBatches.of(NOW_MS, "cut"), 2);
+    clock.advanceMs(2_000);
+    Path active = segments().get(segments().size() - 1);
+    disk.put(active, Arrays.copyOf(disk.content(active), disk.content(active).length - 10));
+    log.view().readAhead(RECORDS, 300);
+    log.closeIdleFiles();
+    log.closeIdleFiles();
+
+    log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(RECORDS, RECORDS + 1));
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS + 2);
+  }
+
+  @Test
   void theScrubberFindsDamageThatNoReaderHasMet() throws IOException {
     disk.corrupt(segments().get(1), RecordBatch.HEADER_BYTES + 3);
 

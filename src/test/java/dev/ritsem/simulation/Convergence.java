@@ -4,7 +4,7 @@ import dev.ritsem.log.LogView;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.replication.Partition;
-import dev.ritsem.simulation.invariant.ReplicaFiles;
+import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +81,7 @@ final class Convergence {
     if (view.logStartOffset() < partition.deletedBefore()) {
       return "the log starts at offset " + view.logStartOffset();
     }
-    ReplicaFiles files = partition.files(broker);
+    ScannedReplica files = partition.files(broker);
     return partition.hasUncommitted(files, view.localLogStartOffset())
         ? "a batch is not a committed one"
         : partition.defect(files, Math.max(view.logStartOffset(), view.localLogStartOffset()));

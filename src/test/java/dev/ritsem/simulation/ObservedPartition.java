@@ -5,7 +5,7 @@ import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.CommittedLog;
-import dev.ritsem.simulation.invariant.ReplicaFiles;
+import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.ReplicaSight;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.file.Path;
@@ -68,11 +68,11 @@ final class ObservedPartition {
     return Objects.requireNonNull(machines.get(broker)).disk();
   }
 
-  ReplicaFiles files(BrokerId broker) {
+  ScannedReplica files(BrokerId broker) {
     return scanner(broker).scan(disk(broker));
   }
 
-  ReplicaFiles tierFiles() {
+  ScannedReplica tierFiles() {
     return tierScanner.scan(tier);
   }
 
@@ -85,7 +85,7 @@ final class ObservedPartition {
 
   /** A replica has the records in the tier as if they were on its disk. */
   ReplicaSight sight(BrokerId broker) {
-    ReplicaFiles files = files(broker);
+    ScannedReplica files = files(broker);
     files.intact().or(tierFiles().intact());
     Long harmed = harmedBefore.get(broker);
     if (harmed != null
@@ -143,7 +143,7 @@ final class ObservedPartition {
   }
 
   /** How files differ from the committed log from an offset on; null if they do not. */
-  @Nullable String defect(ReplicaFiles files, long logStartOffset) {
+  @Nullable String defect(ScannedReplica files, long logStartOffset) {
     BitSet missing = log.requiredFrom(logStartOffset);
     missing.andNot(files.intact());
     if (!missing.isEmpty()) {
@@ -156,7 +156,7 @@ final class ObservedPartition {
   }
 
   /** Whether files have a batch that is not committed, and that no deletion covers. */
-  boolean hasUncommitted(ReplicaFiles files, long logStartOffset) {
+  boolean hasUncommitted(ScannedReplica files, long logStartOffset) {
     return files.uncommitted().stream().anyMatch(batch -> !isDeletedCopy(batch, logStartOffset));
   }
 

@@ -3,8 +3,8 @@ package dev.ritsem.simulation;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.simulation.invariant.CommittedLog;
-import dev.ritsem.simulation.invariant.ReplicaFiles;
-import dev.ritsem.simulation.invariant.ReplicaFiles.Garbage;
+import dev.ritsem.simulation.invariant.ScannedReplica;
+import dev.ritsem.simulation.invariant.ScannedReplica.Garbage;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,8 +64,8 @@ final class SegmentScanner {
     return segments;
   }
 
-  ReplicaFiles scan(SimulatedDisk disk) {
-    ReplicaFiles all = new ReplicaFiles(new BitSet(), new ArrayList<>(), new ArrayList<>());
+  ScannedReplica scan(SimulatedDisk disk) {
+    ScannedReplica all = new ScannedReplica(new BitSet(), new ArrayList<>(), new ArrayList<>());
     for (Path file : segments(disk)) {
       Scanned scanned = scan(disk, file);
       scanned.judge();
@@ -78,7 +78,7 @@ final class SegmentScanner {
 
   /** The intact offsets that the recovery after a crash keeps. */
   BitSet survivors(SimulatedDisk disk) {
-    ReplicaFiles files = scan(disk);
+    ScannedReplica files = scan(disk);
     long flushed = recoveryPoint(disk);
     BitSet missing = log.requiredFrom(Math.max(flushed, log.deletableBefore()));
     missing.andNot(files.intact());

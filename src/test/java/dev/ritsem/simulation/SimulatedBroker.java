@@ -83,7 +83,7 @@ final class SimulatedBroker implements BrokerService {
         locked.open(Cluster.CLUSTER_ID, cluster.ids(), machine.clock());
     ActorSystem<Void> system =
         SimulatedActorSystem.start(machine, threads, FIRST_DIRECTORY.resolve("ritsem-decisions"));
-    Controller controller = new SimulatedController(cluster, machine, images);
+    Controller controller = new ControllerProcess(cluster, machine, images);
     this.replicas =
         LocalReplicas.start(
             system,

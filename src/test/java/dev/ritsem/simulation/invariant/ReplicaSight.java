@@ -7,4 +7,4 @@ import dev.ritsem.model.BrokerId;
  *
  * @param harmed whether an injected fault has taken bytes from it, and it has not recovered yet
  */
-public record ReplicaSight(BrokerId broker, ReplicaFiles files, boolean harmed) {}
+public record ReplicaSight(BrokerId broker, ScannedReplica files, boolean harmed) {}

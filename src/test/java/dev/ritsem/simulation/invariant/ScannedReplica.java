@@ -12,7 +12,7 @@ import java.util.List;
  * @param uncommitted the batches with a valid checksum that are not committed ones
  * @param garbage the places of bytes that are no batch with a valid checksum
  */
-public record ReplicaFiles(BitSet intact, List<StoredBatch> uncommitted, List<Garbage> garbage) {
+public record ScannedReplica(BitSet intact, List<StoredBatch> uncommitted, List<Garbage> garbage) {
 
   /**
    * Unreadable bytes in a segment.

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** A broker's client of the controller: {@code ControllerProxy} on the simulated network. */
-final class SimulatedController implements Controller {
+final class ControllerProcess implements Controller {
   private static final Duration IMAGE_LIMIT = Duration.ofSeconds(5);
 
   private final Cluster cluster;
@@ -24,7 +24,7 @@ final class SimulatedController implements Controller {
 
   private record Delayed(long version, Runnable respond) {}
 
-  SimulatedController(Cluster cluster, Machine machine, ImagePublisher images) {
+  ControllerProcess(Cluster cluster, Machine machine, ImagePublisher images) {
     this.cluster = cluster;
     this.machine = machine;
     this.images = images;

@@ -34,6 +34,8 @@ public final class Progress implements AutoCloseable {
   }
 
   /**
+   * Creates the progress line of a command.
+   *
    * @param totalBytes how much there is to do; 0 if that is not known
    */
   public static Progress of(PrintWriter err, String verb, long totalBytes) {

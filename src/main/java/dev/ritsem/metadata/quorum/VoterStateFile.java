@@ -166,7 +166,7 @@ final class VoterStateFile {
       }
     } else {
       ByteBuffer both = ByteBuffer.allocate(COPY_DISTANCE + COPY_BYTES);
-      both.put(0, copy.array()).put(COPY_DISTANCE, copy.array());
+      both.put(0, copy, 0, copy.limit()).put(COPY_DISTANCE, copy, 0, copy.limit());
       AtomicFile.replaceDurably(disk, file, both);
     }
     intact = true;

@@ -134,14 +134,9 @@ public final class PartitionHandle implements Partition {
     return id;
   }
 
-  /** A replica that is opened again has another handle. */
+  /** Handles are equal by identity. This hash makes equal runs visit them in the same order. */
   @Override
-  public boolean equals(Object other) {
-    return this == other;
-  }
-
-  /** Not the identity hash, so that equal runs visit a set of handles in the same order. */
-  @Override
+  @SuppressWarnings("overrides")
   public int hashCode() {
     return id.hashCode();
   }

@@ -44,64 +44,64 @@ class ClusterSabotageTest {
 
   @Test
   void aTruncationThatIsSkipped() {
-    assertCaught(TruncationSkipped::new, InSyncReplicasAgree::new);
+    assertCaught(2, TruncationSkipped::new, InSyncReplicasAgree::new);
   }
 
   @Test
   void aReplicaThatIsCountedWithoutBeingInSync() {
-    assertCaught(NonMemberCounted::new, InSyncReplicasAgree::new);
-    assertCaught(NonMemberCounted::new, AcknowledgedRecordsStay::new);
+    assertCaught(1, NonMemberCounted::new, InSyncReplicasAgree::new);
+    assertCaught(4, NonMemberCounted::new, AcknowledgedRecordsStay::new);
   }
 
   @Test
   void anAcknowledgementBeforeTheHighWatermark() {
-    assertCaught(AcknowledgedBeforeHighWatermark::new, AcknowledgedRecordsStay::new);
+    assertCaught(1, AcknowledgedBeforeHighWatermark::new, AcknowledgedRecordsStay::new);
   }
 
   @Test
   void aReadBeyondTheHighWatermark() {
-    assertCaught(ReadBeyondHighWatermark::new, ConsumersMissNothing::new);
+    assertCaught(2, ReadBeyondHighWatermark::new, ConsumersMissNothing::new);
   }
 
   @Test
   void anElectionOfAReplicaThatIsNotInSync() {
-    assertCaught(UncleanElection::new, InSyncReplicasAgree::new);
+    assertCaught(1, UncleanElection::new, InSyncReplicasAgree::new);
   }
 
   @Test
   void aReplicaTakesNewBatchesForRepeatedOnes() {
-    assertCaught(BatchesTakenForRepeated::new, RefusedBatchesMayComeAgain::new);
+    assertCaught(4, BatchesTakenForRepeated::new, RefusedBatchesMayComeAgain::new);
   }
 
   @Test
   void aDeletionThatIsConfirmedAndIncomplete() {
-    assertCaught(DeletionIncomplete::new, DeletedRecordsStayDeleted::new);
+    assertCaught(1, DeletionIncomplete::new, DeletedRecordsStayDeleted::new);
   }
 
   @Test
   void aRetentionThatDeletesTooMuch() {
-    assertCaught(RetentionShortened::new, LogStartMovesForAReason::new);
+    assertCaught(4, RetentionShortened::new, LogStartMovesForAReason::new);
   }
 
   @Test
   void anAcknowledgementBeforeTheFlush() {
-    assertCaught(FlushSkipped::new, OneIntactCopyRemains::new);
+    assertCaught(4, FlushSkipped::new, OneIntactCopyRemains::new);
   }
 
   @Test
   void aLeaderIgnoresItsLease() {
-    assertCaught(LeaseIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
+    assertCaught(3, LeaseIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
   }
 
   @Test
   void aLeaderThatIgnoresANewerLeaderEpoch() {
     assertCaught(
-        LeaderEpochIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
+        1, LeaderEpochIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
   }
 
   @Test
   void aVoterForgetsConfirmedEntries() {
-    assertCaught(VoterForgets::new, CommittedMetadataStays::new);
+    assertCaught(3, VoterForgets::new, CommittedMetadataStays::new);
   }
 
   @Test
@@ -110,23 +110,28 @@ class ClusterSabotageTest {
     // it.
     assertThat(
             firstFailure(
+                3,
                 OlderWriterAppends::new,
                 CommittedMetadataStays::new,
                 IllegalStateException.class::isInstance))
         .hasMessageContaining("would replace a committed one");
   }
 
-  private static void assertCaught(Supplier<ClusterSabotage> sabotage, Supplier<Invariant> alone) {
-    assertThat(firstFailure(sabotage, alone, Violation.class::isInstance))
+  /** The known seed is tried first. */
+  private static void assertCaught(
+      int known, Supplier<ClusterSabotage> sabotage, Supplier<Invariant> alone) {
+    assertThat(firstFailure(known, sabotage, alone, Violation.class::isInstance))
         .extracting(caught -> ((Violation) caught).invariant())
         .isEqualTo(alone.get().getClass());
   }
 
   private static Throwable firstFailure(
+      int known,
       Supplier<ClusterSabotage> sabotage,
       Supplier<Invariant> alone,
       Predicate<Throwable> expected) {
     return Seeds.firstFailure(
+        known,
         SEEDS_MAX,
         expected,
         seed -> new Simulation(seed, sabotage.get(), List.of(alone.get())).run());

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 /** Whole clusters with their clients. */
 class ClusterSimulationTest extends SimulationContract<Summary> {
   ClusterSimulationTest() {
-    super(30);
+    super(20);
   }
 
   @Override

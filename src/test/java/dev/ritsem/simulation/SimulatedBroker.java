@@ -28,6 +28,7 @@ import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionRead;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Replicas;
+import dev.ritsem.replication.Role;
 import dev.ritsem.replication.hosting.LocalReplicas;
 import dev.ritsem.replication.hosting.ReplicaHost;
 import dev.ritsem.replication.role.AppendRequest;
@@ -41,7 +42,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +71,9 @@ final class SimulatedBroker implements BrokerService {
 
   /** Reports to the observer. They wait, because an actor would catch a violation. */
   private final Deque<Runnable> reports = new ArrayDeque<>();
+
+  /** A leader that a reassignment has removed may still commit records before it stops. */
+  private final Set<PartitionHandle> watched = new LinkedHashSet<>();
 
   SimulatedBroker(BrokerProcess process, ImagePublisher images) {
     this.process = process;
@@ -145,9 +151,9 @@ final class SimulatedBroker implements BrokerService {
   }
 
   void afterAction() {
-    for (Partition replica : replicas.all()) {
-      cluster.observer().look(machine.id(), (PartitionHandle) replica);
-    }
+    replicas.all().forEach(replica -> watched.add((PartitionHandle) replica));
+    watched.forEach(replica -> cluster.observer().look(machine.id(), replica));
+    watched.removeIf(replica -> replica.status().role() != Role.LEADER);
     while (!reports.isEmpty()) {
       reports.removeFirst().run();
     }

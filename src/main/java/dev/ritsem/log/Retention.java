@@ -127,6 +127,10 @@ final class Retention {
    * index or an unreadable file does not age before its repair.
    */
   private long newestMs(int index) throws IOException {
+    if (!view.segments().get(index).health().damage().isEmpty()) {
+      // Its index may have been rebuilt without the newest records, which a repair brings back.
+      return nowMs;
+    }
     try {
       return indexedNewestMs(index);
     } catch (IOException e) {

@@ -316,7 +316,7 @@ final class RemoteIndexes {
       if (type != IndexType.TRANSACTION) {
         throw new DamagedIndexException(segment, type, e);
       }
-      // Storages respond like this to a segment without aborted transactions, and to a lost one.
+      // Backends respond like this to a segment without aborted transactions, and to a lost one.
       ByteBuffer unused = read(segment, IndexType.OFFSET);
       return ByteBuffer.allocate(0);
     }

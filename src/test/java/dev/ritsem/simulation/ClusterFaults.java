@@ -316,7 +316,7 @@ final class ClusterFaults {
   /** Nothing goes wrong any more, and everything is there. */
   void mend() {
     over = true;
-    cluster.trace().fault("everything is mended");
+    cluster.trace().fault("all faults have ended");
     cluster.network().reliability(0, 0);
     cluster.network().mendAll();
     for (BrokerId broker : cluster.brokers()) {

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *   <li>The end of the log must remain on a replica for which an election waits, or be known there
  *       from a checkpoint. An election does not wait for a stopped replica that was out of sync.
  *   <li>Copies on replicas that a reassignment adds or removes do not count. A broker deletes such
- *       a replica on request, and cannot know of damage elsewhere that nobody has detected yet.
+ *       a replica on request, and cannot know of damage elsewhere that is still undetected now.
  * </ul>
  */
 final class FaultBudget {

@@ -108,7 +108,7 @@ final class ElectionRound {
       return null;
     }
     long committed = votes.values().stream().mapToLong(VoteResponse::committed).max().orElseThrow();
-    // If a majority are old copies, they keep their incarnations: nobody could add new ones.
+    // If a majority are old copies, they keep their incarnations: no quorum could add new ones.
     return new Outcome(
         newest,
         committed,

@@ -57,7 +57,7 @@ public record LogReport(
     return !damaged.isEmpty();
   }
 
-  /** Whether the log has committed records that the leader lacks, and nobody has given them up. */
+  /** Whether the log has committed records that the leader lacks, with no loss accepted. */
   boolean keepsLastCopy() {
     return diverged != null && !lossAccepted;
   }

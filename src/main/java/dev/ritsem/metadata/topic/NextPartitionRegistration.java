@@ -124,8 +124,11 @@ final class NextPartitionRegistration {
     if (replicas.size() > 1) {
       becomeCandidate(broker);
     }
-    if (comparing && loss == RecordLoss.ALL && candidates.equals(List.of(broker))) {
-      // Its disk is new, so any other replica may have the best log.
+    if (loss == RecordLoss.ALL) {
+      candidates = without(candidates, broker);
+    }
+    if (comparing && candidates.isEmpty()) {
+      // All replicas that had the committed records have new disks, so any other may be the best.
       candidates = only(byRecords(), id -> !adding.contains(id));
     }
     return this;

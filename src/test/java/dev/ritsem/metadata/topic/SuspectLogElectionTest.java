@@ -128,6 +128,20 @@ class SuspectLogElectionTest {
   }
 
   @Test
+  void whenAllInSyncReplicasHaveNewDisksTheStoppedOneIsAwaited() {
+    cluster.fence(2);
+    for (int id = 0; id < 2; id++) {
+      cluster.unfence(cluster.commit(cluster.restarted(id, RecordLoss.ALL)));
+    }
+    cluster.reportEnds("a", 0, 0);
+    assertThat(partition().leader()).isNull();
+
+    crash(2);
+    cluster.reportEnds("a", -1, -1, 600);
+    assertThat(partition().leader()).isEqualTo(new BrokerId(2));
+  }
+
+  @Test
   void anOperatorCanChooseTheBestAvailableLog() {
     onlyBroker0HasTheNewestRecords();
     cluster.reportEnds("a", -1, 500);

@@ -6,18 +6,14 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import dev.ritsem.log.LogVerification;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.model.TopicIdPartition;
-import dev.ritsem.replication.IdleReplica;
 import dev.ritsem.replication.PartitionHandle;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,11 +35,11 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
 
   private record Tick() implements Command {}
 
-  private record Scrubbed(TopicIdPartition id, @Nullable Throwable fault) implements Command {}
+  private record Scrubbed(TopicIdPartition id, @Nullable String failure) implements Command {}
 
   private final SelfHealing.Parts parts;
   private final TimerScheduler<Command> timers;
-  private final LogWorkers workers;
+
   private final Set<TopicIdPartition> due = new LinkedHashSet<>();
   private long lastTickMs;
   private boolean scrubbing;
@@ -53,12 +49,7 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
     super(context);
     this.timers = timers;
     this.parts = parts;
-    this.workers =
-        new LogWorkers(
-            context,
-            parts.blockingIo(),
-            parts.clock(),
-            () -> parts.settings().get().get(LogSettings.SCRUB_BYTES_PER_SECOND));
+
     this.lastTickMs = parts.clock().nowMs();
     scheduleTick();
   }
@@ -115,42 +106,35 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
   }
 
   private Behavior<Command> scrubNext() {
-    while (!scrubbing && !due.isEmpty()) {
-      TopicIdPartition id = due.iterator().next();
-      due.remove(id);
-      PartitionHandle replica = parts.replica(id);
-      if (replica != null && !replica.isUnwritten()) {
-        scrubbing = true;
-
-        getContext()
-            .pipeToSelf(
-                workers.start(replica, verificationOf(replica)).end(),
-                (done, fault) -> new Scrubbed(id, fault));
-      }
+    if (scrubbing || due.isEmpty()) {
+      return this;
     }
+    TopicIdPartition id = due.iterator().next();
+    due.remove(id);
+    scrubbing = true;
+    CompletableFuture<ReplicaVerification.Result> result = new CompletableFuture<>();
+    getContext()
+        .spawnAnonymous(
+            ReplicaVerification.create(
+                new ReplicaVerification.Parts(
+                    id,
+                    parts.registry(),
+                    parts.clock(),
+                    parts.blockingIo(),
+                    () -> parts.settings().get().get(LogSettings.SCRUB_BYTES_PER_SECOND),
+                    parts.registry().repairMetrics()::verified,
+                    result)));
+    getContext().pipeToSelf(result, (found, fault) -> new Scrubbed(id, found.failure()));
     return this;
-  }
-
-  private CompletionStage<Optional<LogVerification>> verificationOf(PartitionHandle replica) {
-    IdleReplica idle = replica.idle();
-    CompletionStage<Void> opened =
-        idle == null ? CompletableFuture.completedStage(null) : idle.whenOpen();
-    return opened.thenApply(
-        open ->
-            Optional.ofNullable(replica.log())
-                .map(
-                    log ->
-                        log.integrity()
-                            .verification(0, parts.registry().repairMetrics()::verified)));
   }
 
   private Behavior<Command> onScrubbed(Scrubbed scrubbed) {
     scrubbing = false;
-    if (scrubbed.fault() != null) {
+    if (scrubbed.failure() != null) {
       logger.warn(
-          "{}: cannot be verified; trying again in the next interval",
+          "{}: cannot be verified ({}); trying again in the next interval",
           scrubbed.id().topicPartition(),
-          scrubbed.fault());
+          scrubbed.failure());
     }
     return scrubNext();
   }

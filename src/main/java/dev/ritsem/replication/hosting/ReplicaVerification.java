@@ -25,12 +25,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The verification of one replica's whole log, without a rate limit. A repair opens the log again,
- * often because of damage that this verification has found; it then continues in the new log.
+ * The verification of one replica's whole log. A repair opens the log again, often because of
+ * damage that this verification has found; it then continues in the new log.
  */
 final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Command> {
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -60,6 +61,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
   }
 
   /**
+   * @param bytesPerSecond the current limit; called on any thread
    * @param onRead receives the bytes of each step, on any thread
    */
   record Parts(
@@ -67,6 +69,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
       ReplicaRegistry registry,
       Clock clock,
       Executor blockingIo,
+      DoubleSupplier bytesPerSecond,
       LongConsumer onRead,
       CompletableFuture<Result> result) {}
 
@@ -84,7 +87,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
     this.timers = timers;
     this.parts = parts;
     this.workers =
-        new LogWorkers(context, parts.blockingIo(), parts.clock(), () -> Double.MAX_VALUE);
+        new LogWorkers(context, parts.blockingIo(), parts.clock(), parts.bytesPerSecond());
     context.getSelf().tell(new Attempt());
   }
 

@@ -178,7 +178,13 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
         .spawnAnonymous(
             ReplicaVerification.create(
                 new ReplicaVerification.Parts(
-                    check.id, registry, clock, blockingIo, bytes -> count(check, bytes), result)));
+                    check.id,
+                    registry,
+                    clock,
+                    blockingIo,
+                    () -> Double.MAX_VALUE,
+                    bytes -> count(check, bytes),
+                    result)));
     getContext().pipeToSelf(result, (local, fault) -> new LocalVerified(check, local));
   }
 

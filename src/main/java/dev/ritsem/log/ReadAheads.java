@@ -82,7 +82,8 @@ final class ReadAheads {
     long now = clock.nanoTime();
     long end = offset;
     for (Range range : kept) {
-      end = range.covers(offset, now) ? Math.max(end, range.toOffset()) : end;
+      // A reader adds its ranges in order, so one pass joins them.
+      end = range.covers(end, now) ? range.toOffset() : end;
     }
     return end;
   }

@@ -79,10 +79,14 @@ public final class SegmentPatch {
    * Adds what another copy of the log has from {@link #nextOffset} on.
    *
    * @param batches whole batches; those after the damage are ignored
-   * @return false if nothing was added: they are damaged, or belong to another history of the
-   *     partition
+   * @return false if nothing was added: they are damaged, belong to another history of the
+   *     partition, or exceed the size of a segment
    */
   public boolean add(ByteBuffer batches) {
+    long intactBytes = segment.sizeInBytes() - (damage.endPosition() - damage.position());
+    if (intactBytes + bytes + batches.remaining() > Integer.MAX_VALUE) {
+      return false;
+    }
     long offsetBefore = nextOffset;
     int at = batches.position();
     while (!isComplete() && RecordBatch.fits(batches, at) && isNext(RecordBatch.at(batches, at))) {
@@ -122,7 +126,7 @@ public final class SegmentPatch {
     int count = batches.remaining();
     try (DiskFile patch = disk.open(file)) {
       patch.write(batches, bytes);
-      bytes = Math.addExact(bytes, count);
+      bytes += count;
     } catch (IOException e) {
       throw new LogIoException("write", file, e);
     }

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  *   <li>after a clean shutdown the indexes of closed segments only have to exist, and the end of
  *       the active segment is found from its last index entry;
  *   <li>after a crash the batches from the recovery point on are validated. The log is truncated at
- *       the first invalid batch or gap above the flushed offset, so it keeps a prefix of the
- *       appended records with all flushed ones;
+ *       the first incomplete write above the flushed offset and the high watermark: {@link
+ *       SegmentRecovery};
  *   <li>leader epochs that begin beyond the end are dropped, those found in batches are added;
  *   <li>the producers' state comes from the newest valid snapshot and the batches after it.
  * </ol>

@@ -25,7 +25,7 @@ final class ManifestCheck {
   /**
    * The size that stands for a missing segment that was never sealed: that of the smallest batch.
    */
-  private static final int UNKNOWN_BYTES = RecordBatch.HEADER_BYTES;
+  static final int UNKNOWN_BYTES = RecordBatch.HEADER_BYTES;
 
   private final Disk disk;
   private final Path directory;

@@ -53,8 +53,13 @@ public record OpenState(
     return Math.max(recoveryPoint, manifest.flushedOffset());
   }
 
+  /** The records below this offset were flushed or committed, so a recovery keeps them all. */
+  long keptOffset() {
+    return Math.max(flushedOffset(), highWatermark);
+  }
+
   /** The end offset that the log is known to have had. */
   long requiredEnd() {
-    return Math.max(Math.max(flushedOffset(), highWatermark), manifest.requiredEnd());
+    return Math.max(keptOffset(), manifest.requiredEnd());
   }
 }

@@ -1,7 +1,6 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
-import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
@@ -70,9 +69,8 @@ final class SegmentChain {
   }
 
   /**
-   * The active segment's file. Opens it again if the log was idle.
-   *
-   * @throws CorruptFileException if another process has shortened or removed it meanwhile
+   * The active segment's file. Opens it again if the log was idle. If the file was cut or removed
+   * meanwhile, appends continue at their position, and what is missing is repaired in place.
    */
   DiskFile activeFile() throws IOException {
     DiskFile known = activeFile;
@@ -81,16 +79,10 @@ final class SegmentChain {
     }
     Segment active = active();
     DiskFile opened = active.openForAppends();
-    long bytes = opened.size();
-    // Known damage is repaired in place, so appends continue behind it.
-    if (bytes < active.sizeInBytes() && active.health().damage().isEmpty()) {
-      active.file().release();
-      throw new CorruptFileException(
-          active.file().path(),
-          "%d bytes instead of %d: another process has changed the file"
-              .formatted(bytes, active.sizeInBytes()));
-    }
     activeFile = opened;
+    if (opened.size() < active.sizeInBytes()) {
+      active.health().suspect();
+    }
     return opened;
   }
 

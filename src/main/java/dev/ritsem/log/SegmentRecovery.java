@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * last valid batch ends and cuts the file there; of batches below the recovery point, which were
  * flushed, only the headers are read.
  *
- * <p>Damage among flushed records is not the torn end of a write. It stays, with the batches after
- * it, until it is repaired from another replica.
+ * <p>Damage among flushed or committed records is not the torn end of a write, and neither is
+ * damage that no {@link InterruptedWrite} explains. It stays, with the batches after it, until it
+ * is repaired from another replica.
  */
 final class SegmentRecovery {
   private static final int NO_POSITION = -1;
@@ -72,13 +73,14 @@ final class SegmentRecovery {
     segment.indexesRebuilt();
   }
 
-  private void recover(Crash known, int bytes) throws IOException {
+  private void recover(Crash known, int fileBytes) throws IOException {
     long flushed = known.state().flushedOffset();
-    boolean endsEarly = validBytes < bytes || known.endOffset() == Long.MAX_VALUE;
+    int bytes =
+        lacksKeptEnd(known, fileBytes) ? fileBytes + ManifestCheck.UNKNOWN_BYTES : fileBytes;
     boolean lacksFlushed =
         nextOffset < flushed || (positionAfterGap != NO_POSITION && segment.baseOffset() < flushed);
-    if (endsEarly && lacksFlushed) {
-      index(keepFlushedDamage(known, bytes));
+    if (validBytes < bytes || (known.endOffset() == Long.MAX_VALUE && lacksFlushed)) {
+      index(keepDamage(known, bytes));
     }
     // Only the batch after it can confirm the offset or the epoch of a batch.
     if (positionAfterGap != NO_POSITION
@@ -98,18 +100,45 @@ final class SegmentRecovery {
     }
   }
 
-  /** Notes the damage that ends among the flushed records; returns where other damage begins. */
-  private int keepFlushedDamage(Crash known, int bytes) throws IOException {
-    OpenState state = known.state();
+  /** Whether an unflushed segment lacks committed batches at its end, and another one follows. */
+  private boolean lacksKeptEnd(Crash known, int fileBytes) {
+    return validBytes == fileBytes
+        && nextOffset < known.endOffset()
+        && known.endOffset() > known.state().flushedOffset()
+        && known.endOffset() <= known.state().keptOffset();
+  }
+
+  /** Notes the damage that must be repaired; returns where the torn end begins. */
+  private int keepDamage(Crash known, int bytes) throws IOException {
     List<Damage> found =
         SegmentVerifier.damageOf(
             segment,
             new SegmentVerifier.Bounds(
-                bytes, known.endOffset(), known.epochs(), state.manifest().flushedOffset()));
-    List<Damage> flushed =
-        found.stream().filter(one -> one.offsets().to() <= state.flushedOffset()).toList();
-    segment.health().verified(flushed);
-    return flushed.size() == found.size() ? bytes : found.get(flushed.size()).position();
+                bytes,
+                known.endOffset(),
+                known.epochs(),
+                known.state().manifest().flushedOffset()));
+    int kept = 0;
+    while (kept < found.size() && !isTorn(found.get(kept), known.state())) {
+      kept++;
+    }
+    segment.health().verified(found.subList(0, kept));
+    if (kept > 0 && found.get(kept - 1).endPosition() == bytes && !segment.health().isSealed()) {
+      segment.sizeIsUnknown();
+    }
+    return kept == found.size() ? bytes : found.get(kept).position();
+  }
+
+  private boolean isTorn(Damage damage, OpenState state) throws IOException {
+    if (damage.offsets().to() <= state.keptOffset()) {
+      return false;
+    }
+    DiskFile file = segment.file().acquire();
+    try {
+      return InterruptedWrite.explains(damage, file);
+    } finally {
+      segment.file().release();
+    }
   }
 
   private boolean isFollowedByOlderEpoch() throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
@@ -156,6 +157,68 @@ class LogDamageTest extends LogFixture {
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 1));
   }
 
+  @Test
+  void aCrashDoesNotCutUnflushedRecordsOffAfterAFlippedBit() throws IOException {
+    disk.killProcess();
+    disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);
+
+    log = open(OpenState.UNKNOWN);
+
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 1));
+    repair();
+    assertThat(readUntilError()).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void zerosInUnflushedRecordsAreDamageOnlyBelowTheHighWatermark() throws IOException {
+    byte[] zeroed = disk.content(segments().get(0));
+    Arrays.fill(zeroed, 0, 512, (byte) 0);
+    disk.killProcess();
+    disk.put(segments().get(0), zeroed);
+
+    log = open(new OpenState(false, 0, 0, RECORDS));
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
+    assertThat(log.integrity().damage()).hasSize(1);
+
+    disk.killProcess();
+    log = open(OpenState.UNKNOWN);
+    assertThat(log.view().logEndOffset()).isZero();
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void aCrashKeepsCommittedRecordsAfterACutSegment(int size) throws IOException {
+    Path segment = segments().get(0);
+    disk.killProcess();
+    disk.put(segment, Arrays.copyOf(disk.content(segment), size));
+
+    log = open(new OpenState(false, 0, 0, RECORDS));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
+    assertThat(readUntilError()).isLessThan(2);
+    repair();
+    assertThat(disk.content(segment)).isEqualTo(twinDisk.content(segment));
+  }
+
+  @Test
+  void aBatchInTheValueOfAnIncompleteOneIsNoRecord() throws IOException {
+    Path active = segments().get(segments().size() - 1);
+    ByteBuffer forged = ByteBuffer.allocate(1_000).put(disk.content(active));
+    int tornAt = forged.position();
+    forged.put(fromTwin(0)).putLong(tornAt, RECORDS).putInt(tornAt + RecordBatch.LENGTH_AT, 900);
+    int innerAt = forged.position();
+    forged.put(fromTwin(RECORDS - 1)).putLong(innerAt, RECORDS + 1);
+    disk.killProcess();
+    disk.put(active, Arrays.copyOf(forged.array(), forged.position()));
+
+    log = open(new OpenState(false, 0, 0, RECORDS));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
+    assertThat(log.integrity().isSuspect()).isFalse();
+  }
+
   /** Apache Kafka's compaction leaves such segments. */
   @Test
   void aPrefetchedReadPassesOverAnEmptySegmentThatTheLogWasTakenOverWith() {
@@ -213,6 +276,41 @@ class LogDamageTest extends LogFixture {
 
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(RECORDS, RECORDS + 1));
     assertThat(log.view().logEndOffset()).isEqualTo(RECORDS + 2);
+  }
+
+  @Test
+  void anActiveSegmentThatIsCutWhileItsFileIsClosedIsRepaired() throws IOException {
+    Path active = segments().get(segments().size() - 1);
+    log.closeIdleFiles();
+    log.closeIdleFiles();
+    disk.put(active, Arrays.copyOf(disk.content(active), disk.content(active).length - 10));
+
+    log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
+    run(log.integrity().verification(/* suspectOnly= */ true));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(RECORDS - 1, RECORDS));
+    repair();
+  }
+
+  @Test
+  void aSegmentWhoseNewestRecordsAreDamagedDoesNotExpireByTheOlderOnes() throws IOException {
+    clock.advanceMs(config.deletionMs());
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "old"), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS + 5_000, "new"), 2);
+    log.roll();
+    log.advanceHighWatermark(Long.MAX_VALUE);
+    Path segment = segments().get(segments().size() - 2);
+    byte[] cut = Arrays.copyOf(disk.content(segment), disk.content(segment).length - 10);
+    restart(
+        () -> {
+          disk.put(segment, cut);
+          disk.lose(LogFileNames.file(DIRECTORY, RECORDS, LogFileNames.TIME_INDEX));
+        });
+
+    log.applyRetention();
+
+    assertThat(log.view().logStartOffset()).isEqualTo(RECORDS);
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.WireException;
@@ -382,7 +383,20 @@ class LogPropertyTest {
               checkpoint.logStartOffset(),
               checkpoint.highWatermark());
       log = open(state);
+      if (!log.integrity().damage().isEmpty()) {
+        truncateAtDamage(how);
+      }
       adopt(flushed, !orderly && (how.equals("crash") || how.equals("corrupt")));
+    }
+
+    /** There is no other replica to repair the log from. */
+    private void truncateAtDamage(String how) {
+      List<OffsetRange> damage = log.integrity().damage();
+      if (!how.equals("corrupt")) {
+        assertThat(how).isEqualTo("crash");
+        assertThat(damage).allMatch(range -> range.to() <= checkpoint.highWatermark());
+      }
+      log.truncateTo(damage.get(0).from());
     }
 
     /** After a restart the log may have fewer records, but all flushed ones. */

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
-import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.ErrorCode;
@@ -69,21 +68,6 @@ class LogTest extends LogFixture {
     assertThat(values(30)).containsExactly("next");
     log.close();
     assertThat(disk.openFiles()).isZero();
-  }
-
-  @Test
-  void anIdleLogRefusesAppendsIfItsFileWasShortened() throws IOException {
-    append("a");
-    log.closeIdleFiles();
-    log.closeIdleFiles();
-    Path file = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
-    try (DiskFile open = disk.open(file)) {
-      open.truncate(10);
-    }
-
-    assertThatThrownBy(() -> append("b")).isInstanceOf(LogIoException.class);
-    assertThat(log.view().logEndOffset()).isEqualTo(1);
-    assertThat(disk.content(file)).hasSize(10);
   }
 
   @Test

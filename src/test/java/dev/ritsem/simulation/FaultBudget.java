@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * <p>The budget is smaller in three cases, in which the promise of docs/guarantees.md ends:
  *
  * <ul>
- *   <li>Copies behind damage that is above a replica's last recorded flush do not count. After a
- *       crash the replica takes the damage for an interrupted write, and truncates its log there.
+ *   <li>Copies behind missing or zeroed bytes above a replica's checkpoints do not count. After a
+ *       crash the replica takes such damage for an interrupted write, and truncates its log there.
  *   <li>The end of the log must remain on a replica for which an election waits, or be known there
  *       from a checkpoint. An election does not wait for a stopped replica that was out of sync.
  *   <li>Copies on replicas that a reassignment adds or removes do not count. A broker deletes such

@@ -2,6 +2,7 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.record.RecordBatch;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.ScannedReplica.Garbage;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * finds every batch with a valid checksum, also behind damaged bytes.
  */
 final class SegmentScanner {
+  private static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
+  private static final int SECTOR_BYTES = 512;
+
   private final CommittedLog log;
   private final List<Path> directories;
 
@@ -79,14 +84,37 @@ final class SegmentScanner {
   /** The intact offsets that the recovery after a crash keeps. */
   BitSet survivors(SimulatedDisk disk) {
     ScannedReplica files = scan(disk);
-    long flushed = recoveryPoint(disk);
-    BitSet missing = log.requiredFrom(Math.max(flushed, log.deletableBefore()));
+    boolean hasDamagedHeader = files.uncommitted().stream().anyMatch(this::isChangedCopy);
+    long kept =
+        Math.max(recoveryPoint(disk), hasDamagedHeader ? 0 : checkpoint(disk, HIGH_WATERMARKS));
+    BitSet missing = log.requiredFrom(Math.max(kept, log.deletableBefore()));
     missing.andNot(files.intact());
-    files.garbage().stream()
-        .filter(garbage -> garbage.afterOffset() >= flushed)
-        .forEach(garbage -> missing.set((int) garbage.afterOffset()));
+    for (Garbage garbage : files.garbage()) {
+      StoredBatch original = log.at(garbage.afterOffset());
+      if (!hasDamagedHeader && original != null && isBitRot(garbage, original, disk)) {
+        missing.clear((int) original.baseOffset(), (int) original.nextOffset());
+      } else if (garbage.afterOffset() >= kept) {
+        missing.set((int) garbage.afterOffset());
+      }
+    }
     int cut = missing.nextSetBit(0);
     return cut < 0 ? files.intact() : files.intact().get(0, cut);
+  }
+
+  private boolean isChangedCopy(StoredBatch batch) {
+    return log.batches().stream().anyMatch(original -> original.crc() == batch.crc());
+  }
+
+  /** Whether one batch has its length and no sector of zeros, and an intact one follows it. */
+  private static boolean isBitRot(Garbage garbage, StoredBatch original, SimulatedDisk disk) {
+    ByteBuffer bytes = ByteBuffer.wrap(content(disk, garbage.file()));
+    int end = garbage.position() + original.sizeInBytes();
+    int sectorEnd = (garbage.position() / SECTOR_BYTES + 1) * SECTOR_BYTES;
+    return end < bytes.limit()
+        && StoredBatch.at(bytes, end) != null
+        && RecordBatch.at(bytes, garbage.position()).sizeInBytes() == original.sizeInBytes()
+        && IntStream.range(garbage.position(), Math.min(sectorEnd, end))
+            .anyMatch(position -> bytes.get(position) != 0);
   }
 
   /** Whether the replica keeps the last committed record after a crash, or would miss it. */
@@ -94,12 +122,16 @@ final class SegmentScanner {
     return Math.max(survivors(disk).length(), recoveryPoint(disk)) >= log.endOffset();
   }
 
-  /** From the checkpoint file; 0 if that has no readable line for the replica. */
   private long recoveryPoint(SimulatedDisk disk) {
+    return checkpoint(disk, "recovery-point-offset-checkpoint");
+  }
+
+  /** The replica's offset in a checkpoint file; 0 if that has no readable line for it. */
+  private long checkpoint(SimulatedDisk disk, String fileName) {
     TopicPartition name = log.partition().topicPartition();
     Pattern line = Pattern.compile("(?m)^%s %d (\\d+)\n".formatted(name.topic(), name.partition()));
     for (Path directory : directories(disk)) {
-      Path file = directory.resolveSibling("recovery-point-offset-checkpoint");
+      Path file = directory.resolveSibling(fileName);
       if (disk.exists(file)) {
         Matcher found = line.matcher(new String(content(disk, file), StandardCharsets.US_ASCII));
         return found.find() ? Long.parseLong(found.group(1)) : 0;

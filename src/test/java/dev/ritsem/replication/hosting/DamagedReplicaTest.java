@@ -172,6 +172,21 @@ class DamagedReplicaTest {
   }
 
   @Test
+  void afterAllReplicasCrashedTheirDamagedLogsRepairEachOther() throws IOException {
+    try (ReplicationTestCluster cluster = start(Settings.defaults())) {
+      byte[] intact = Files.readAllBytes(segment(cluster, ONE));
+      ALL.forEach(cluster::kill);
+      for (BrokerId id : ALL) {
+        flip(segment(cluster, id), id.value() * 5);
+      }
+
+      ALL.forEach(cluster::restart);
+
+      awaitRepair(cluster, intact);
+    }
+  }
+
+  @Test
   void recordsWithoutAnyCopyAreNamedUntilAnOperatorGivesThemUp() throws IOException {
     try (ReplicationTestCluster cluster = start(Settings.defaults())) {
       for (BrokerId id : ALL) {

@@ -1,0 +1,59 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Tells what a crash can leave of unflushed writes from what only a faulty disk can do to them. A
+ * crash leaves a file that is too short, or sectors of zeros. It does not change single bytes.
+ */
+final class InterruptedWrite {
+  private static final int SECTOR_BYTES = 512;
+
+  private InterruptedWrite() {}
+
+  /**
+   * False if the damaged batches are all there, are followed by another one, and lack no sector.
+   */
+  static boolean explains(Damage damage, DiskFile file) throws IOException {
+    return damage.endPosition() >= file.size()
+        || !hasWholeBatches(damage, file)
+        || hasUnwrittenSector(damage, file);
+  }
+
+  /** Otherwise the batch after the damage may be part of the value of an incomplete one. */
+  private static boolean hasWholeBatches(Damage damage, DiskFile file) throws IOException {
+    ByteBuffer header = ByteBuffer.allocate(RecordBatch.LOG_OVERHEAD_BYTES);
+    long position = damage.position();
+    while (position < damage.endPosition()) {
+      file.read(header.clear(), position);
+      int length = header.getInt(RecordBatch.LENGTH_AT);
+      if (length <= 0) {
+        return false;
+      }
+      position += RecordBatch.LOG_OVERHEAD_BYTES + (long) length;
+    }
+    return position == damage.endPosition();
+  }
+
+  /**
+   * The first sector may have been flushed up to the damage. Zeros that end within a base offset
+   * are normal, and do not count.
+   */
+  private static boolean hasUnwrittenSector(Damage damage, DiskFile file) throws IOException {
+    ByteBuffer zeros = ByteBuffer.allocate(SECTOR_BYTES);
+    ByteBuffer sector = ByteBuffer.allocate(SECTOR_BYTES);
+    int leadingZeros = Long.numberOfLeadingZeros(damage.offsets().from()) / Byte.SIZE;
+    for (long from = damage.position(); from < damage.endPosition(); ) {
+      int bytes = (int) (SECTOR_BYTES - from % SECTOR_BYTES);
+      file.read(sector.clear().limit(bytes), from);
+      if (bytes > leadingZeros && sector.flip().equals(zeros.limit(bytes))) {
+        return true;
+      }
+      from += bytes;
+    }
+    return false;
+  }
+}

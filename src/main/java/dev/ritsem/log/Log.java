@@ -14,12 +14,9 @@ import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.ValidatedBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The log of one partition on this node. It has one writer thread. After each change it publishes a
@@ -51,7 +48,6 @@ public final class Log implements Checkpointed {
   /** In place of an offset: as far as everything is on all in-sync replicas. */
   public static final long HIGH_WATERMARK = -1L;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Log.class);
   private static final int NO_TAIL = -1;
 
   private final Disk disk;
@@ -125,9 +121,7 @@ public final class Log implements Checkpointed {
     this.retention = new LogRetention(this, clock, chain, snapshots, flusher);
     this.epochs = new LeaderEpochFile(disk, directory, flusher, loaded.epochs());
     this.appender = new LogAppender(this, chain, producers, epochs);
-    this.truncation =
-        new LogTruncation(
-            disk, directory, clock, chain, producers, snapshots, epochs, flusher, integrity);
+    this.truncation = new LogTruncation(this, disk, chain, producers, snapshots, epochs, flusher);
     this.logStartOffset = loaded.logStartOffset();
     this.logEndOffset = loaded.logEndOffset();
     this.highWatermark = Math.min(Math.max(state.highWatermark(), logStartOffset), logEndOffset);
@@ -318,7 +312,8 @@ public final class Log implements Checkpointed {
    * Blocks; may run on another thread than the writer's while that one changes nothing.
    */
   public void truncateTo(long offset) {
-    truncateTo(offset, /* setsAside= */ false);
+    checkUsable();
+    truncation.to(offset, /* setsAside= */ false);
   }
 
   /**
@@ -326,7 +321,8 @@ public final class Log implements Checkpointed {
    * partition.
    */
   public void setAsideFrom(long offset) {
-    truncateTo(offset, /* setsAside= */ true);
+    checkUsable();
+    truncation.to(offset, /* setsAside= */ true);
   }
 
   /**
@@ -334,47 +330,14 @@ public final class Log implements Checkpointed {
    * back.
    */
   public void setAsideAll() {
-    long committed = Math.max(highWatermark, integrity.requiredEnd());
-    long start = view.localLogStartOffset();
-    restart(
-        start,
-        logStartOffset,
-        () -> truncation.restartAt(start, integrity.newAsideDirectory(), config));
-    integrity.requireEnd(committed > start ? committed : 0);
-  }
-
-  private @Nullable Path aside(boolean setsAside) throws IOException {
-    return setsAside ? integrity.newAsideDirectory() : null;
-  }
-
-  private void truncateTo(long offset, boolean setsAside) {
     checkUsable();
-    if (offset >= logEndOffset) {
-      // An epoch that began here and got no records must go all the same: the next leader may not
-      // know it.
-      writeEpochs(epochs.epochs().truncatedTo(logEndOffset));
-      publish();
-      return;
-    }
-    if (offset < chain.firstBase()) {
-      // The remote segments may be of the abandoned history, and the producer state at the offset
-      // is unknown. So a tiered log starts over as a new replica.
-      long start = config.isTiered() && logStartOffset < offset ? 0 : offset;
-      restart(start, start, () -> truncation.restartAt(start, aside(setsAside), config));
-      return;
-    }
-    try {
-      cleaning.interrupt();
-      hideFrom(offset);
-      endsAt(truncation.to(offset, aside(setsAside), config));
-    } catch (IOException e) {
-      throw breakDown("a truncation stopped half-way", e);
-    }
+    truncation.setAsideAll();
   }
 
   /** Removes everything; the next record gets the given offset. See {@link #truncateTo}. */
   public void truncateFullyAndStartAt(long offset) {
-    restart(offset, offset, () -> truncation.restartAt(offset, null, config));
+    checkUsable();
+    truncation.restartAt(offset, /* setsAside= */ false);
   }
 
   /**
@@ -383,46 +346,23 @@ public final class Log implements Checkpointed {
    * @throws WireException CORRUPT_MESSAGE if the leader's state is damaged; then nothing is removed
    */
   public void truncateFullyAndStartAt(RemoteStart start) {
-    LeaderEpochs known = start.epochs();
-    ByteBuffer snapshot = start.snapshot();
-    long offset = start.startOffset();
-    restart(
-        offset,
-        start.logStartOffset(),
-        () -> truncation.restartAt(offset, known, snapshot, config));
-    // Only committed records are copied.
-    advanceHighWatermark(offset);
-  }
-
-  private void restart(long offset, long firstReadable, Restart files) {
     checkUsable();
-    try {
-      cleaning.interrupt();
-      hideFrom(logStartOffset);
-      files.run();
-      logStartOffset = firstReadable;
-      endsAt(offset);
-    } catch (IOException e) {
-      throw breakDown("a truncation stopped half-way", e);
-    }
-  }
-
-  /** Changes the files. */
-  private interface Restart {
-    void run() throws IOException;
+    truncation.restartAt(start);
   }
 
   /** Clients read nothing that a truncation is about to remove. */
-  private void hideFrom(long offset) {
+  void hideFrom(long offset) {
+    cleaning.interrupt();
     if (offset < highWatermark) {
       highWatermark = Math.max(logStartOffset, offset);
       publish();
     }
   }
 
-  private void endsAt(long endOffset) {
+  /** A truncation has changed the files. */
+  void truncated(long startOffset, long endOffset) {
     logEndOffset = endOffset;
-    logStartOffset = Math.min(logStartOffset, endOffset);
+    logStartOffset = Math.min(startOffset, endOffset);
     highWatermark = Math.max(logStartOffset, Math.min(highWatermark, endOffset));
     tailOffset = NO_TAIL;
     changedSinceOpen = true;
@@ -471,31 +411,6 @@ public final class Log implements Checkpointed {
     } catch (IOException e) {
       throw new LogIoException("remove segments in", directory, e);
     }
-  }
-
-  /** Whether a reader has found a damaged index, and now searches without it. Any thread. */
-  public boolean hasDamagedIndexes() {
-    return closedSegments().stream().anyMatch(Segment::hasDamagedIndex);
-  }
-
-  /** Rebuilds the damaged indexes from the records. Any thread; blocks. */
-  public void rebuildDamagedIndexes() {
-    for (Segment segment : closedSegments()) {
-      if (segment.hasDamagedIndex()) {
-        try {
-          SegmentRecovery.ofIndexes(segment, config.indexIntervalBytes()).run();
-        } catch (NoSuchFileException e) {
-          LOG.debug("{}: deleted before its indexes were rebuilt", segment);
-        } catch (IOException e) {
-          throw new LogIoException("rebuild the indexes of", segment.file().path(), e);
-        }
-      }
-    }
-  }
-
-  private List<Segment> closedSegments() {
-    List<Segment> segments = view.segments();
-    return segments.subList(0, segments.size() - 1);
   }
 
   /** Whether {@link #applyRetention} has closed a segment that can go once it is flushed. */

@@ -1,10 +1,8 @@
 package dev.ritsem.log;
 
-import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.producer.ProducerStates;
-import dev.ritsem.model.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -12,35 +10,34 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Removes records from the end of a log, and brings all that is derived from them in line. For the
- * log's writer; after an exception the state on disk is unknown.
+ * log's writer. A disk error breaks the log, because its files are then in an unknown state.
  */
 final class LogTruncation {
   private static final long ALL = -1L;
 
+  private final Log log;
   private final Disk disk;
-  private final Path directory;
-  private final Clock clock;
   private final SegmentChain chain;
   private final ProducerStates producers;
   private final ProducerSnapshots snapshots;
   private final LeaderEpochFile epochs;
   private final LogFlusher flusher;
-  private final LogIntegrity integrity;
+
+  /** Changes the files, and returns the new log end offset. */
+  private interface FileChange {
+    long run() throws IOException;
+  }
 
   LogTruncation(
+      Log log,
       Disk disk,
-      Path directory,
-      Clock clock,
       SegmentChain chain,
       ProducerStates producers,
       ProducerSnapshots snapshots,
       LeaderEpochFile epochs,
-      LogFlusher flusher,
-      LogIntegrity integrity) {
-    this.integrity = integrity;
+      LogFlusher flusher) {
+    this.log = log;
     this.disk = disk;
-    this.directory = directory;
-    this.clock = clock;
     this.chain = chain;
     this.producers = producers;
     this.snapshots = snapshots;
@@ -48,50 +45,92 @@ final class LogTruncation {
     this.flusher = flusher;
   }
 
-  /**
-   * Removes everything from an offset on; a batch that holds it goes as a whole.
-   *
-   * @return the new log end offset
-   */
-  long to(long offset, @Nullable Path aside, LogConfig config) throws IOException {
-    long endOffset = chain.cut(offset, aside, config, clock.nowMs());
-    snapshots.removeAfter(endOffset);
-    endsAt(endOffset);
-    return endOffset;
+  /** See {@link Log#truncateTo} and {@link Log#setAsideFrom}. */
+  void to(long offset, boolean setsAside) {
+    long logEndOffset = log.published().logEndOffset();
+    if (offset >= logEndOffset) {
+      // The next leader may not know an epoch that began here and got no records.
+      log.writeEpochs(epochs.epochs().truncatedTo(logEndOffset));
+      log.publish();
+    } else if (offset < chain.firstBase()) {
+      // The remote segments may be of the abandoned history, and the producer state at the offset
+      // is unknown. So a tiered log starts over as a new replica.
+      restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, setsAside);
+    } else {
+      truncate(offset, log.logStartOffset(), () -> cut(offset, setsAside));
+    }
   }
 
   /** Removes everything; the next record gets the given offset. */
-  void restartAt(long offset, @Nullable Path aside, LogConfig config) throws IOException {
-    chain.restartAt(offset, aside, config, clock.nowMs());
-    snapshots.removeAfter(ALL);
-    flusher.startedAt(offset);
-    endsAt(offset);
+  void restartAt(long offset, boolean setsAside) {
+    truncate(log.logStartOffset(), offset, () -> empty(offset, setsAside));
   }
 
-  /**
-   * Removes everything; the next record gets the given offset, and what was before it is in the
-   * remote storage.
-   *
-   * @param known the leader epochs before the offset
-   * @param snapshot the state of the producers at the offset
-   */
-  void restartAt(long offset, LeaderEpochs known, ByteBuffer snapshot, LogConfig config)
-      throws IOException {
+  /** See {@link Log#truncateFullyAndStartAt(RemoteStart)}. */
+  void restartAt(RemoteStart start) {
+    LeaderEpochs known = start.epochs();
+    ByteBuffer snapshot = start.snapshot();
+    long offset = start.startOffset();
+    truncate(log.logStartOffset(), start.logStartOffset(), () -> empty(offset, known, snapshot));
+    // Only committed records are copied.
+    log.advanceHighWatermark(offset);
+  }
+
+  /** See {@link Log#setAsideAll}. */
+  void setAsideAll() {
+    long committed = Math.max(log.highWatermark(), log.integrity().requiredEnd());
+    long offset = log.published().localLogStartOffset();
+    truncate(
+        log.logStartOffset(), log.logStartOffset(), () -> empty(offset, /* setsAside= */ true));
+    log.integrity().requireEnd(committed > offset ? committed : 0);
+  }
+
+  private void truncate(long firstRemoved, long nextLogStartOffset, FileChange change) {
+    try {
+      log.hideFrom(firstRemoved);
+      long endOffset = change.run();
+      flusher.truncated(endOffset, chain.firstBase());
+      epochs.truncateTo(endOffset);
+      replayProducers(endOffset);
+      log.truncated(nextLogStartOffset, endOffset);
+    } catch (IOException e) {
+      throw log.breakDown("a truncation stopped half-way", e);
+    }
+  }
+
+  private long cut(long offset, boolean setsAside) throws IOException {
+    long endOffset = chain.cut(offset, aside(setsAside), log.config(), log.nowMs());
+    snapshots.removeAfter(endOffset);
+    return endOffset;
+  }
+
+  private long empty(long offset, boolean setsAside) throws IOException {
+    chain.restartAt(offset, aside(setsAside), log.config(), log.nowMs());
+    snapshots.removeAfter(ALL);
+    flusher.startedAt(offset);
+    return offset;
+  }
+
+  private long empty(long offset, LeaderEpochs known, ByteBuffer snapshot) throws IOException {
     // They come first: a log that begins here without them would take repeated batches again.
     AtomicFile.replaceDurably(disk, snapshots.at(offset), snapshot);
     epochs.replace(known);
-    chain.restartAt(offset, null, config, clock.nowMs());
+    chain.restartAt(offset, null, log.config(), log.nowMs());
     snapshots.removeOthers(offset);
     flusher.startedAt(offset);
-    endsAt(offset);
+    return offset;
   }
 
-  private void endsAt(long endOffset) throws IOException {
-    flusher.truncated(endOffset, chain.firstBase());
-    epochs.truncateTo(endOffset);
+  private @Nullable Path aside(boolean setsAside) throws IOException {
+    return setsAside ? log.integrity().newAsideDirectory() : null;
+  }
+
+  private void replayProducers(long endOffset) throws IOException {
+    Path directory = log.directory();
     producers.clear();
-    integrity.replayedAcross(
+    long firstDamaged =
         new ProducerReplay(disk, directory, producers, chain.list(), Long.MAX_VALUE)
-            .upTo(endOffset, PartitionFiles.snapshots(disk, directory)));
+            .upTo(endOffset, PartitionFiles.snapshots(disk, directory));
+    log.integrity().replayedAcross(firstDamaged);
   }
 }

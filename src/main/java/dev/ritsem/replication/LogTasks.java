@@ -128,7 +128,7 @@ final class LogTasks {
         log.flush();
         metrics.flushed(clock.nanoTime() - begunNanos);
       }
-      case INDEX_REBUILD -> log.rebuildDamagedIndexes();
+      case INDEX_REBUILD -> log.integrity().rebuildDamagedIndexes();
       case REPAIR -> {
         return home.repair(log, Objects.requireNonNull(repair));
       }

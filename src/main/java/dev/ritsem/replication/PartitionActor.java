@@ -343,7 +343,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
           manifests.sendIfChanged(open);
           open.closeIdleFiles();
           partition.waiters().fireNews();
-          if (open.hasDamagedIndexes()) {
+          if (open.integrity().hasDamagedIndexes()) {
             tasks.doSoon(Task.INDEX_REBUILD, open);
           }
         }

@@ -96,9 +96,9 @@ class LogRetentionTest extends LogFixture {
     log.published().segments().get(0).indexIsDamaged();
 
     assertThat(log.applyRetention()).isZero();
-    assertThat(log.hasDamagedIndexes()).isTrue();
-    log.rebuildDamagedIndexes();
-    assertThat(log.hasDamagedIndexes()).isFalse();
+    assertThat(log.integrity().hasDamagedIndexes()).isTrue();
+    log.integrity().rebuildDamagedIndexes();
+    assertThat(log.integrity().hasDamagedIndexes()).isFalse();
     assertThat(values(0)).startsWith(all.get(0));
     assertThat(log.applyRetention()).isPositive();
   }

@@ -60,8 +60,9 @@ public interface LogView {
   }
 
   /**
-   * Finds the batches from an offset on. May read some headers from the file, so it blocks if they
-   * are not in the page cache.
+   * Finds the batches from an offset on. Reads some headers from the file, and verifies old records
+   * that were not {@linkplain #readAhead prefetched}, so it blocks if they are not in the page
+   * cache.
    *
    * @param offset the first batch contains it, or begins after it
    * @param maxBytes the maximum size, except for the first batch if {@code atLeastOneBatch}

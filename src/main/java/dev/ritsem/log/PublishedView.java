@@ -119,9 +119,7 @@ record PublishedView(
     if (offset < segments.get(0).baseOffset()) {
       return remote().read(offset, maxBytes, atLeastOneBatch, end);
     }
-    // A prefetched read ends with the verified records; the reader's next one prefetches again.
-    long verified = isRecent(offset) ? offset : source.readAheads().verifiedUpTo(offset);
-    end = verified > offset && !isRecent(verified) ? Math.min(end, verified) : end;
+
     for (int index = floor(offset); index < segments.size(); index++) {
       Segment segment = segments.get(index);
       try {
@@ -145,7 +143,8 @@ record PublishedView(
 
   /** Reads from one segment; null if it holds nothing at or after the offset. */
   private @Nullable LogRead readSegment(
-      int index, long offset, int maxBytes, boolean atLeastOneBatch, long end) throws IOException {
+      int index, long offset, int maxBytes, boolean atLeastOneBatch, long upToOffset)
+      throws IOException {
     Segment segment = segments.get(index);
     Damage damage = segment.health().damageFrom(offset);
     if (damage != null
@@ -164,6 +163,7 @@ record PublishedView(
         }
         return null;
       }
+      long end = verifiedEnd(index, Math.max(offset, segment.baseOffset()), maxBytes, upToOffset);
       if (end < endOffsetOf(index)) {
         int endPosition = position(index, file, end, limit);
         if (endPosition == SegmentLookup.NOT_FOUND && segment.health().isSuspect()) {
@@ -178,6 +178,34 @@ record PublishedView(
         segment.file().release();
       }
     }
+  }
+
+  /**
+   * How far a reader can trust the records. Usually they are fresh, or were prefetched. Otherwise
+   * they are verified here, and so are those that were appended while the reader waited.
+   */
+  private long verifiedEnd(int index, long offset, int maxBytes, long upToOffset)
+      throws IOException {
+    if (offset >= upToOffset || isRecent(offset)) {
+      return upToOffset;
+    }
+    long verified = source.readAheads().verifiedUpTo(offset);
+    if (verified == offset
+        || (verified < upToOffset && isWithinReach(offset, verified, maxBytes))) {
+      long from = verified;
+      verified = new VerifiedPrefetch(this, index).withoutLocating(from, Math.max(1, maxBytes));
+      source.readAheads().add(from, verified, segments.get(index).health());
+    }
+    if (verified == offset) {
+      throw damaged(offset, endOffsetOf(index));
+    }
+    return isRecent(verified) ? upToOffset : Math.min(upToOffset, verified);
+  }
+
+  /** Whether a read in the active segment gets to an offset that is not recent. */
+  private boolean isWithinReach(long offset, long later, int maxBytes) {
+    int position = indexedPosition(offset);
+    return position >= 0 && indexedPosition(later) - position < maxBytes && !isRecent(later);
   }
 
   private LogRead slice(
@@ -241,24 +269,29 @@ record PublishedView(
   }
 
   private boolean isRecent(long offset) {
-    if (!source.readAheads().isFresh(offset)) {
-      return false;
-    }
-    int active = segments.size() - 1;
-    Segment segment = segments.get(active);
-    if (offset == tailOffset || (offset >= segment.baseOffset() && activeBytes <= RECENT_BYTES)) {
-      return true;
-    }
-    if (offset < segment.baseOffset()) {
-      return false;
+    return source.readAheads().isFresh(offset)
+        && (offset == tailOffset
+            || (offset >= active().baseOffset()
+                && (activeBytes <= RECENT_BYTES
+                    || indexedPosition(offset) >= activeBytes - RECENT_BYTES)));
+  }
+
+  private Segment active() {
+    return segments.get(segments.size() - 1);
+  }
+
+  /** About where an offset is in the active segment; -1 if it is not there. */
+  private int indexedPosition(long offset) {
+    if (offset < active().baseOffset()) {
+      return -1;
     }
     try {
-      OffsetIndex.Entries index = segment.offsetEntries();
+      OffsetIndex.Entries index = active().offsetEntries();
       int floor = index.floor(offset);
-      return floor >= 0 && index.position(floor) >= activeBytes - RECENT_BYTES;
+      return floor < 0 ? 0 : index.position(floor);
     } catch (IOException e) {
       // The following read fails in the same way and reports it.
-      return false;
+      return -1;
     }
   }
 

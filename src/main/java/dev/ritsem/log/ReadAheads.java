@@ -89,6 +89,9 @@ final class ReadAheads {
   }
 
   synchronized void add(long fromOffset, long toOffset, SegmentHealth segment) {
+    if (fromOffset == toOffset) {
+      return;
+    }
     long now = clock.nanoTime();
     kept.removeIf(range -> !range.covers(range.fromOffset(), now));
     if (kept.size() == KEPT_MAX) {

@@ -73,12 +73,18 @@ final class SegmentLookup {
     if (entry < 0 || index.position(entry) <= after || index.position(entry) > upTo) {
       return NOT_FOUND;
     }
-    ByteBuffer header = header(file, index.position(entry));
+    return confirms(segment, file, index, entry) ? entry : NOT_FOUND;
+  }
+
+  /** Whether an offset entry points to its batch; if not, the index is marked as damaged. */
+  static boolean confirms(Segment segment, DiskFile file, OffsetIndex.Entries index, int entry)
+      throws IOException {
+    ByteBuffer header = index.position(entry) < 0 ? null : header(file, index.position(entry));
     if (header == null || RecordBatch.at(header, 0).lastOffset() != index.lastOffset(entry)) {
       segment.indexIsDamaged();
-      return NOT_FOUND;
+      return false;
     }
-    return entry;
+    return true;
   }
 
   /** Whether the batch that a time entry is about has the entry's timestamp. */

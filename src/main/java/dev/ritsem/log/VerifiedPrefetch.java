@@ -35,6 +35,15 @@ final class VerifiedPrefetch {
     return Math.max(offset, end);
   }
 
+  /** Like {@link #from}, for an event loop: new damage only marks the segment as suspect. */
+  long withoutLocating(long offset, int bytes) throws IOException {
+    long end = verifyWindow(offset, bytes);
+    if (end < 0) {
+      segment.health().suspect();
+    }
+    return Math.max(offset, end);
+  }
+
   /** Whether the segment has a batch at or after the offset. */
   boolean hasFoundBatch() {
     return foundBatch;
@@ -88,7 +97,7 @@ final class VerifiedPrefetch {
     long firstOffset = segment.baseOffset();
     OffsetIndex.Entries entries = segment.offsetEntries();
     int floor = entries.floor(offset);
-    if (floor >= 0) {
+    if (floor >= 0 && SegmentLookup.confirms(segment, file, entries, floor)) {
       start = entries.position(floor);
     }
     for (Damage earlier : segment.health().damage()) {
@@ -98,6 +107,6 @@ final class VerifiedPrefetch {
       }
     }
     long until = (found == SegmentLookup.NOT_FOUND ? limit : found) + (long) bytes;
-    return start < 0 || start > limit ? -1 : window.verifyWindow(file, start, firstOffset, until);
+    return start > limit ? -1 : window.verifyWindow(file, start, firstOffset, until);
   }
 }

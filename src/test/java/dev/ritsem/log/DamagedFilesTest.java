@@ -83,7 +83,7 @@ class DamagedFilesTest {
     again.advanceHighWatermark(again.view().logEndOffset());
     assertThat(content(again)).as(damage).isEqualTo(before);
     // The log continues as before, also after the next start.
-    again.appendAsLeader(TestBatches.of(clock.nowMs(), "more"), 9);
+    again.appendAsLeader(TestBatches.of(clock.nowMs(), "more"), again.view().latestEpoch() + 1);
     again.close();
     directoryAgain.closeCleanly(List.of(again), 1);
     Log last = open(disk, open(disk), before.logStartOffset());

@@ -313,6 +313,28 @@ class LogDamageTest extends LogFixture {
     assertThat(log.view().logStartOffset()).isEqualTo(RECORDS);
   }
 
+  /** A fetch request skips the prefetch if its log is opened, or gets a role, just afterwards. */
+  @Test
+  void oldRecordsAreVerifiedWithoutAPrefetchToo() throws IOException {
+    disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);
+
+    assertThatThrownBy(() -> log.view().read(0, 300, true, RECORDS))
+        .isInstanceOfSatisfying(
+            WireException.class,
+            error -> assertThat(error.error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR));
+    assertThat(log.integrity().needsVerification()).isTrue();
+  }
+
+  @Test
+  void aReaderThatHasWaitedGetsTheRecordsThatCameAfterItsPrefetch() {
+    log.view().readAhead(RECORDS - 1, 300);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "later"), 2);
+    clock.advanceMs(2_000);
+
+    assertThat(records(log.view().read(RECORDS - 1, 300, true, Long.MAX_VALUE).records()))
+        .hasSize(2);
+  }
+
   @Test
   void theScrubberFindsDamageThatNoReaderHasMet() throws IOException {
     disk.corrupt(segments().get(1), RecordBatch.HEADER_BYTES + 3);

@@ -18,6 +18,7 @@ import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.ReplicaStatus;
 import dev.ritsem.replication.Role;
 import dev.ritsem.simulation.invariant.CommittedLog;
+import dev.ritsem.simulation.invariant.CommittedLog.Cleanup;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.ReplicaSight;
 import dev.ritsem.simulation.invariant.StoredBatch;
@@ -74,6 +75,11 @@ final class ClusterObserver {
     return List.copyOf(partitions.values());
   }
 
+  /** The partitions that clients produce to; the others belong to internal topics. */
+  List<ObservedPartition> clientPartitions() {
+    return partitions.values().stream().filter(partition -> !partition.isInternal()).toList();
+  }
+
   boolean exists(TopicIdPartition partition) {
     return partitions.containsKey(partition);
   }
@@ -104,11 +110,18 @@ final class ClusterObserver {
           new TopicIdPartition(topic.id(), topic.name(), number),
           id ->
               new ObservedPartition(
-                  new CommittedLog(id, scenario.cleanup()),
+                  new CommittedLog(id, cleanupOf(topic)),
                   machines,
                   scenario.logDirectories(),
                   tier));
     }
+  }
+
+  /** An internal topic may be compacted, but never loses records by age or size. */
+  private Cleanup cleanupOf(TopicImage topic) {
+    return TopicImage.hasStateOfBrokers(topic.name())
+        ? new Cleanup("compact".equals(topic.configs().get("cleanup.policy")), -1, -1)
+        : scenario.cleanup();
   }
 
   void metadataApplied(BrokerId broker, long version, MetadataEvent event) {

@@ -6,7 +6,6 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.StoredBatch;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +31,13 @@ final class Convergence {
         return "broker " + broker + " does not stop";
       }
     }
-    List<ObservedPartition> partitions = cluster.observer().partitions();
-    for (ObservedPartition partition : partitions) {
+    for (ObservedPartition partition : cluster.observer().partitions()) {
       String obstacle = obstacle(partition);
       if (obstacle != null) {
         return partition.log() + ": " + obstacle;
       }
     }
-    return partitions.isEmpty() ? "there is no topic" : null;
+    return cluster.observer().clientPartitions().isEmpty() ? "there is no topic" : null;
   }
 
   private @Nullable String obstacle(ObservedPartition partition) {
@@ -62,7 +60,7 @@ final class Convergence {
       return "the tier has %d bytes of a log with %d"
           .formatted(partition.tierBytes(), committedBytes);
     }
-    return workload.unfinished(partition.log());
+    return partition.isInternal() ? null : workload.unfinished(partition.log());
   }
 
   private @Nullable String defect(ObservedPartition partition, BrokerId broker) {

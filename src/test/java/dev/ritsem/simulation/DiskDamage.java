@@ -170,7 +170,7 @@ final class DiskDamage {
     Map<String, List<Path>> byKind = new TreeMap<>();
     for (Path file : disk.files()) {
       String kind = file.toString().replaceAll("\\d+", "");
-      if (!kind.matches(".*/topic-.*\\.log.*|.*meta\\.properties|.*/snapshots/.*")) {
+      if (!kind.matches(".*/(topic|__\\w+)-.*\\.log.*|.*meta\\.properties|.*/snapshots/.*")) {
         byKind.computeIfAbsent(kind, unused -> new ArrayList<>()).add(file);
       }
     }

@@ -2,6 +2,7 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.CommittedLog;
@@ -58,6 +59,11 @@ final class ObservedPartition {
 
   TopicIdPartition id() {
     return log.partition();
+  }
+
+  /** Whether only brokers write to it. */
+  boolean isInternal() {
+    return TopicImage.hasStateOfBrokers(id().topic());
   }
 
   SegmentScanner scanner(BrokerId broker) {

@@ -72,7 +72,7 @@ final class Operator {
 
   /** From now on creates the topic whenever there is none. */
   void keepTopic() {
-    if (cluster.observer().partitions().isEmpty()) {
+    if (cluster.observer().clientPartitions().isEmpty()) {
       ask(
           new CreateTopics(List.of(cluster.scenario().topic()), /* validateOnly= */ false),
           () -> {});
@@ -101,6 +101,10 @@ final class Operator {
   }
 
   private void act(Operation operation, ObservedPartition partition) {
+    if (partition.isInternal()
+        && (operation == Operation.DELETE_RECORDS || operation == Operation.RECREATE_TOPIC)) {
+      return;
+    }
     switch (operation) {
       case ELECT_PREFERRED -> ask(new ElectLeaders(ElectionType.PREFERRED, null), () -> {});
       case REASSIGN -> reassign(partition, cluster.brokers());

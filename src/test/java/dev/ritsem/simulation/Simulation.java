@@ -149,7 +149,7 @@ final class Simulation {
   }
 
   private boolean isFormed() {
-    return !observer.partitions().isEmpty();
+    return !observer.clientPartitions().isEmpty();
   }
 
   /** Lets events happen for some time, or until a condition holds; returns whether it does. */

@@ -36,7 +36,7 @@ final class Workload {
   void update() {
     cluster
         .observer()
-        .partitions()
+        .clientPartitions()
         .forEach(partition -> byPartition.computeIfAbsent(partition.id(), this::start));
   }
 

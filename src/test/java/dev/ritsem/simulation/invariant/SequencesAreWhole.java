@@ -1,6 +1,7 @@
 package dev.ritsem.simulation.invariant;
 
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.record.RecordBatch;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -18,6 +19,9 @@ public final class SequencesAreWhole implements Invariant {
 
   @Override
   public void committed(CommittedLog log, StoredBatch batch) {
+    if (batch.producerId() == RecordBatch.NO_PRODUCER_ID) {
+      return;
+    }
     Last last = byProducer.put(batch.producerId(), new Last(log.partition(), batch));
     if (last != null && !last.partition().equals(log.partition())) {
       throw new Violation(

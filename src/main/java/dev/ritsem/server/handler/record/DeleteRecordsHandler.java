@@ -11,12 +11,12 @@ import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.KeyedResults;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.Refusal;
+import dev.ritsem.server.handler.RequestDeadline;
 import dev.ritsem.server.handler.ResponseSender;
 import dev.ritsem.server.handler.TopicRights;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -65,11 +65,11 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
             new DeleteRecordsPartitionResult().setPartitionIndex(partition.partitionIndex());
         results.partitions().add(result);
         ends.add(
-            delete(topic.name(), partition, rights, context.access())
-                .completeOnTimeout(
-                    failed(ErrorCode.REQUEST_TIMED_OUT),
+            RequestDeadline.within(
                     Math.max(TIMEOUT_MS_MIN, request.timeoutMs()),
-                    TimeUnit.MILLISECONDS)
+                    context,
+                    delete(topic.name(), partition, rights, context.access()),
+                    failed(ErrorCode.REQUEST_TIMED_OUT))
                 .exceptionally(failure -> failed(Refusal.of(failure).error()))
                 .thenAccept(
                     end ->

@@ -7,11 +7,11 @@ import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
+import dev.ritsem.server.handler.RequestDeadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.acl.AclOperation;
@@ -72,14 +72,14 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
         }
       }
     }
-    new Writing(parts, () -> reply.send(response)).run();
+    new Writing(parts, context, () -> reply.send(response)).run();
   }
 
   /** One marker in one partition. */
   private record Part(
       WritableTxnMarker marker, String topic, WritableTxnMarkerPartitionResult answer) {}
 
-  private CompletionStage<ErrorCode> write(Part part) {
+  private CompletionStage<ErrorCode> write(Part part, RequestContext context) {
     WritableTxnMarker marker = part.marker();
     if (marker.producerId() < 0 || marker.producerEpoch() < 0 || marker.transactionVersion() < 0) {
       return CompletableFuture.completedFuture(ErrorCode.INVALID_REQUEST);
@@ -87,25 +87,22 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
     if (part.answer().partitionIndex() < 0 || part.topic().isEmpty()) {
       return CompletableFuture.completedFuture(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
-    CompletableFuture<ErrorCode> end =
+    CompletionStage<ErrorCode> end =
         ends.apply(
-                new TopicPartition(part.topic(), part.answer().partitionIndex()),
-                new TransactionEnd(
-                    marker.producerId(),
-                    marker.producerEpoch(),
-                    marker.coordinatorEpoch(),
-                    marker.transactionResult(),
-                    marker.transactionVersion()))
-            .toCompletableFuture();
-    return end.isDone()
-        ? end
-        : end.copy()
-            .completeOnTimeout(ErrorCode.REQUEST_TIMED_OUT, COMMIT_MS_MAX, TimeUnit.MILLISECONDS);
+            new TopicPartition(part.topic(), part.answer().partitionIndex()),
+            new TransactionEnd(
+                marker.producerId(),
+                marker.producerEpoch(),
+                marker.coordinatorEpoch(),
+                marker.transactionResult(),
+                marker.transactionVersion()));
+    return RequestDeadline.within(COMMIT_MS_MAX, context, end, ErrorCode.REQUEST_TIMED_OUT);
   }
 
   /** The markers of one request on their way: the next one starts as one ends. */
   private final class Writing {
     private final List<Part> parts;
+    private final RequestContext context;
     private final Runnable done;
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger unfinished;
@@ -113,8 +110,9 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
     /** Markers that may start now. The thread that raises it from 0 starts them. */
     private final AtomicInteger room = new AtomicInteger();
 
-    Writing(List<Part> parts, Runnable done) {
+    Writing(List<Part> parts, RequestContext context, Runnable done) {
       this.parts = parts;
+      this.context = context;
       this.done = done;
       this.unfinished = new AtomicInteger(parts.size());
     }
@@ -141,7 +139,7 @@ public final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMark
     }
 
     private void start(Part part) {
-      write(part)
+      write(part, context)
           .whenComplete(
               (error, fault) -> {
                 ErrorCode result = error == null ? ErrorCode.UNKNOWN_SERVER_ERROR : error;

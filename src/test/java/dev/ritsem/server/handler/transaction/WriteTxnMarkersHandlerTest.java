@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.TransactionEnd;
+import dev.ritsem.server.InProcessConnection;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.handler.HandlerCalls;
-import dev.ritsem.server.handler.HandlerCalls.SomeConnection;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
@@ -35,6 +37,7 @@ class WriteTxnMarkersHandlerTest {
   private final List<TransactionEnd> ends = new ArrayList<>();
   private final Map<TopicPartition, ErrorCode> errors = new HashMap<>();
   private final ArrayDeque<CompletableFuture<ErrorCode>> held = new ArrayDeque<>();
+  private final EmbeddedChannel channel = new EmbeddedChannel();
   private boolean holds;
   private final WriteTxnMarkersHandler handler = new WriteTxnMarkersHandler(this::end);
 
@@ -118,13 +121,7 @@ class WriteTxnMarkersHandlerTest {
                 List.of(
                     marker(7, 2)
                         .setTopics(List.of(topic("a", IntStream.range(0, count).toArray()))))),
-        new RequestContext(
-            new SomeConnection("PLAINTEXT", null),
-            ApiKeys.WRITE_TXN_MARKERS,
-            (short) 1,
-            0,
-            "client",
-            false),
+        context(),
         new FutureReply(answer));
     assertThat(held).hasSize(1_000);
     held.remove().complete(ErrorCode.NONE);
@@ -134,6 +131,43 @@ class WriteTxnMarkersHandlerTest {
     List.copyOf(held).forEach(waiting -> waiting.complete(ErrorCode.NONE));
     assertThat(answer).isDone();
     assertThat(answers((WriteTxnMarkersResponseData) answer.join())).hasSize(count);
+  }
+
+  @Test
+  void aMarkerThatIsNotCommittedTimesOutOnTheEventLoop() {
+    holds = true;
+    CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+    handler.handle(
+        new WriteTxnMarkersRequestData()
+            .setMarkers(List.of(marker(7, 2).setTopics(List.of(topic("a", 0))))),
+        context(),
+        new FutureReply(answer));
+
+    channel.advanceTimeBy(3, TimeUnit.SECONDS);
+    channel.runScheduledPendingTasks();
+
+    assertThat(answer).isDone();
+    assertThat(
+            ((WriteTxnMarkersResponseData) answer.join())
+                .markers()
+                .get(0)
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0)
+                .errorCode())
+        .isEqualTo(ErrorCode.REQUEST_TIMED_OUT.code());
+  }
+
+  private RequestContext context() {
+    channel.freezeTime();
+    return new RequestContext(
+        new InProcessConnection("PLAINTEXT", channel.eventLoop()),
+        ApiKeys.WRITE_TXN_MARKERS,
+        (short) 1,
+        0,
+        "client",
+        false);
   }
 
   private record FutureReply(CompletableFuture<ApiMessage> answer) implements Reply {

@@ -59,7 +59,8 @@ final class BrokerProcess {
       stopping = true;
       session
           .leave()
-          .thenCompose(left -> replicas().close())
+          .thenCompose(left -> broker().frontEnd().stop())
+          .thenCompose(unbound -> replicas().close())
           .whenComplete((closed, failure) -> machine.afterMs(0, stopped));
     }
   }

@@ -1,53 +1,384 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.index.AbortedTransaction;
-import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.model.TopicIdPartition;
-import dev.ritsem.model.TransactionEnd;
-import dev.ritsem.replication.role.AppendResult;
+import dev.ritsem.protocol.WireIds;
+import dev.ritsem.protocol.WireRecords;
+import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.PartitionView;
+import dev.ritsem.replication.Role;
+import dev.ritsem.replication.role.AppendRequest;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
-/** What clients can ask of a broker's process. Answers come later, or never. */
-interface BrokerService {
-  /** The leader that the broker knows; null if it does not know the partition. */
-  @Nullable PartitionRegistration locate(TopicIdPartition partition);
+/**
+ * One client's calls of one broker process, as requests of Kafka's protocol in their newest
+ * version. Responses come later, or never.
+ */
+final class BrokerService {
+  /** The leader epoch of a broker that does not lead the partition. */
+  static final int NOT_LEADING = -1;
 
-  /** Appends a batch with acks=all. */
-  void produce(TopicIdPartition partition, ByteBuffer batch, Consumer<AppendResult> answer);
+  private static final int TIMEOUT_MS = 1_000;
+  private static final int FETCH_BYTES_MAX = 700;
 
-  /** Appends the marker of a transaction, as its coordinator does. */
-  void endTransaction(
-      TopicIdPartition partition, TransactionEnd end, Consumer<AppendResult> answer);
-
-  /** Reads from the leader, up to the high watermark or the last stable offset. */
-  void fetch(
-      TopicIdPartition partition, long offset, boolean readCommitted, Consumer<Fetched> answer);
-
-  /** Moves the log start offset up. */
-  void deleteRecords(TopicIdPartition partition, long beforeOffset, Consumer<Deleted> answer);
+  private final BrokerProcess process;
+  private final FrontEnd frontEnd;
+  private final ClusterObserver observer;
+  private final int client;
 
   /**
-   * What a fetch found.
+   * A response with an offset.
    *
-   * @param error NONE, or why there are no batches
-   * @param leaderEpoch of the replica that answered; -1 if it had none
-   * @param records as they are on the disk, so they may be damaged
+   * @param leaderEpoch in which the broker led the partition when it responded; the checker needs
+   *     it, but it is not on the wire
    */
-  record Fetched(
-      ErrorCode error,
-      int leaderEpoch,
-      long logStartOffset,
-      ByteBuffer records,
-      List<AbortedTransaction> aborted) {
-    static Fetched refused(ErrorCode error, int leaderEpoch, long logStartOffset) {
-      return new Fetched(error, leaderEpoch, logStartOffset, ByteBuffer.allocate(0), List.of());
+  record AtOffset(ErrorCode error, long offset, int leaderEpoch) {
+    boolean succeeded() {
+      return error == ErrorCode.NONE;
     }
   }
 
-  /** The result of DeleteRecords, with the leader epoch of the replica that answered. */
-  record Deleted(ErrorCode error, int leaderEpoch) {}
+  /**
+   * The response to a fetch request.
+   *
+   * @param leaderEpoch as in {@link AtOffset}
+   * @param records as they are on the disk, so they may be damaged
+   */
+  record Fetched(
+      ErrorCode error, int leaderEpoch, ByteBuffer records, List<AbortedTransaction> aborted) {}
+
+  /** The response of a transaction coordinator, with the producer's next epoch. */
+  record Granted(ErrorCode error, long producerId, short producerEpoch) {}
+
+  BrokerService(BrokerProcess process, int client) {
+    this.process = process;
+    this.frontEnd = process.broker().frontEnd();
+    this.observer = process.cluster().observer();
+    this.client = client;
+  }
+
+  private <R> void send(ApiMessage request, Class<R> type, Consumer<R> answer) {
+    short version = ApiKeys.forId(request.apiKey()).latestVersion(false);
+    frontEnd.dispatch(client, request, version, response -> answer.accept(type.cast(response)));
+  }
+
+  // Partitions.
+
+  /** Answers only if the broker knows a leader. */
+  void findLeader(TopicIdPartition partition, Consumer<BrokerId> answer) {
+    send(
+        new MetadataRequestData()
+            .setAllowAutoTopicCreation(false)
+            .setTopics(List.of(new MetadataRequestTopic().setName(partition.topic()))),
+        MetadataResponseData.class,
+        response ->
+            response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(one -> one.partitionIndex() == partition.partition() && one.leaderId() >= 0)
+                .forEach(one -> answer.accept(new BrokerId(one.leaderId()))));
+  }
+
+  /** Appends a batch with acks=all. */
+  void produce(
+      TopicIdPartition partition,
+      @Nullable String transactionalId,
+      ByteBuffer batch,
+      Consumer<AtOffset> answer) {
+    ProduceRequestData request =
+        new ProduceRequestData()
+            .setAcks(AppendRequest.ACKS_ALL)
+            .setTimeoutMs(TIMEOUT_MS)
+            .setTransactionalId(transactionalId);
+    request
+        .topicData()
+        .add(
+            new TopicProduceData()
+                .setTopicId(WireIds.uuid(partition.topicId()))
+                .setPartitionData(
+                    List.of(
+                        new PartitionProduceData()
+                            .setIndex(partition.partition())
+                            .setRecords(MemoryRecords.readableRecords(batch)))));
+    send(
+        request,
+        ProduceResponseData.class,
+        response -> {
+          var part = response.responses().iterator().next().partitionResponses().get(0);
+          AtOffset result = atOffset(partition, part.errorCode(), part.baseOffset());
+          if (result.succeeded()) {
+            served(partition, result.leaderEpoch());
+          }
+          answer.accept(result);
+        });
+  }
+
+  /** Reads from the leader or a follower, and waits for records if there are none. */
+  void fetch(
+      TopicIdPartition partition,
+      long offset,
+      IsolationLevel isolation,
+      int maxWaitMs,
+      Consumer<Fetched> answer) {
+    FetchPartition wanted =
+        new FetchPartition()
+            .setPartition(partition.partition())
+            .setFetchOffset(offset)
+            .setPartitionMaxBytes(FETCH_BYTES_MAX);
+    send(
+        new FetchRequestData()
+            .setMinBytes(1)
+            .setMaxWaitMs(maxWaitMs)
+            .setIsolationLevel(isolation.id())
+            .setTopics(
+                List.of(
+                    new FetchTopic()
+                        .setTopicId(WireIds.uuid(partition.topicId()))
+                        .setPartitions(List.of(wanted)))),
+        FetchResponseData.class,
+        response ->
+            answer.accept(fetched(partition, response.responses().get(0).partitions().get(0))));
+  }
+
+  private Fetched fetched(TopicIdPartition partition, FetchResponseData.PartitionData part) {
+    AtOffset start = atOffset(partition, part.errorCode(), part.logStartOffset());
+    offered(partition, start);
+    try {
+      return new Fetched(
+          start.error(),
+          start.leaderEpoch(),
+          WireRecords.copyOf(part.records()),
+          Objects.requireNonNullElse(part.abortedTransactions(), List.of()));
+    } catch (UncheckedIOException e) {
+      // A socket is closed if the records cannot be read while they are sent.
+      return new Fetched(
+          ErrorCode.NETWORK_EXCEPTION, NOT_LEADING, ByteBuffer.allocate(0), List.of());
+    } finally {
+      WireRecords.release(part.records());
+    }
+  }
+
+  /** Requests the log start offset. */
+  void earliestOffset(TopicIdPartition partition, Consumer<AtOffset> answer) {
+    ListOffsetsPartition wanted =
+        new ListOffsetsPartition()
+            .setPartitionIndex(partition.partition())
+            .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP);
+    send(
+        new ListOffsetsRequestData()
+            .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
+            .setTimeoutMs(TIMEOUT_MS)
+            .setTopics(
+                List.of(
+                    new ListOffsetsTopic()
+                        .setName(partition.topic())
+                        .setPartitions(List.of(wanted)))),
+        ListOffsetsResponseData.class,
+        response -> {
+          var part = response.topics().get(0).partitions().get(0);
+          AtOffset start = atOffset(partition, part.errorCode(), part.offset());
+          offered(partition, start);
+          answer.accept(start);
+        });
+  }
+
+  /** Moves the log start offset up. */
+  void deleteRecords(TopicIdPartition partition, long beforeOffset, Consumer<AtOffset> answer) {
+    DeleteRecordsPartition wanted =
+        new DeleteRecordsPartition()
+            .setPartitionIndex(partition.partition())
+            .setOffset(beforeOffset);
+    send(
+        new DeleteRecordsRequestData()
+            .setTimeoutMs(TIMEOUT_MS)
+            .setTopics(
+                List.of(
+                    new DeleteRecordsTopic()
+                        .setName(partition.topic())
+                        .setPartitions(List.of(wanted)))),
+        DeleteRecordsResponseData.class,
+        response -> {
+          var part = response.topics().iterator().next().partitions().iterator().next();
+          answer.accept(
+              new AtOffset(
+                  ErrorCode.of(part.errorCode()),
+                  part.lowWatermark(),
+                  viewOf(partition).map(PartitionView::leaderEpoch).orElse(NOT_LEADING)));
+        });
+  }
+
+  private AtOffset atOffset(TopicIdPartition partition, short error, long offset) {
+    return new AtOffset(
+        ErrorCode.of(error),
+        offset,
+        viewOf(partition)
+            .filter(view -> view.role() == Role.LEADER)
+            .map(PartitionView::leaderEpoch)
+            .orElse(NOT_LEADING));
+  }
+
+  private Optional<PartitionView> viewOf(TopicIdPartition partition) {
+    return Optional.ofNullable(process.replicas().find(partition.topicId(), partition.partition()))
+        .map(Partition::view);
+  }
+
+  private void offered(TopicIdPartition partition, AtOffset start) {
+    if (start.succeeded() && start.leaderEpoch() != NOT_LEADING) {
+      served(partition, start.leaderEpoch());
+      frontEnd.checkAfterAction(
+          () -> observer.offered(partition, start.leaderEpoch(), start.offset()));
+    }
+  }
+
+  private void served(TopicIdPartition partition, int leaderEpoch) {
+    Machine machine = process.machine();
+    frontEnd.checkAfterAction(
+        () ->
+            observer.served(
+                partition,
+                machine.id(),
+                leaderEpoch,
+                machine.scheduler().nowMs(),
+                machine.stoodStillUntilMs(Simulation.LONG_PAUSE_MS)));
+  }
+
+  // Coordinators.
+
+  /** Answers only if the broker knows a coordinator. */
+  void findCoordinator(CoordinatorType type, String key, Consumer<BrokerId> answer) {
+    send(
+        new FindCoordinatorRequestData().setKeyType(type.id()).setCoordinatorKeys(List.of(key)),
+        FindCoordinatorResponseData.class,
+        response ->
+            response.coordinators().stream()
+                .filter(one -> one.nodeId() >= 0)
+                .forEach(one -> answer.accept(new BrokerId(one.nodeId()))));
+  }
+
+  /** Fences all earlier epochs of a transactional id, and aborts its open transaction. */
+  void initProducerId(String transactionalId, int transactionTimeoutMs, Consumer<Granted> answer) {
+    send(
+        new InitProducerIdRequestData()
+            .setTransactionalId(transactionalId)
+            .setTransactionTimeoutMs(transactionTimeoutMs),
+        InitProducerIdResponseData.class,
+        response ->
+            answer.accept(
+                new Granted(
+                    ErrorCode.of(response.errorCode()),
+                    response.producerId(),
+                    response.producerEpoch())));
+  }
+
+  void endTransaction(
+      String transactionalId,
+      ProducerIdAndEpoch producer,
+      boolean commit,
+      Consumer<Granted> answer) {
+    send(
+        new EndTxnRequestData()
+            .setTransactionalId(transactionalId)
+            .setProducerId(producer.producerId())
+            .setProducerEpoch(producer.producerEpoch())
+            .setCommitted(commit),
+        EndTxnResponseData.class,
+        response ->
+            answer.accept(
+                new Granted(
+                    ErrorCode.of(response.errorCode()),
+                    response.producerId(),
+                    response.producerEpoch())));
+  }
+
+  /** Commits an offset of a group without members. */
+  void commitOffset(
+      String group, TopicIdPartition partition, long offset, Consumer<ErrorCode> answer) {
+    OffsetCommitRequestPartition wanted =
+        new OffsetCommitRequestPartition()
+            .setPartitionIndex(partition.partition())
+            .setCommittedOffset(offset);
+    send(
+        new OffsetCommitRequestData()
+            .setGroupId(group)
+            .setTopics(
+                List.of(
+                    new OffsetCommitRequestTopic()
+                        .setTopicId(WireIds.uuid(partition.topicId()))
+                        .setPartitions(List.of(wanted)))),
+        OffsetCommitResponseData.class,
+        response ->
+            answer.accept(ErrorCode.of(response.topics().get(0).partitions().get(0).errorCode())));
+  }
+
+  /** Requests a group's committed offset, which is -1 if there is none. */
+  void fetchOffset(String group, TopicIdPartition partition, Consumer<AtOffset> answer) {
+    OffsetFetchRequestTopics wanted =
+        new OffsetFetchRequestTopics()
+            .setTopicId(WireIds.uuid(partition.topicId()))
+            .setPartitionIndexes(List.of(partition.partition()));
+    send(
+        new OffsetFetchRequestData()
+            .setRequireStable(true)
+            .setGroups(
+                List.of(
+                    new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.of(wanted)))),
+        OffsetFetchResponseData.class,
+        response -> {
+          var whole = response.groups().get(0);
+          if (whole.errorCode() != ErrorCode.NONE.code()) {
+            answer.accept(new AtOffset(ErrorCode.of(whole.errorCode()), -1, NOT_LEADING));
+          } else {
+            var part = whole.topics().get(0).partitions().get(0);
+            answer.accept(
+                new AtOffset(ErrorCode.of(part.errorCode()), part.committedOffset(), NOT_LEADING));
+          }
+        });
+  }
 }

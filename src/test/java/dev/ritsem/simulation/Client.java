@@ -1,15 +1,17 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicIdPartition;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
-/** A client's side of the network: finds the leader, sends requests, and times out. */
+/**
+ * A client's side of the network: finds the leader or coordinator, sends requests, and times out.
+ */
 final class Client {
   private static final int TIMEOUT_MS = 1_500;
   private static final int ONE_IN_MISTAKEN = 25;
@@ -18,16 +20,32 @@ final class Client {
   private final Cluster cluster;
   private final TopicIdPartition partition;
   private final Random random;
+  private final BiConsumer<BrokerService, Consumer<BrokerId>> findLeader;
   private BrokerId target;
   private @Nullable BrokerId leader;
   private boolean hadOtherLeaders;
 
-  Client(int address, Cluster cluster, TopicIdPartition partition, Random random) {
+  Client(int address, Cluster cluster, TopicIdPartition partition) {
+    this(address, cluster, partition, (broker, answer) -> broker.findLeader(partition, answer));
+  }
+
+  private Client(
+      int address,
+      Cluster cluster,
+      TopicIdPartition partition,
+      BiConsumer<BrokerService, Consumer<BrokerId>> findLeader) {
     this.address = address;
     this.cluster = cluster;
     this.partition = partition;
-    this.random = random;
+    this.random = cluster.random();
+    this.findLeader = findLeader;
     this.target = anyBroker();
+  }
+
+  /** The same client's way to a coordinator, which is the leader of an internal partition. */
+  Client ofCoordinator(CoordinatorType type, String key) {
+    return new Client(
+        address, cluster, partition, (broker, answer) -> broker.findCoordinator(type, key, answer));
   }
 
   TopicIdPartition partition() {
@@ -67,17 +85,7 @@ final class Client {
 
   /** Requests the leader from any broker, and remembers it. */
   void refreshLeader() {
-    BrokerId asked = anyBroker();
-    ask(
-        asked,
-        (BrokerService broker, Consumer<BrokerId> answer) -> {
-          PartitionRegistration known = broker.locate(partition);
-          if (known != null && known.leader() != null) {
-            answer.accept(known.leader());
-          }
-        },
-        this::learnLeader,
-        () -> {});
+    ask(anyBroker(), findLeader, this::learnLeader, () -> {});
   }
 
   private void learnLeader(BrokerId named) {
@@ -138,7 +146,7 @@ final class Client {
                     broker,
                     process ->
                         request.accept(
-                            process.broker(),
+                            new BrokerService(process, address),
                             answer ->
                                 cluster
                                     .network()

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientLink {
   private final Cluster cluster;
+  private final int client;
   private final BrokerId broker;
   private final int life;
   private final SimulatedNetwork.Stream stream;
@@ -25,6 +26,7 @@ final class ClientLink {
    */
   ClientLink(Cluster cluster, int client, BrokerId broker, Runnable broken) {
     this.cluster = cluster;
+    this.client = client;
     this.broker = broker;
     this.life = cluster.machine(broker).life();
     this.stream = cluster.network().open(client, broker.value(), broken, () -> {});
@@ -47,7 +49,7 @@ final class ClientLink {
               broker,
               process ->
                   request.accept(
-                      process.broker(),
+                      new BrokerService(process, client),
                       answer -> {
                         mine.response = () -> answered.accept(answer);
                         respond();

@@ -1,9 +1,9 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.topic.PartitionRegistration;
@@ -28,9 +28,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
 /**
  * The checker of a cluster simulation, which reports all events to the invariants. It takes the
@@ -184,6 +185,9 @@ final class ClusterObserver {
       StoredBatch batch = partition.nextBatch(leader, view);
       invariants.forEach(invariant -> invariant.committed(log, batch));
       log.commit(batch);
+      if (partition.id().topic().equals(CoordinatorTopic.TRANSACTION_STATE)) {
+        TransactionDecisions.in(batch).forEach(this::decided);
+      }
     }
   }
 
@@ -234,8 +238,8 @@ final class ClusterObserver {
     report(partition, (invariant, log) -> invariant.consumed(log, fetchOffset, batches));
   }
 
-  void decided(TopicIdPartition id, TransactionEnd end) {
-    Optional.ofNullable(partitions.get(id)).ifPresent(partition -> partition.log().decided(end));
+  private void decided(TransactionEnd end) {
+    partitions.values().forEach(partition -> partition.log().decided(end));
   }
 
   void consumedCommitted(
@@ -268,7 +272,11 @@ final class ClusterObserver {
             invariant.served(partition, broker, leaderEpoch, nowMs, stoodStillUntilMs));
   }
 
-  private void report(TopicIdPartition id, BiConsumer<Invariant, CommittedLog> event) {
+  void report(Consumer<Invariant> event) {
+    invariants.forEach(event);
+  }
+
+  void report(TopicIdPartition id, BiConsumer<Invariant, CommittedLog> event) {
     ObservedPartition partition = partitions.get(id);
     if (partition != null) {
       invariants.forEach(invariant -> event.accept(invariant, partition.log()));

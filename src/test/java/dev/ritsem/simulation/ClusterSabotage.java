@@ -1,16 +1,14 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.LogView;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.quorum.QuorumMessage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeadershipLease;
-import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
-import dev.ritsem.replication.role.AppendRequest;
 import java.util.List;
 
 /**
@@ -40,24 +38,14 @@ class ClusterSabotage {
     return false;
   }
 
-  /** A replica is about to get this append. */
-  AppendRequest appends(Partition replica, AppendRequest request) {
-    return request;
-  }
-
-  /** The offset that a leader gets for a DeleteRecords request with this one. */
-  long deletesBefore(long offset) {
-    return offset;
+  /** The replicas that request handlers and coordinators use. */
+  Replicas seenByFrontEnd(Replicas replicas) {
+    return replicas;
   }
 
   /** The replicas that get the fetch requests of followers. */
   FollowerFetchTargets fetchTargets(BrokerProcess process) {
     return process.replicas().followerFetchTargets();
-  }
-
-  /** Up to where consumers may read. */
-  long readableEnd(LogView leadersLog) {
-    return leadersLog.highWatermark();
   }
 
   /** What a voter that starts finds of its promises and entries. */

@@ -17,6 +17,7 @@ import dev.ritsem.simulation.Sabotages.UncleanElection;
 import dev.ritsem.simulation.Sabotages.VoterForgets;
 import dev.ritsem.simulation.invariant.AcknowledgedRecordsStay;
 import dev.ritsem.simulation.invariant.CommittedMetadataStays;
+import dev.ritsem.simulation.invariant.CommittedOffsetsStay;
 import dev.ritsem.simulation.invariant.ConsumersMissNothing;
 import dev.ritsem.simulation.invariant.DeletedRecordsStayDeleted;
 import dev.ritsem.simulation.invariant.InSyncReplicasAgree;
@@ -25,6 +26,7 @@ import dev.ritsem.simulation.invariant.LogStartMovesForAReason;
 import dev.ritsem.simulation.invariant.NobodyServesThePast;
 import dev.ritsem.simulation.invariant.OneIntactCopyRemains;
 import dev.ritsem.simulation.invariant.RefusedBatchesMayComeAgain;
+import dev.ritsem.simulation.invariant.TransactionsEndAsAcknowledged;
 import dev.ritsem.simulation.invariant.Violation;
 import dev.ritsem.testing.QuietLogs;
 import dev.ritsem.testing.Seeds;
@@ -56,6 +58,12 @@ class ClusterSabotageTest {
   @Test
   void anAcknowledgementBeforeTheHighWatermark() {
     assertCaught(1, AcknowledgedBeforeHighWatermark::new, AcknowledgedRecordsStay::new);
+  }
+
+  @Test
+  void aCoordinatorWhoseRecordsAreNotReplicated() {
+    assertCaught(1, AcknowledgedBeforeHighWatermark::new, CommittedOffsetsStay::new);
+    assertCaught(1, AcknowledgedBeforeHighWatermark::new, TransactionsEndAsAcknowledged::new);
   }
 
   @Test

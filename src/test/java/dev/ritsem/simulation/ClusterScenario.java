@@ -2,6 +2,10 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
+import dev.ritsem.coordinator.CoordinatorTopic;
+import dev.ritsem.coordinator.CoordinatorTopicSettings;
+import dev.ritsem.coordinator.group.GroupSettings;
+import dev.ritsem.coordinator.transaction.TransactionSettings;
 import dev.ritsem.log.config.CleanerSettings;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.topic.NewTopic;
@@ -9,6 +13,7 @@ import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.simulation.invariant.CommittedLog.Cleanup;
 import dev.ritsem.tier.config.TierSettings;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions of the one topic; each has three replicas
  * @param flushBeforeAck whether records are flushed before they are acknowledged
  * @param restMs for how long the clients rest between their bursts; 0 if they never do
+ * @param groups whether clients commit offsets
  * @param settings of all brokers
  */
 record ClusterScenario(
@@ -37,6 +43,7 @@ record ClusterScenario(
     boolean tiered,
     int restMs,
     boolean transactions,
+    boolean groups,
     List<Path> logDirectories,
     Set<Fault> faults,
     Set<Operator.Operation> operations,
@@ -69,6 +76,7 @@ record ClusterScenario(
         tiered,
         random.nextInt(3) == 0 ? 1_000 + random.nextInt(2_000) : 0,
         random.nextInt(3) == 0,
+        random.nextInt(4) == 0,
         random.nextInt(4) == 0
             ? List.of(SimulatedBroker.FIRST_DIRECTORY, Path.of("/more"))
             : List.of(SimulatedBroker.FIRST_DIRECTORY),
@@ -109,6 +117,7 @@ record ClusterScenario(
     values.put(LogSettings.SEGMENT_DELETE_DELAY_MS, "300");
     values.put(LogSettings.STRAY_RETENTION_MS, "3000");
     values.put(LogSettings.SCRUB_INTERVAL_MS, String.valueOf(2_000 + random.nextInt(8_000)));
+    values.put(FrontEnd.CATALOGUE.find("ritsem.http.address").orElseThrow(), "");
     values.put(CleanerSettings.BACKOFF_MS, "500");
     values.put(CleanerSettings.DEDUPE_BUFFER_SIZE, "20000");
     values.put(CleanerSettings.IO_BUFFER_SIZE, "4096");
@@ -134,25 +143,52 @@ record ClusterScenario(
         tiered,
         restMs,
         transactions,
+        groups,
         logDirectories,
         otherFaults,
         otherOperations,
         settings);
   }
 
-  NewTopic topic() {
+  /** The topics to create, in order: that of the clients is the last one. */
+  List<NewTopic> topics() {
+    List<NewTopic> topics = new ArrayList<>();
+    if (transactions) {
+      topics.add(internalTopic(TransactionSettings.TOPIC));
+    }
+    if (groups) {
+      topics.add(internalTopic(GroupSettings.TOPIC));
+    }
+    topics.add(topic());
+    return topics;
+  }
+
+  /** As a coordinator would create it, but with one partition and small segments. */
+  private NewTopic internalTopic(CoordinatorTopicSettings kind) {
+    CoordinatorTopic topic = kind.topic(settings, brokers);
+    Map<String, @Nullable String> configs = commonConfigs();
+    configs.putAll(topic.configs());
+    return new NewTopic(topic.name(), 1, REPLICATION_FACTOR, configs);
+  }
+
+  private Map<String, @Nullable String> commonConfigs() {
+    Map<String, @Nullable String> configs = new TreeMap<>();
+    configs.put("min.insync.replicas", String.valueOf(MIN_IN_SYNC));
+    configs.put("internal.segment.bytes", String.valueOf(segmentBytes));
+    configs.put("index.interval.bytes", "400");
+    configs.put("min.cleanable.dirty.ratio", "0.2");
+    return configs;
+  }
+
+  private NewTopic topic() {
     boolean deletes =
         !cleanup.compacts()
             || cleanup.retentionBytes() >= 0
             || cleanup.retentionMs() >= 0
             || operations.contains(Operator.Operation.DELETE_RECORDS);
-    Map<String, @Nullable String> configs = new TreeMap<>();
-    configs.put("min.insync.replicas", String.valueOf(MIN_IN_SYNC));
-    configs.put("internal.segment.bytes", String.valueOf(segmentBytes));
-    configs.put("index.interval.bytes", "400");
+    Map<String, @Nullable String> configs = commonConfigs();
     configs.put(
         "cleanup.policy", !cleanup.compacts() ? "delete" : deletes ? "compact,delete" : "compact");
-    configs.put("min.cleanable.dirty.ratio", "0.2");
     configs.put("retention.bytes", String.valueOf(cleanup.retentionBytes()));
     configs.put("retention.ms", String.valueOf(cleanup.retentionMs()));
     if (tiered) {
@@ -173,7 +209,7 @@ record ClusterScenario(
 
   @Override
   public String toString() {
-    return "%d brokers with %s, %d partitions, %s, flush before ack %s, clients rest for %d ms, transactions %s, %s, %s"
+    return "%d brokers with %s, %d partitions, %s, flush before ack %s, clients rest for %d ms, transactions %s, groups %s, %s, %s"
         .formatted(
             brokers,
             logDirectories,
@@ -182,6 +218,7 @@ record ClusterScenario(
             flushBeforeAck,
             restMs,
             transactions,
+            groups,
             faults,
             operations);
   }

@@ -1,7 +1,7 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.replication.role.AppendResult;
+import dev.ritsem.simulation.BrokerService.AtOffset;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -105,14 +105,15 @@ final class IdempotentProducer implements SimulatedProducer {
   }
 
   private void send(Batch batch) {
-    client.<AppendResult>askLeader(
-        (broker, answer) -> broker.produce(client.partition(), batch.produced.bytes(), answer),
+    client.<AtOffset>askLeader(
+        (broker, answer) ->
+            broker.produce(client.partition(), null, batch.produced.bytes(), answer),
         result -> onAnswer(batch, result),
         () -> sendAgainLater(batch));
   }
 
-  private void onAnswer(Batch batch, AppendResult result) {
-    if (result.isStored()) {
+  private void onAnswer(Batch batch, AtOffset result) {
+    if (result.succeeded()) {
       // The answer to an earlier attempt is as much of a promise as the first one.
       observer.acknowledged(client.partition(), batch.produced.storedAs(result));
       onAcknowledged(batch);

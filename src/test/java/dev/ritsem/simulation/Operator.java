@@ -6,12 +6,14 @@ import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.topic.ElectionType;
 import dev.ritsem.metadata.topic.NewReassignment;
+import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.metadata.topic.TopicRef;
 import dev.ritsem.metadata.topic.TopicRequest.AlterReassignments;
 import dev.ritsem.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicRequest.DeleteTopics;
 import dev.ritsem.metadata.topic.TopicRequest.ElectLeaders;
+import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 
 /** An administrator who changes the cluster at random times, whatever else goes on. */
 final class Operator {
+  private static final int ADDRESS = Workload.FIRST_ADDRESS - 1;
   private static final int PAUSE_MS = 1_200;
   private static final int AGAIN_MS = 200;
   private static final int ONE_IN_RECREATES = 3;
@@ -59,6 +62,7 @@ final class Operator {
   private final FaultBudget budget;
   private final ClusterFaults faults;
   private final List<Operation> operations;
+  private final List<NewTopic> topics;
   private int reassignments;
   private boolean over;
 
@@ -67,17 +71,19 @@ final class Operator {
     this.cluster = cluster;
     this.random = cluster.random();
     this.budget = budget;
+    this.topics = cluster.scenario().topics();
     this.operations = List.copyOf(cluster.scenario().operations());
   }
 
-  /** From now on creates the topic whenever there is none. */
-  void keepTopic() {
-    if (cluster.observer().clientPartitions().isEmpty()) {
-      ask(
-          new CreateTopics(List.of(cluster.scenario().topic()), /* validateOnly= */ false),
-          () -> {});
+  /** From now on creates the topics that are missing. */
+  void keepTopics() {
+    TopicsImage existing = TopicsImage.of(cluster.observer().image());
+    List<NewTopic> missing =
+        topics.stream().filter(topic -> existing.find(topic.name()) == null).toList();
+    if (!missing.isEmpty()) {
+      ask(new CreateTopics(missing, /* validateOnly= */ false), () -> {});
     }
-    cluster.scheduler().afterMs(AGAIN_MS, this::keepTopic);
+    cluster.scheduler().afterMs(AGAIN_MS, this::keepTopics);
   }
 
   void start() {
@@ -192,13 +198,12 @@ final class Operator {
     cluster.inProcess(
         leader,
         process ->
-            process
-                .broker()
+            new BrokerService(process, ADDRESS)
                 .deleteRecords(
                     partition.id(),
                     offset,
                     result -> {
-                      if (result.error() == ErrorCode.NONE) {
+                      if (result.succeeded()) {
                         cluster
                             .scheduler()
                             .afterMs(

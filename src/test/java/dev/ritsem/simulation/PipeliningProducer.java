@@ -1,7 +1,7 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.replication.role.AppendResult;
+import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.invariant.RefusedBatchesMayComeAgain;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -113,8 +113,8 @@ final class PipeliningProducer implements SimulatedProducer {
     }
     ClientLink through = connection;
     inFlight.add(batch);
-    through.<AppendResult>ask(
-        (broker, answer) -> broker.produce(client.partition(), batch.bytes(), answer),
+    through.<AtOffset>ask(
+        (broker, answer) -> broker.produce(client.partition(), null, batch.bytes(), answer),
         result -> {
           if (connection == through) {
             onAnswer(batch, result);
@@ -130,9 +130,9 @@ final class PipeliningProducer implements SimulatedProducer {
         });
   }
 
-  private void onAnswer(ProducedBatch batch, AppendResult result) {
+  private void onAnswer(ProducedBatch batch, AtOffset result) {
     inFlight.remove(batch);
-    if (result.isStored()) {
+    if (result.succeeded()) {
       observer.acknowledged(client.partition(), batch.storedAs(result));
       // Earlier batches are stored too, even if the producer received an error for them.
       while (!outstanding.isEmpty() && outstanding.get(0).number() <= batch.number()) {

@@ -1,15 +1,18 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.BrokerService.Fetched;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.IsolationLevel;
 
 /** Reads a partition from its beginning, and sometimes reads all of it again. */
 final class PollingConsumer {
   private static final int POLL_MS = 40;
+  private static final int WAIT_MS_MAX = 400;
   private static final int ONE_IN_REWINDS = 60;
 
   private final Client client;
@@ -49,16 +52,23 @@ final class PollingConsumer {
     }
     long from = offset;
     boolean readCommitted = client.random().nextBoolean();
+    IsolationLevel isolation =
+        readCommitted ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
+    int maxWaitMs = client.random().nextBoolean() ? 0 : client.random().nextInt(WAIT_MS_MAX);
     client.<Fetched>askLeader(
-        (broker, answer) -> broker.fetch(client.partition(), from, readCommitted, answer),
+        (broker, answer) -> broker.fetch(client.partition(), from, isolation, maxWaitMs, answer),
         fetched -> onAnswer(from, readCommitted, fetched),
         this::onFailure);
   }
 
   private void onAnswer(long from, boolean readCommitted, Fetched fetched) {
-    if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE && fetched.leaderEpoch() >= readEpoch) {
+    if (fetched.error() == ErrorCode.OFFSET_OUT_OF_RANGE && isCurrent(fetched.leaderEpoch())) {
       observer.readOutOfRange(client.partition(), from);
-      offset = fetched.logStartOffset();
+      client.<AtOffset>askLeader(
+          (broker, answer) -> broker.earliestOffset(client.partition(), answer),
+          this::onEarliestOffset,
+          this::onFailure);
+      return;
     }
     if (fetched.error() != ErrorCode.NONE) {
       onFailure();
@@ -69,13 +79,35 @@ final class PollingConsumer {
     if (readCommitted) {
       observer.consumedCommitted(client.partition(), batches, fetched.aborted());
     }
+    if (fetched.leaderEpoch() == BrokerService.NOT_LEADING) {
+      client.refreshLeader();
+    }
     if (batches.isEmpty()) {
       pollSoon();
     } else {
-      readEpoch = Math.max(readEpoch, fetched.leaderEpoch());
+      readEpoch =
+          Math.max(
+              readEpoch,
+              Math.max(fetched.leaderEpoch(), batches.get(batches.size() - 1).leaderEpoch()));
       offset = batches.get(batches.size() - 1).nextOffset();
       client.afterMs(settled ? 0 : client.random().nextInt(POLL_MS), this::poll);
     }
+  }
+
+  private boolean isCurrent(int leaderEpoch) {
+    return leaderEpoch != BrokerService.NOT_LEADING && leaderEpoch >= readEpoch;
+  }
+
+  private void onEarliestOffset(AtOffset earliest) {
+    if (!earliest.succeeded() || !isCurrent(earliest.leaderEpoch())) {
+      onFailure();
+      return;
+    }
+    if (earliest.offset() > offset) {
+      observer.readOutOfRange(client.partition(), earliest.offset() - 1);
+      offset = earliest.offset();
+    }
+    pollSoon();
   }
 
   /** Like Kafka's consumer, this one does not get past a batch with a wrong checksum. */

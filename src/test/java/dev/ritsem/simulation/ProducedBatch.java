@@ -3,7 +3,7 @@ package dev.ritsem.simulation;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.replication.role.AppendResult;
+import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -80,9 +80,9 @@ final class ProducedBatch {
   }
 
   /** What an acknowledgement promises. */
-  StoredBatch storedAs(AppendResult result) {
+  StoredBatch storedAs(AtOffset result) {
     RecordBatch sent = RecordBatch.at(bytes(), 0);
-    sent.assign(result.baseOffset(), result.currentLeaderEpoch());
+    sent.assign(result.offset(), result.leaderEpoch());
     return StoredBatch.of(sent);
   }
 }

@@ -21,6 +21,8 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.PartitionView;
+import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchTarget;
@@ -98,28 +100,63 @@ final class Sabotages {
     }
   }
 
-  /** The leader answers once it has the records itself. */
+  /** The leader answers producers and coordinators once it has the records itself. */
   static final class AcknowledgedBeforeHighWatermark extends WithoutDiskFaults {
     @Override
-    AppendRequest appends(Partition replica, AppendRequest request) {
-      return new AppendRequest(request.batches(), (short) 1, request.timeoutMs());
+    Replicas seenByFrontEnd(Replicas replicas) {
+      return InterceptedReplicas.before(
+          replicas,
+          "append",
+          (replica, arguments) -> {
+            AppendRequest request = (AppendRequest) arguments[0];
+            arguments[0] =
+                new AppendRequest(
+                    request.batches(),
+                    (short) 1,
+                    request.timeoutMs(),
+                    AppendRequest.ANY_EPOCH,
+                    request.guard(),
+                    request.markerVersion());
+          });
     }
   }
 
   /** Consumers receive records that are not committed. */
   static final class ReadBeyondHighWatermark extends WithoutDiskFaults {
     @Override
-    long readableEnd(LogView leadersLog) {
-      return leadersLog.logEndOffset();
+    Replicas seenByFrontEnd(Replicas replicas) {
+      return InterceptedReplicas.of(
+          replicas,
+          replica ->
+              InterceptedReplicas.replacing(
+                  Partition.class, replica, "view", view -> allCommitted((PartitionView) view)));
+    }
+
+    private static PartitionView allCommitted(PartitionView view) {
+      LogView log = view.log();
+      return log == null
+          ? view
+          : new PartitionView(
+              view.role(),
+              view.leaderEpoch(),
+              InterceptedReplicas.replacing(
+                  LogView.class, log, "highWatermark", real -> log.logEndOffset()),
+              view.config(),
+              view.offlineReason(),
+              view.epochStart());
     }
   }
 
   /** A replica takes each batch for one that comes again, without the one before it. */
   static final class BatchesTakenForRepeated extends WithoutDiskFaults {
     @Override
-    AppendRequest appends(Partition replica, AppendRequest request) {
-      replica.refused(request.firstBatch(), ErrorCode.NOT_ENOUGH_REPLICAS);
-      return request;
+    Replicas seenByFrontEnd(Replicas replicas) {
+      return InterceptedReplicas.before(
+          replicas,
+          "append",
+          (replica, arguments) ->
+              replica.refused(
+                  ((AppendRequest) arguments[0]).firstBatch(), ErrorCode.NOT_ENOUGH_REPLICAS));
     }
   }
 
@@ -131,8 +168,11 @@ final class Sabotages {
     }
 
     @Override
-    long deletesBefore(long offset) {
-      return offset / 2;
+    Replicas seenByFrontEnd(Replicas replicas) {
+      return InterceptedReplicas.before(
+          replicas,
+          "deleteRecords",
+          (replica, arguments) -> arguments[0] = (Long) arguments[0] / 2);
     }
   }
 
@@ -162,6 +202,7 @@ final class Sabotages {
           drawn.tiered(),
           drawn.restMs(),
           drawn.transactions(),
+          drawn.groups(),
           drawn.logDirectories(),
           EnumSet.of(Fault.OUTAGE, Fault.POWER_LOSS),
           Set.of(),

@@ -7,6 +7,7 @@ import java.util.Random;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
@@ -56,7 +57,12 @@ final class SimulatedThreads extends Setup {
   }
 
   ScheduledExecutorService timer() {
-    return new Timer();
+    return new Timer(task -> machine.afterMs(0, task), task -> machine.execute(life, task));
+  }
+
+  /** An event loop with its timer. */
+  ScheduledExecutorService timer(EventLoop loop) {
+    return new Timer(loop, loop::runNow);
   }
 
   /** How long a task waits: usually briefly, and once in a while for long. */
@@ -110,9 +116,17 @@ final class SimulatedThreads extends Setup {
   }
 
   private final class Timer extends Endless implements ScheduledExecutorService {
+    private final Executor soon;
+    private final Executor now;
+
+    Timer(Executor soon, Executor now) {
+      this.soon = soon;
+      this.now = now;
+    }
+
     @Override
     public void execute(Runnable task) {
-      machine.afterMs(0, task);
+      soon.execute(task);
     }
 
     @Override
@@ -123,7 +137,15 @@ final class SimulatedThreads extends Setup {
     @Override
     public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
       Scheduled<V> scheduled = new Scheduled<>(task);
-      machine.afterMs(unit.toMillis(delay), scheduled);
+      machine
+          .scheduler()
+          .afterMs(
+              unit.toMillis(delay),
+              () -> {
+                if (!scheduled.isCancelled()) {
+                  now.execute(scheduled);
+                }
+              });
       return scheduled;
     }
 

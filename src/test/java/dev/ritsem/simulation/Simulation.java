@@ -3,6 +3,7 @@ package dev.ritsem.simulation;
 import dev.ritsem.liveness.SimulatedWatch;
 import dev.ritsem.simulation.invariant.AcknowledgedRecordsStay;
 import dev.ritsem.simulation.invariant.CommittedMetadataStays;
+import dev.ritsem.simulation.invariant.CommittedOffsetsStay;
 import dev.ritsem.simulation.invariant.ConsumersMissNothing;
 import dev.ritsem.simulation.invariant.DeletedRecordsStayDeleted;
 import dev.ritsem.simulation.invariant.InSyncReplicasAgree;
@@ -15,6 +16,7 @@ import dev.ritsem.simulation.invariant.OneWriterPerEpoch;
 import dev.ritsem.simulation.invariant.ReadCommittedIsExact;
 import dev.ritsem.simulation.invariant.RefusedBatchesMayComeAgain;
 import dev.ritsem.simulation.invariant.SequencesAreWhole;
+import dev.ritsem.simulation.invariant.TransactionsEndAsAcknowledged;
 import dev.ritsem.testing.Seeds;
 import java.util.List;
 import java.util.Random;
@@ -70,6 +72,8 @@ final class Simulation {
         new OneIntactCopyRemains(),
         new ConsumersMissNothing(),
         new ReadCommittedIsExact(),
+        new TransactionsEndAsAcknowledged(),
+        new CommittedOffsetsStay(),
         new LogStartMovesForAReason(),
         new DeletedRecordsStayDeleted(),
         new NobodyServesThePast(SILENT_AFTER_MS),
@@ -125,7 +129,7 @@ final class Simulation {
     Operator operator = new Operator(cluster, budget, faults);
     cluster.brokers().forEach(cluster::start);
     cluster.singleton().start();
-    operator.keepTopic();
+    operator.keepTopics();
     if (!runUntil(FORMED_MS, log, this::isFormed)) {
       throw new AssertionError("the cluster did not form");
     }

@@ -1,74 +1,121 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TransactionEnd;
-import dev.ritsem.replication.role.AppendResult;
+import dev.ritsem.model.ProducerIdAndEpoch;
+import dev.ritsem.simulation.BrokerService.AtOffset;
+import dev.ritsem.simulation.BrokerService.Granted;
+import java.util.Objects;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A producer of transactions in one partition that also does its coordinator's part: it sends a few
- * batches, one at a time, and then the marker, with a new producer epoch (KIP-890). After an error
- * it sometimes aborts, so that batches in flight come after their marker.
+ * A producer of transactions in one partition, with an epoch for each of them (KIP-890). It sends a
+ * few batches, one at a time. After an error it sometimes aborts or starts over, so that batches in
+ * flight arrive after their marker.
  */
 final class TransactionalProducer implements SimulatedProducer {
   private static final int BATCHES_MAX = 8;
   private static final int RECORDS_MAX = 3;
   private static final int LINGER_MS = 80;
   private static final int ONE_IN_ABORTS = 3;
+  private static final int ONE_IN_RESTARTS = 10;
+  private static final int TRANSACTION_TIMEOUT_MS = 3_000;
 
   private final Client client;
-  private final long producerId;
+  private final Client coordinator;
+  private final String transactionalId;
   private final ClusterObserver observer;
-  private short epoch;
+  private @Nullable ProducerIdAndEpoch producer;
   private int sequence;
   private int acknowledged;
-  private boolean open;
   private boolean stopped;
+  private boolean done;
   private ErrorCode lastError = ErrorCode.NONE;
 
-  TransactionalProducer(Client client, long producerId, ClusterObserver observer) {
+  TransactionalProducer(Client client, String transactionalId, ClusterObserver observer) {
     this.client = client;
-    this.producerId = producerId;
+    this.coordinator = client.ofCoordinator(CoordinatorType.TRANSACTION, transactionalId);
+    this.transactionalId = transactionalId;
     this.observer = observer;
   }
 
   @Override
   public void start() {
-    later(
-        () -> {
-          if (client.rests() && !stopped) {
-            start();
-          } else if (!stopped) {
-            open = true;
-            produce(1 + client.random().nextInt(BATCHES_MAX));
+    later(this::init);
+  }
+
+  /** The last request of a stopped producer shows that the coordinator still has its state. */
+  private void init() {
+    boolean last = stopped;
+    coordinator.<Granted>askLeader(
+        (broker, answer) -> broker.initProducerId(transactionalId, TRANSACTION_TIMEOUT_MS, answer),
+        result -> {
+          if (result.error() != ErrorCode.NONE) {
+            lastError = result.error();
+            retry(coordinator, this::init);
+          } else {
+            continueWith(result);
+            done = last;
           }
-        });
+        },
+        () -> retry(coordinator, this::init));
+  }
+
+  private void continueWith(Granted granted) {
+    ProducerIdAndEpoch next = new ProducerIdAndEpoch(granted.producerId(), granted.producerEpoch());
+    observer.report(invariant -> invariant.epochGranted(transactionalId, next));
+    producer = next;
+    sequence = 0;
+    later(this::begin);
+  }
+
+  private ProducerIdAndEpoch producer() {
+    return Objects.requireNonNull(producer);
+  }
+
+  private void begin() {
+    if (done) {
+      return;
+    }
+    if (stopped) {
+      init();
+    } else if (client.rests()) {
+      later(this::begin);
+    } else {
+      produce(1 + client.random().nextInt(BATCHES_MAX));
+    }
   }
 
   private void produce(int batchesLeft) {
     if (batchesLeft == 0 || stopped) {
-      end(client.random().nextInt(ONE_IN_ABORTS) > 0);
+      if (client.random().nextInt(ONE_IN_RESTARTS) == 0) {
+        init();
+      } else {
+        end(client.random().nextInt(ONE_IN_ABORTS) > 0);
+      }
       return;
     }
     int records = 1 + client.random().nextInt(RECORDS_MAX);
     ProducedBatch batch =
-        ProducedBatch.transactional(producerId, epoch, sequence, records, client.nowMs());
+        ProducedBatch.transactional(
+            producer().producerId(), producer().producerEpoch(), sequence, records, client.nowMs());
     sequence += records;
     send(batch, batchesLeft - 1);
   }
 
   private void send(ProducedBatch batch, int batchesLeft) {
     Runnable failed =
-        () -> {
-          client.refreshLeader();
-          later(
-              client.random().nextInt(ONE_IN_ABORTS) == 0
-                  ? () -> end(false)
-                  : () -> send(batch, batchesLeft));
-        };
-    client.<AppendResult>askLeader(
-        (broker, answer) -> broker.produce(client.partition(), batch.bytes(), answer),
+        () ->
+            retry(
+                client,
+                client.random().nextInt(ONE_IN_ABORTS) == 0
+                    ? () -> end(false)
+                    : () -> send(batch, batchesLeft));
+    client.<AtOffset>askLeader(
+        (broker, answer) ->
+            broker.produce(client.partition(), transactionalId, batch.bytes(), answer),
         result -> {
-          if (result.isStored()) {
+          if (result.succeeded()) {
             observer.acknowledged(client.partition(), batch.storedAs(result));
             acknowledged++;
             later(() -> produce(batchesLeft));
@@ -81,33 +128,27 @@ final class TransactionalProducer implements SimulatedProducer {
   }
 
   private void end(boolean commit) {
-    TransactionEnd end =
-        new TransactionEnd(
-            producerId,
-            (short) (epoch + 1),
-            0,
-            commit,
-            TransactionEnd.VERSION_WITH_EPOCH_PER_TRANSACTION);
-    observer.decided(client.partition(), end);
-    Runnable failed =
-        () -> {
-          client.refreshLeader();
-          later(() -> end(commit));
-        };
-    client.<AppendResult>askLeader(
-        (broker, answer) -> broker.endTransaction(client.partition(), end, answer),
+    ProducerIdAndEpoch ending = producer();
+    if (commit) {
+      observer.report(invariant -> invariant.commitRequested(ending));
+    }
+    coordinator.<Granted>askLeader(
+        (broker, answer) -> broker.endTransaction(transactionalId, ending, commit, answer),
         result -> {
-          if (result.isStored()) {
-            epoch = end.producerEpoch();
-            sequence = 0;
-            open = false;
-            start();
+          if (result.error() == ErrorCode.NONE) {
+            observer.report(invariant -> invariant.transactionEnded(ending, commit));
+            continueWith(result);
           } else {
             lastError = result.error();
-            failed.run();
+            retry(coordinator, result.error().retriable() ? () -> end(commit) : this::init);
           }
         },
-        failed);
+        () -> retry(coordinator, () -> end(commit)));
+  }
+
+  private void retry(Client through, Runnable step) {
+    through.refreshLeader();
+    later(step);
   }
 
   private void later(Runnable step) {
@@ -121,7 +162,7 @@ final class TransactionalProducer implements SimulatedProducer {
 
   @Override
   public boolean isDone() {
-    return stopped && !open;
+    return done;
   }
 
   @Override
@@ -131,7 +172,6 @@ final class TransactionalProducer implements SimulatedProducer {
 
   @Override
   public String describe() {
-    return "transactional producer %d: in epoch %d, last error %s"
-        .formatted(producerId, epoch, lastError);
+    return "%s: %s, last error %s".formatted(transactionalId, producer, lastError);
   }
 }

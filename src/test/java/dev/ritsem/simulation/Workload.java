@@ -9,16 +9,19 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The clients: two or three producers and a consumer for each partition that exists. */
+/** The clients: producers, a consumer and perhaps a group for each partition that exists. */
 final class Workload {
   /** Clients' addresses begin here; brokers' are their ids. */
   static final int FIRST_ADDRESS = 100;
 
-  static final int CLIENTS_PER_PARTITION = 4;
+  static final int CLIENTS_PER_PARTITION = 5;
 
   private final Cluster cluster;
   private final Map<TopicIdPartition, Clients> byPartition = new LinkedHashMap<>();
-  private long lastProducerId;
+
+  /** Above the producer ids that transaction coordinators assign. */
+  private long lastProducerId = 1_000_000;
+
   private boolean ending;
 
   private record Clients(List<SimulatedProducer> producers, PollingConsumer consumer) {
@@ -46,7 +49,13 @@ final class Workload {
     producers.add(new IdempotentProducer(client(partition, 0), ++lastProducerId, observer));
     producers.add(new PipeliningProducer(client(partition, 1), ++lastProducerId, observer));
     if (cluster.scenario().transactions()) {
-      producers.add(new TransactionalProducer(client(partition, 2), ++lastProducerId, observer));
+      producers.add(
+          new TransactionalProducer(
+              client(partition, 2), "transactions-" + byPartition.size(), observer));
+    }
+    if (cluster.scenario().groups()) {
+      producers.add(
+          new OffsetCommitter(client(partition, 4), "group-" + byPartition.size(), observer));
     }
     Clients clients = new Clients(producers, new PollingConsumer(client(partition, 3), observer));
     clients.producers().forEach(SimulatedProducer::start);
@@ -59,10 +68,7 @@ final class Workload {
 
   private Client client(TopicIdPartition partition, int number) {
     return new Client(
-        FIRST_ADDRESS + CLIENTS_PER_PARTITION * partition.partition() + number,
-        cluster,
-        partition,
-        cluster.random());
+        FIRST_ADDRESS + CLIENTS_PER_PARTITION * partition.partition() + number, cluster, partition);
   }
 
   /** The producers send no new records, and the consumers read everything once more. */
@@ -85,6 +91,9 @@ final class Workload {
       if (!producer.isDone()) {
         return producer.describe();
       }
+    }
+    if (log.hasOpenTransaction()) {
+      return "a transaction has no marker";
     }
     long read = clients.consumer().offset();
     return read < log.endOffset() ? "the consumer is at offset " + read : null;

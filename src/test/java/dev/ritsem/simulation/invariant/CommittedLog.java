@@ -129,6 +129,10 @@ public final class CommittedLog {
             .map(TransactionEnd::committed);
   }
 
+  public boolean hasOpenTransaction() {
+    return !open.isEmpty();
+  }
+
   /** A client has sent DeleteRecords, which may or may not take effect. */
   public void deletionRequested(long beforeOffset) {
     deletionRequestedBefore = Math.max(deletionRequestedBefore, beforeOffset);

@@ -1,12 +1,13 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.model.TopicIdPartition;
 import java.util.List;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
 /**
  * An invariant of the cluster. It receives all events, keeps the state that it needs, and throws a
@@ -53,6 +54,24 @@ public interface Invariant {
    */
   default void consumedCommitted(
       CommittedLog log, List<StoredBatch> batches, List<AbortedTransaction> aborted) {}
+
+  /** A transaction coordinator has given a producer its next epoch. */
+  default void epochGranted(String transactionalId, ProducerIdAndEpoch producer) {}
+
+  /** A producer is about to request the commit of the transaction of this epoch. */
+  default void commitRequested(ProducerIdAndEpoch producer) {}
+
+  /** A coordinator has acknowledged the end of the transaction of this epoch. */
+  default void transactionEnded(ProducerIdAndEpoch producer, boolean committed) {}
+
+  /** The only client of a group is about to commit an offset, which is higher than all before. */
+  default void offsetSent(String group, long offset) {}
+
+  /** A group coordinator has acknowledged the commit of an offset. */
+  default void offsetCommitted(String group, long offset) {}
+
+  /** A group coordinator has responded with this committed offset; -1 for none. */
+  default void offsetFetched(String group, long offset) {}
 
   /** A consumer has received OFFSET_OUT_OF_RANGE for the offset up to which it had read. */
   default void readOutOfRange(CommittedLog log, long offset) {}

@@ -1,8 +1,11 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.log.index.AbortedTransaction;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
 /**
  * A read_committed consumer gets no record of an open transaction, and is told of exactly those
@@ -12,18 +15,22 @@ public final class ReadCommittedIsExact implements Invariant {
   @Override
   public void consumedCommitted(
       CommittedLog log, List<StoredBatch> batches, List<AbortedTransaction> aborted) {
+    // As in Kafka's consumer: a producer is skipped from a first offset up to its abort marker.
+    List<AbortedTransaction> ahead = new ArrayList<>(aborted);
+    Set<Long> aborting = new HashSet<>();
     for (StoredBatch batch : batches) {
+      ahead.stream()
+          .filter(one -> one.firstOffset() < batch.nextOffset())
+          .forEach(one -> aborting.add(one.producerId()));
+      ahead.removeIf(one -> one.firstOffset() < batch.nextOffset());
+      if (batch.kind() == StoredBatch.Kind.ABORT_MARKER) {
+        aborting.remove(batch.producerId());
+      }
       if (batch.kind() != StoredBatch.Kind.TRANSACTIONAL || batch.records().isEmpty()) {
         continue;
       }
       Optional<Boolean> committed = log.outcomeOf(batch);
-      boolean skipped =
-          aborted.stream()
-              .anyMatch(
-                  one ->
-                      one.producerId() == batch.producerId()
-                          && one.firstOffset() <= batch.baseOffset()
-                          && batch.baseOffset() < one.lastOffset());
+      boolean skipped = aborting.contains(batch.producerId());
       if (!committed.equals(Optional.of(!skipped))) {
         throw new Violation(
             ReadCommittedIsExact.class,

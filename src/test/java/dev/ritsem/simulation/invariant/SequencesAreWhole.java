@@ -19,7 +19,15 @@ public final class SequencesAreWhole implements Invariant {
 
   @Override
   public void committed(CommittedLog log, StoredBatch batch) {
-    if (batch.producerId() == RecordBatch.NO_PRODUCER_ID) {
+    if (batch.isMarker()) {
+      // A marker names its topic, so it may also reach a new topic with that name.
+      byProducer.computeIfPresent(
+          batch.producerId(),
+          (id, last) ->
+              last.partition().equals(log.partition()) ? new Last(log.partition(), batch) : last);
+      return;
+    }
+    if (batch.baseSequence() == RecordBatch.NO_SEQUENCE) {
       return;
     }
     Last last = byProducer.put(batch.producerId(), new Last(log.partition(), batch));
@@ -27,9 +35,6 @@ public final class SequencesAreWhole implements Invariant {
       throw new Violation(
           SequencesAreWhole.class,
           "%s of %s is in %s".formatted(batch, last.partition(), log.partition()));
-    }
-    if (batch.isMarker()) {
-      return;
     }
     // Each transaction has an epoch of its own, and begins with sequence 0.
     int expected =

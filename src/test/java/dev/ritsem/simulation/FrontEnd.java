@@ -1,0 +1,241 @@
+package dev.ritsem.simulation;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.metadata.config.DynamicBrokerSettings;
+import dev.ritsem.metadata.config.EffectiveSettings;
+import dev.ritsem.metadata.controller.Controller;
+import dev.ritsem.metadata.image.ImagePublisher;
+import dev.ritsem.metrics.Metrics;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.Sources;
+import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.StartObserver;
+import dev.ritsem.node.feature.Feature;
+import dev.ritsem.node.feature.GroupFeature;
+import dev.ritsem.node.feature.HttpFeature;
+import dev.ritsem.node.feature.NodeContext;
+import dev.ritsem.node.feature.RecordFeature;
+import dev.ritsem.node.feature.RegistryFeature;
+import dev.ritsem.node.feature.RequestHandlers;
+import dev.ritsem.node.feature.StopOrder;
+import dev.ritsem.node.feature.TopicFeature;
+import dev.ritsem.node.feature.TransactionFeature;
+import dev.ritsem.replication.Replicas;
+import dev.ritsem.server.InProcessConnection;
+import dev.ritsem.server.Reply;
+import dev.ritsem.server.RequestContext;
+import dev.ritsem.server.RequestDispatcher;
+import dev.ritsem.server.plugin.ReconfigurablePlugins;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * The request handlers and coordinators of a broker process: the product's features, started as in
+ * {@code NodeAssembly}. Requests reach the dispatcher as those of a client in the same JVM do.
+ */
+final class FrontEnd {
+  static final String LISTENER = "PLAINTEXT";
+
+  static final SettingsCatalogue CATALOGUE = NodeSettings.catalogue();
+  private static final DynamicBrokerSettings DYNAMIC =
+      new DynamicBrokerSettings(CATALOGUE.settings());
+  private static final int BROKER_TIMEOUT_MS = 1_500;
+
+  private final BrokerProcess process;
+  private final Cluster cluster;
+  private final Machine machine;
+  private final List<InProcessConnection> connections;
+  private final RequestDispatcher dispatcher;
+  private final Shutdown shutdown = new Shutdown();
+
+  /** Checks that wait for the end of the action, because an actor would catch a violation. */
+  private final Deque<Runnable> checks = new ArrayDeque<>();
+
+  /** The parts of the process that the features use. */
+  record Parts(
+      SimulatedThreads threads,
+      ActorSystem<?> system,
+      ImagePublisher images,
+      Controller controller,
+      Replicas replicas) {}
+
+  FrontEnd(BrokerProcess process, Parts parts) {
+    this.process = process;
+    this.cluster = process.cluster();
+    this.machine = process.machine();
+    this.connections =
+        parts.threads().eventLoops().stream()
+            .map(loop -> new InProcessConnection(LISTENER, parts.threads().timer(loop)))
+            .toList();
+    NodeContext node = context(parts);
+    features().forEach(feature -> feature.start(node));
+    this.dispatcher =
+        new RequestDispatcher(
+            node.handlers()
+                .all(machine.id(), parts.images(), node.cluster().suspected(), machine.clock()),
+            node.handlers().services());
+  }
+
+  private static List<Feature> features() {
+    RegistryFeature registry = new RegistryFeature(new HttpFeature(StartObserver.NONE));
+    GroupFeature groups = new GroupFeature();
+    TransactionFeature transactions = new TransactionFeature(groups);
+    return List.of(
+        registry,
+        groups,
+        transactions,
+        new RecordFeature(transactions, registry),
+        new TopicFeature());
+  }
+
+  private NodeContext context(Parts parts) {
+    EffectiveSettings settings =
+        new EffectiveSettings(cluster.scenario().settings(), DYNAMIC, parts.images(), machine.id());
+    return new NodeContext(
+        machine.id(),
+        new NodeContext.Configuration(
+            settings,
+            CATALOGUE,
+            new ReconfigurablePlugins(settings, CATALOGUE, parts.threads().blockingPool())),
+        new NodeContext.Cluster(
+            Cluster.CLUSTER_ID,
+            parts.images(),
+            parts.controller(),
+            this::sendToBroker,
+            broker -> false,
+            cluster.brokers().size(),
+            cluster.sabotage().lease(process.session())),
+        new NodeContext.Machine(
+            SimulatedThreads.EVENT_LOOPS,
+            machine.disk(),
+            Sources.of(machine.clock(), cluster.random())),
+        parts.system(),
+        cluster.sabotage().seenByFrontEnd(parts.replicas()),
+        List::of,
+        new Metrics(),
+        new RequestHandlers(),
+        shutdown);
+  }
+
+  /** Handles a request. Those from one address are handled in order. */
+  void dispatch(int from, ApiMessage request, short version, Consumer<ApiMessage> respond) {
+    InProcessConnection connection = connections.get(from % connections.size());
+    RequestContext context =
+        new RequestContext(
+            connection, ApiKeys.forId(request.apiKey()), version, 0, "client-" + from, false);
+    connection
+        .eventLoop()
+        .execute(() -> dispatcher.dispatch(context, request, new Responder(respond)));
+  }
+
+  private CompletionStage<ApiMessage> sendToBroker(
+      BrokerId broker, ApiKeys api, ApiMessage request, short version) {
+    CompletableFuture<ApiMessage> response = new CompletableFuture<>();
+    int self = machine.id().value();
+    if (broker.equals(machine.id())) {
+      dispatch(self, request, version, response::complete);
+    } else {
+      cluster.<ApiMessage>ask(
+          machine,
+          broker,
+          (there, respond) -> there.broker().frontEnd().dispatch(self, request, version, respond),
+          response::complete);
+    }
+    machine.afterMs(
+        BROKER_TIMEOUT_MS,
+        () -> response.completeExceptionally(new TimeoutException(api.name + " has timed out")));
+    return response;
+  }
+
+  void checkAfterAction(Runnable check) {
+    checks.add(check);
+  }
+
+  void afterAction() {
+    while (!checks.isEmpty()) {
+      checks.removeFirst().run();
+    }
+  }
+
+  /** Stops the coordinators, before the replicas are closed. */
+  CompletionStage<Void> stop() {
+    return CompletableFuture.allOf(
+        shutdown.steps.stream()
+            .map(step -> step.get().toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** All requests of the simulation are well-formed and need exactly one response. */
+  private final class Responder implements Reply {
+    private final Consumer<ApiMessage> respond;
+    private boolean responded;
+
+    Responder(Consumer<ApiMessage> respond) {
+      this.respond = respond;
+    }
+
+    @Override
+    public void send(ApiMessage response) {
+      if (responded) {
+        fail("responds twice: " + response);
+      }
+      responded = true;
+      respond.accept(response);
+    }
+
+    @Override
+    public void sendNothing() {
+      fail("sends no response");
+    }
+
+    @Override
+    public void closeConnection(String reason) {
+      fail("closes a connection: " + reason);
+    }
+
+    private void fail(String what) {
+      checkAfterAction(
+          () -> {
+            throw new AssertionError("broker %s %s".formatted(machine.id(), what));
+          });
+    }
+  }
+
+  /** The features stop in one phase; whatever they release later ends with the process. */
+  private static final class Shutdown implements StopOrder {
+    private final List<Supplier<CompletionStage<Done>>> steps = new ArrayList<>();
+
+    @Override
+    public void onUnbind(String what, Supplier<CompletionStage<Done>> stop) {
+      steps.add(stop);
+    }
+
+    @Override
+    public void onHandOver(String what, Supplier<CompletionStage<Done>> stop) {
+      throw new UnsupportedOperationException(what);
+    }
+
+    @Override
+    public void onServiceStop(String what, Supplier<CompletionStage<Done>> stop) {
+      throw new UnsupportedOperationException(what);
+    }
+
+    @Override
+    public void onSystemLeft(Supplier<List<ActorRef<?>>> actors) {}
+
+    @Override
+    public void onEnd(Runnable release) {}
+  }
+}

@@ -46,7 +46,8 @@ final class Convergence {
       return "there is no leader";
     }
     if (registration.reassigning() || !registration.isr().containsAll(registration.replicas())) {
-      return "not all replicas are in sync";
+      return "not all replicas are in sync: "
+          + registration.replicas().stream().map(broker -> describe(partition, broker)).toList();
     }
     for (BrokerId broker : registration.replicas()) {
       String defect = defect(partition, broker);
@@ -61,6 +62,24 @@ final class Convergence {
           .formatted(partition.tierBytes(), committedBytes);
     }
     return partition.isInternal() ? null : workload.unfinished(partition.log());
+  }
+
+  private String describe(ObservedPartition partition, BrokerId broker) {
+    Partition replica =
+        cluster
+            .process(broker)
+            .replicas()
+            .find(partition.id().topicId(), partition.id().partition());
+    LogView view = replica == null ? null : replica.view().log();
+    return replica == null || view == null
+        ? broker + " is offline"
+        : "%s has offsets %d-%d in epoch %d%s"
+            .formatted(
+                broker,
+                view.logStartOffset(),
+                view.logEndOffset() - 1,
+                replica.view().leaderEpoch(),
+                replica.isSuspect() ? " and is suspect" : "");
   }
 
   private @Nullable String defect(ObservedPartition partition, BrokerId broker) {

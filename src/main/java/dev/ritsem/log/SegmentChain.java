@@ -267,6 +267,12 @@ final class SegmentChain {
     List<Segment> taken = segments.subList(0, count);
     segments = List.copyOf(segments.subList(count, segments.size()));
     closedBytes = countClosedBytes();
+    if (taken.stream()
+        .map(Segment::health)
+        .anyMatch(health -> health.isSuspect() || !health.damage().isEmpty())) {
+      // The damage goes with the segment, so the log may have become intact.
+      healthListener.run();
+    }
     return taken;
   }
 

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -389,6 +390,21 @@ class LogDamageTest extends LogFixture {
     assertThat(log.integrity().durableLogStartOffset()).isZero();
     log.integrity().journaled(log.integrity().manifest());
     assertThat(log.applyRetention()).isOne();
+  }
+
+  @Test
+  void theDeletionOfADamagedSegmentIsReported() throws IOException {
+    Path segment = segments().get(0);
+    disk.put(segment, Arrays.copyOf(disk.content(segment), 100));
+    assertThat(readUntilError()).isOne();
+    log.deleteRecordsBefore(log.published().endOffsetOf(0));
+    log.integrity().journaled(log.integrity().manifest());
+    AtomicBoolean reported = new AtomicBoolean();
+    log.integrity().onChange(() -> reported.set(true));
+
+    assertThat(log.applyRetention()).isOne();
+
+    assertThat(reported).isTrue();
   }
 
   @Test

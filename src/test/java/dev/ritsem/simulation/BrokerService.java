@@ -51,6 +51,10 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -353,6 +357,35 @@ final class BrokerService {
                         .setTopicId(WireIds.uuid(partition.topicId()))
                         .setPartitions(List.of(wanted)))),
         OffsetCommitResponseData.class,
+        response ->
+            answer.accept(ErrorCode.of(response.topics().get(0).partitions().get(0).errorCode())));
+  }
+
+  /** Adds the commit of an offset to a transaction. */
+  void commitOffset(
+      String group,
+      TopicIdPartition partition,
+      long offset,
+      String transactionalId,
+      ProducerIdAndEpoch producer,
+      Consumer<ErrorCode> answer) {
+    TxnOffsetCommitRequestPartition wanted =
+        new TxnOffsetCommitRequestPartition()
+            .setPartitionIndex(partition.partition())
+            .setCommittedOffset(offset);
+    send(
+        new TxnOffsetCommitRequestData()
+            .setGroupId(group)
+            .setTransactionalId(transactionalId)
+            .setProducerId(producer.producerId())
+            .setProducerEpoch(producer.producerEpoch())
+            .setTopics(
+                List.of(
+                    new TxnOffsetCommitRequestTopic()
+                        .setName(partition.topic())
+                        .setTopicId(WireIds.uuid(partition.topicId()))
+                        .setPartitions(List.of(wanted)))),
+        TxnOffsetCommitResponseData.class,
         response ->
             answer.accept(ErrorCode.of(response.topics().get(0).partitions().get(0).errorCode())));
   }

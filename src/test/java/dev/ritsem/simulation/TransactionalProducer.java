@@ -4,14 +4,16 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.BrokerService.Granted;
+import dev.ritsem.simulation.invariant.Invariant;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A producer of transactions in one partition, with an epoch for each of them (KIP-890). It sends a
- * few batches, one at a time. After an error it sometimes aborts or starts over, so that batches in
- * flight arrive after their marker.
+ * few batches, one at a time, and sometimes an offset of a group. After an error it sometimes
+ * aborts or starts over, so that batches in flight arrive after their marker.
  */
 final class TransactionalProducer implements SimulatedProducer {
   private static final int BATCHES_MAX = 8;
@@ -23,18 +25,27 @@ final class TransactionalProducer implements SimulatedProducer {
 
   private final Client client;
   private final Client coordinator;
+
+  /** Null in a cluster without groups. The group has the name of the transactional id. */
+  private final @Nullable Client groupCoordinator;
+
   private final String transactionalId;
   private final ClusterObserver observer;
   private @Nullable ProducerIdAndEpoch producer;
   private int sequence;
+  private long lastOffset;
+  private boolean hasOffset;
   private int acknowledged;
   private boolean stopped;
   private boolean done;
   private ErrorCode lastError = ErrorCode.NONE;
 
-  TransactionalProducer(Client client, String transactionalId, ClusterObserver observer) {
+  TransactionalProducer(
+      Client client, String transactionalId, boolean commitsOffsets, ClusterObserver observer) {
     this.client = client;
     this.coordinator = client.ofCoordinator(CoordinatorType.TRANSACTION, transactionalId);
+    this.groupCoordinator =
+        commitsOffsets ? client.ofCoordinator(CoordinatorType.GROUP, transactionalId) : null;
     this.transactionalId = transactionalId;
     this.observer = observer;
   }
@@ -66,6 +77,7 @@ final class TransactionalProducer implements SimulatedProducer {
     observer.report(invariant -> invariant.epochGranted(transactionalId, next));
     producer = next;
     sequence = 0;
+    hasOffset = false;
     later(this::begin);
   }
 
@@ -81,9 +93,53 @@ final class TransactionalProducer implements SimulatedProducer {
       init();
     } else if (client.rests()) {
       later(this::begin);
+    } else if (groupCoordinator != null && client.random().nextBoolean()) {
+      readOffset(groupCoordinator);
     } else {
-      produce(1 + client.random().nextInt(BATCHES_MAX));
+      produce();
     }
+  }
+
+  /** As a consumer does when it starts: it waits for the outcome of the transaction before. */
+  private void readOffset(Client group) {
+    Runnable failed = () -> retry(group, this::begin);
+    group.<AtOffset>askLeader(
+        (broker, answer) -> broker.fetchOffset(transactionalId, client.partition(), answer),
+        result -> {
+          if (result.succeeded()) {
+            observer.report(
+                client.partition(),
+                (invariant, log) -> invariant.offsetFetched(transactionalId, result.offset()));
+            sendOffset(group);
+          } else {
+            failed.run();
+          }
+        },
+        failed);
+  }
+
+  private void sendOffset(Client group) {
+    long offset = ++lastOffset;
+    ProducerIdAndEpoch sending = producer();
+    Runnable failed = () -> retry(group, () -> end(false));
+    group.<ErrorCode>askLeader(
+        (broker, answer) ->
+            broker.commitOffset(
+                transactionalId, client.partition(), offset, transactionalId, sending, answer),
+        error -> {
+          if (error == ErrorCode.NONE) {
+            hasOffset = true;
+            produce();
+          } else {
+            lastError = error;
+            failed.run();
+          }
+        },
+        failed);
+  }
+
+  private void produce() {
+    produce(1 + client.random().nextInt(BATCHES_MAX));
   }
 
   private void produce(int batchesLeft) {
@@ -131,12 +187,16 @@ final class TransactionalProducer implements SimulatedProducer {
     ProducerIdAndEpoch ending = producer();
     if (commit) {
       observer.report(invariant -> invariant.commitRequested(ending));
+      reportOffset(invariant -> invariant.offsetSent(transactionalId, lastOffset));
     }
     coordinator.<Granted>askLeader(
         (broker, answer) -> broker.endTransaction(transactionalId, ending, commit, answer),
         result -> {
           if (result.error() == ErrorCode.NONE) {
             observer.report(invariant -> invariant.transactionEnded(ending, commit));
+            if (commit) {
+              reportOffset(invariant -> invariant.offsetCommitted(transactionalId, lastOffset));
+            }
             continueWith(result);
           } else {
             lastError = result.error();
@@ -144,6 +204,12 @@ final class TransactionalProducer implements SimulatedProducer {
           }
         },
         () -> retry(coordinator, () -> end(commit)));
+  }
+
+  private void reportOffset(Consumer<Invariant> event) {
+    if (hasOffset) {
+      observer.report(event);
+    }
   }
 
   private void retry(Client through, Runnable step) {

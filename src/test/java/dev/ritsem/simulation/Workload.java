@@ -51,7 +51,10 @@ final class Workload {
     if (cluster.scenario().transactions()) {
       producers.add(
           new TransactionalProducer(
-              client(partition, 2), "transactions-" + byPartition.size(), observer));
+              client(partition, 2),
+              "transactions-" + byPartition.size(),
+              cluster.scenario().groups(),
+              observer));
     }
     if (cluster.scenario().groups()) {
       producers.add(

@@ -88,7 +88,7 @@ public final class CommittedLog {
     newest.set((int) batch.baseOffset(), (int) batch.nextOffset());
     switch (batch.kind()) {
       case PLAIN -> batch.records().forEach(this::replaceOlder);
-      // Records in transactions have keys of their own.
+
       case TRANSACTIONAL ->
           open.computeIfAbsent(batch.producerId(), id -> new ArrayList<>()).add(batch);
       case COMMIT_MARKER, ABORT_MARKER -> endTransaction(batch);
@@ -96,9 +96,12 @@ public final class CommittedLog {
   }
 
   private void replaceOlder(StoredRecord record) {
-    Integer older = offsetByKey.put(record.key(), (int) record.offset());
-    if (older != null && cleanup.compacts()) {
-      newest.clear(older);
+    int offset = (int) record.offset();
+    Integer other = offsetByKey.get(record.key());
+    offsetByKey.merge(record.key(), offset, Math::max);
+    if (other != null && cleanup.compacts()) {
+      // A transaction may commit after a later record with the same key.
+      newest.clear(Math.min(other, offset));
     }
   }
 
@@ -106,7 +109,9 @@ public final class CommittedLog {
     for (StoredBatch batch :
         Objects.requireNonNullElse(open.remove(marker.producerId()), List.<StoredBatch>of())) {
       markers.put(batch.baseOffset(), marker);
-      if (cleanup.compacts() && marker.kind() == StoredBatch.Kind.ABORT_MARKER) {
+      if (marker.kind() == StoredBatch.Kind.COMMIT_MARKER) {
+        batch.records().forEach(this::replaceOlder);
+      } else if (cleanup.compacts()) {
         newest.clear((int) batch.baseOffset(), (int) batch.nextOffset());
       }
     }

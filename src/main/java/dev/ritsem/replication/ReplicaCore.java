@@ -119,8 +119,8 @@ final class ReplicaCore {
       long logStartOffset = Math.min(state.logStartOffset(), truncated.endOffset());
       return new ReplicaState(state.role(), state.partitionEpoch(), logStartOffset);
     }
-    return new ReplicaState(
-        new Offline(state.leaderEpoch()), state.partitionEpoch(), state.logStartOffset());
+    // Deleted. The role stays: after a restart an old image may assign it again.
+    return new ReplicaState(state.role(), state.partitionEpoch(), state.logStartOffset());
   }
 
   private ReplicaEvent decision(Assignment assignment) {

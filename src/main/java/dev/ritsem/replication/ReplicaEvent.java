@@ -43,6 +43,6 @@ sealed interface ReplicaEvent {
   /** From earlier versions: the log was truncated, and ended at the offset. */
   record Truncated(long endOffset) implements ReplicaEvent {}
 
-  /** The topic, and with it this replica, was deleted. The last event. */
+  /** The replica was deleted, with its topic or by a reassignment. */
   record Deleted() implements ReplicaEvent {}
 }

@@ -118,6 +118,14 @@ class ReplicaCoreTest {
     assertThat(core.replay(state, new ReplicaEvent.Deleted()).log()).isEqualTo(LogManifest.EMPTY);
   }
 
+  @ParameterizedTest
+  @CsvSource({"Leader", "Follower", "Offline"})
+  void aDeletedReplicaAcceptsTheRegistrationOfAnOldImage(String role) {
+    ReplicaState deleted = core.replay(state(role, 5), new ReplicaEvent.Deleted());
+
+    assertThat(core.follow(deleted, assignment(role, 5, PARTITION_EPOCH))).isEmpty();
+  }
+
   @Test
   void eventsOfEarlierVersionsSetTheLogStartOffset() {
     ReplicaState moved = core.replay(ReplicaState.INITIAL, new LogStartMoved(100));

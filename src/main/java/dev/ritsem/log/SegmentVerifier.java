@@ -192,7 +192,8 @@ final class SegmentVerifier {
   }
 
   private boolean resumeAt(BatchScanner batches) throws IOException {
-    boolean intact = batches.next() && isIntact(batches, nextOffset);
+    // The damaged bytes had at least one offset. Zeroes can also cover the next base offset.
+    boolean intact = batches.next() && isIntact(batches, nextOffset + 1);
     if (intact) {
       skipTo(batches.position(), batches.batch().baseOffset());
     }

@@ -393,6 +393,25 @@ class LogDamageTest extends LogFixture {
   }
 
   @Test
+  void zeroesThatEndBehindABaseOffsetDoNotMoveItsBatchToTheStart() throws IOException {
+    Path segment = segments().get(0);
+    byte[] intact = disk.content(segment);
+    byte[] damaged = intact.clone();
+    Arrays.fill(
+        damaged,
+        0,
+        RecordBatch.at(ByteBuffer.wrap(intact), 0).sizeInBytes() + Long.BYTES,
+        (byte) 0);
+    disk.put(segment, damaged);
+
+    log.view().readAhead(0, 300);
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 2));
+    repair();
+    assertThat(disk.content(segment)).isEqualTo(intact);
+  }
+
+  @Test
   void theDeletionOfADamagedSegmentIsReported() throws IOException {
     Path segment = segments().get(0);
     disk.put(segment, Arrays.copyOf(disk.content(segment), 100));

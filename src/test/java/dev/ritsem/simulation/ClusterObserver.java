@@ -242,6 +242,14 @@ final class ClusterObserver {
     partitions.values().forEach(partition -> partition.log().decided(end));
   }
 
+  void consumedDamage(TopicIdPartition partition, long fetchOffset) {
+    report(partition, (invariant, log) -> invariant.consumedDamage(log, fetchOffset));
+  }
+
+  void damagedWhileRunning(TopicIdPartition partition) {
+    report(partition, Invariant::damagedWhileRunning);
+  }
+
   void consumedCommitted(
       TopicIdPartition partition, List<StoredBatch> batches, List<AbortedTransaction> aborted) {
     report(partition, (invariant, log) -> invariant.consumedCommitted(log, batches, aborted));

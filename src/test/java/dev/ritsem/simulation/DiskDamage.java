@@ -53,7 +53,12 @@ final class DiskDamage {
   /** Does nothing if the fault finds no target now, or would destroy a last copy. */
   void inject(Fault fault, BrokerId victim) {
     SimulatedDisk disk = cluster.machine(victim).disk();
-    Damage damage = draw(fault, victim, disk);
+    List<ObservedPartition> partitions = cluster.observer().partitions();
+    if (partitions.isEmpty()) {
+      return;
+    }
+    ObservedPartition partition = any(partitions);
+    Damage damage = draw(fault, partition, victim, disk);
     if (damage == null) {
       return;
     }
@@ -63,15 +68,14 @@ final class DiskDamage {
       cluster.trace().fault("broker %s has %s: %s".formatted(victim, fault, damage.description()));
       damage.change().accept(disk);
       injected++;
+      if (cluster.machine(victim).isAlive()) {
+        cluster.observer().damagedWhileRunning(partition.id());
+      }
     }
   }
 
-  private @Nullable Damage draw(Fault fault, BrokerId victim, SimulatedDisk disk) {
-    List<ObservedPartition> partitions = cluster.observer().partitions();
-    if (partitions.isEmpty()) {
-      return null;
-    }
-    ObservedPartition partition = any(partitions);
+  private @Nullable Damage draw(
+      Fault fault, ObservedPartition partition, BrokerId victim, SimulatedDisk disk) {
     return switch (fault) {
       case DAMAGED_SIDE_FILE -> ofSideFile(disk);
       case LOST_PARTITION_DIRECTORY -> lose(partition.scanner(victim).directories(disk));

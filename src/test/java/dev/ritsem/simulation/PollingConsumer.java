@@ -75,6 +75,9 @@ final class PollingConsumer {
       return;
     }
     List<StoredBatch> batches = verified(fetched.records());
+    if (batches.stream().mapToInt(StoredBatch::sizeInBytes).sum() < fetched.records().remaining()) {
+      observer.consumedDamage(client.partition(), from);
+    }
     observer.consumed(client.partition(), from, batches);
     if (readCommitted) {
       observer.consumedCommitted(client.partition(), batches, fetched.aborted());

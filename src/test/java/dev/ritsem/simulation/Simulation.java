@@ -10,6 +10,7 @@ import dev.ritsem.simulation.invariant.InSyncReplicasAgree;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.LogStartMovesForAReason;
 import dev.ritsem.simulation.invariant.NobodyServesThePast;
+import dev.ritsem.simulation.invariant.OldRecordsAreVerified;
 import dev.ritsem.simulation.invariant.OneIntactCopyRemains;
 import dev.ritsem.simulation.invariant.OneLeaderPerEpoch;
 import dev.ritsem.simulation.invariant.OneWriterPerEpoch;
@@ -71,6 +72,7 @@ final class Simulation {
         new AcknowledgedRecordsStay(),
         new OneIntactCopyRemains(),
         new ConsumersMissNothing(),
+        new OldRecordsAreVerified(),
         new ReadCommittedIsExact(),
         new TransactionsEndAsAcknowledged(),
         new CommittedOffsetsStay(),

@@ -73,6 +73,12 @@ public interface Invariant {
   /** A group coordinator has responded with this committed offset; -1 for none. */
   default void offsetFetched(String group, long offset) {}
 
+  /** A consumer has received bytes that are no batch with a valid checksum. */
+  default void consumedDamage(CommittedLog log, long fetchOffset) {}
+
+  /** A fault has changed a segment of a running broker. */
+  default void damagedWhileRunning(CommittedLog log) {}
+
   /** A consumer has received OFFSET_OUT_OF_RANGE for the offset up to which it had read. */
   default void readOutOfRange(CommittedLog log, long offset) {}
 

@@ -230,7 +230,7 @@ final class LeaderElection {
     Map<TopicPartition, PartitionChange> changes = new LinkedHashMap<>();
     for (TopicPartition partition : partitions == null ? all(image) : partitions) {
       try {
-        changes.put(partition, elect(image, type, partition));
+        changes.put(partition, elect(image, type, partition, /* isNamed= */ partitions != null));
         results.add(PartitionResult.success(partition));
       } catch (WireException refused) {
         if (partitions != null || refused.error() != ErrorCode.ELECTION_NOT_NEEDED) {
@@ -241,14 +241,16 @@ final class LeaderElection {
     return new ControllerResult<>(PartitionChanges.events(List.copyOf(changes.values())), results);
   }
 
-  private PartitionChange elect(ClusterImage image, ElectionType type, TopicPartition wanted) {
+  /** Only a request that names a partition accepts a loss where there is a leader. */
+  private PartitionChange elect(
+      ClusterImage image, ElectionType type, TopicPartition wanted, boolean isNamed) {
     TopicImage topic = PartitionChanges.requireTopic(image, wanted);
     PartitionRegistration before = PartitionChanges.require(topic, wanted);
     boolean preferred = type == ElectionType.PREFERRED;
     boolean isNeeded =
         preferred
             ? !before.isLedBy(before.preferredLeader())
-            : before.leader() == null || before.recovery().hasUnacceptedLoss();
+            : before.leader() == null || (isNamed && before.recovery().hasUnacceptedLoss());
     if (!isNeeded) {
       throw new WireException(
           ErrorCode.ELECTION_NOT_NEEDED, "Leader election not needed for topic partition.");

@@ -201,7 +201,9 @@ class DamagedReplicaTest {
                       .count()
                   == ALL.size());
 
-      cluster.decide(new TopicRequest.ElectLeaders(ElectionType.UNCLEAN, null));
+      cluster.decide(
+          new TopicRequest.ElectLeaders(
+              ElectionType.UNCLEAN, List.of(cluster.partition(ONE).id().topicPartition())));
 
       written.remove(4);
       awaitHealthy(cluster);

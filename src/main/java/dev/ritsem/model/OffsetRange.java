@@ -8,6 +8,15 @@ public record OffsetRange(long from, long to) {
     }
   }
 
+  /** The offsets from one on, of which the last is not known. */
+  public static OffsetRange startingAt(long from) {
+    return new OffsetRange(from, Long.MAX_VALUE);
+  }
+
+  public boolean isOpenEnded() {
+    return to == Long.MAX_VALUE;
+  }
+
   public long size() {
     return to - from;
   }
@@ -19,6 +28,9 @@ public record OffsetRange(long from, long to) {
   /** The first and the last offset, as operators read them: {@code 100-119}. */
   @Override
   public String toString() {
+    if (isOpenEnded()) {
+      return from + " and any later ones";
+    }
     return size() <= 1 ? Long.toString(from) : from + "-" + (to - 1);
   }
 }

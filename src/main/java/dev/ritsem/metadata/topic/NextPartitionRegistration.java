@@ -130,6 +130,9 @@ final class NextPartitionRegistration {
     if (comparing && candidates.isEmpty()) {
       // All replicas that had the committed records have new disks, so any other may be the best.
       candidates = only(byRecords(), id -> !adding.contains(id));
+      lost = OffsetRange.startingAt(0);
+    } else if (loss == RecordLoss.ALL && replicas.size() == 1) {
+      lost = OffsetRange.startingAt(0);
     }
     return this;
   }
@@ -248,11 +251,15 @@ final class NextPartitionRegistration {
    */
   private void compareLogs() {
     List<LogReport> current = currentReports();
-    LogReport best = LogSelection.best(current, candidates).orElse(null);
+    LogReport best = bestOf(current).orElse(null);
     OffsetRange missing = best == null ? null : LogSelection.missingFrom(best, current);
     List<BrokerId> silent = silentReplicas();
     if (best != null && silent.isEmpty()) {
-      lost = missing == null ? lost : missing;
+      boolean endIsUnknown = OffsetRange.startingAt(0).equals(lost);
+      lost =
+          endIsUnknown
+              ? OffsetRange.startingAt(best.endOffset())
+              : missing == null ? lost : missing;
       choose(best.broker());
       long startOffset = LogSelection.startOffset(current);
       deletedBefore = startOffset > best.startOffset() ? startOffset : 0;
@@ -262,17 +269,21 @@ final class NextPartitionRegistration {
       // There is no other log to compare with.
       choose(isr.get(0));
     } else if (lossAccepted || (uncleanAllowed && silent.stream().noneMatch(this::isOnline))) {
-      LogSelection.best(
-              current.stream().filter(report -> mayLead(report.broker())).toList(), candidates)
+      bestOf(current.stream().filter(report -> mayLead(report.broker())).toList())
           .map(LogReport::broker)
           .or(() -> byRecords().stream().filter(this::mayLead).findFirst())
           .ifPresent(this::chooseUncleanly);
     }
   }
 
+  /** Records may have been committed after an earlier candidate had left, but not after these. */
+  private Optional<LogReport> bestOf(List<LogReport> logs) {
+    return LogSelection.best(logs, candidates.stream().limit(minInSyncReplicas).toList());
+  }
+
   private boolean needsAllLogs() {
     List<LogReport> current = currentReports();
-    return LogSelection.best(current, candidates)
+    return bestOf(current)
         .map(best -> LogSelection.missingFrom(best, current) != null)
         .orElseGet(() -> reports.stream().anyMatch(LogReport::isShort));
   }

@@ -139,6 +139,47 @@ class SuspectLogElectionTest {
     crash(2);
     cluster.reportEnds("a", -1, -1, 600);
     assertThat(partition().leader()).isEqualTo(new BrokerId(2));
+    assertThat(partition().recovery().lost()).hasToString("600 and any later ones");
+  }
+
+  /** Brokers 1 and 2 can commit their older records without appending any in the new epoch. */
+  @Test
+  void aLeaderThatCrashedEarlierDoesNotWinByItsEpoch() {
+    crashAll();
+    OffsetAndEpoch first = new OffsetAndEpoch(0, 0);
+    reportEpochs(0, 120, first, new OffsetAndEpoch(90, 1));
+    reportEpochs(1, 100, first);
+    reportEpochs(2, 100, first);
+
+    assertThat(partition().leader()).isEqualTo(new BrokerId(1));
+  }
+
+  private void reportEpochs(int id, long end, OffsetAndEpoch... epochs) {
+    cluster.report(
+        cluster.topic("a"),
+        0,
+        new LogReport(
+            new BrokerId(id),
+            cluster.broker(id).epoch(),
+            partition().leaderEpoch(),
+            0,
+            end,
+            List.of(epochs),
+            0,
+            List.of(),
+            null,
+            false));
+  }
+
+  @Test
+  void anUncleanElectionOfAllPartitionsGivesUpNothingWhereThereIsALeader() {
+    report(0, 900, 0, List.of(DAMAGE));
+
+    cluster.commit(
+        cluster.core.decide(
+            cluster.image, new TopicRequest.ElectLeaders(ElectionType.UNCLEAN, null)));
+
+    assertThat(partition().recovery().reports()).noneMatch(LogReport::lossAccepted).hasSize(1);
   }
 
   @Test
@@ -253,7 +294,9 @@ class SuspectLogElectionTest {
   private void acceptLoss() {
     cluster.commit(
         cluster.core.decide(
-            cluster.image, new TopicRequest.ElectLeaders(ElectionType.UNCLEAN, null)));
+            cluster.image,
+            new TopicRequest.ElectLeaders(
+                ElectionType.UNCLEAN, List.of(new TopicPartition("a", 0)))));
   }
 
   private void report(int id, long end, long requiredEnd, List<OffsetRange> damaged) {

@@ -202,10 +202,12 @@ record PublishedView(
     return isRecent(verified) ? upToOffset : Math.min(upToOffset, verified);
   }
 
-  /** Whether a read in the active segment gets to an offset that is not recent. */
+  /** Whether a read gets to an offset near the log end that is no longer fresh. */
   private boolean isWithinReach(long offset, long later, int maxBytes) {
     int position = indexedPosition(offset);
-    return position >= 0 && indexedPosition(later) - position < maxBytes && !isRecent(later);
+    return position >= Math.max(0, activeBytes - RECENT_BYTES)
+        && indexedPosition(later) - position < maxBytes
+        && !isRecent(later);
   }
 
   private LogRead slice(
@@ -443,7 +445,7 @@ record PublishedView(
    * Clients refresh their metadata and try again, so they continue at an intact replica or after
    * the repair.
    */
-  private WireException damaged(long fromOffset, long toOffset) {
+  WireException damaged(long fromOffset, long toOffset) {
     return new WireException(
         ErrorCode.KAFKA_STORAGE_ERROR,
         "Offsets %s of partition %s are damaged on this broker"

@@ -28,6 +28,7 @@ final class TimeLookup {
     for (int index = view.floor(view.logStartOffset()); index < view.segments().size(); index++) {
       try {
         Optional<TimestampAndOffset> found = firstInSegment(index, timestampMs);
+        requireIntact(index, found.map(TimestampAndOffset::offset).orElse(Long.MAX_VALUE));
         if (found.isPresent()) {
           return found;
         }
@@ -44,6 +45,7 @@ final class TimeLookup {
     long newestTimestamp = RecordBatch.NO_TIMESTAMP;
     for (int index = view.floor(view.logStartOffset()); index < view.segments().size(); index++) {
       long timestamp = largestTimestamp(index);
+      requireIntact(index, Long.MAX_VALUE);
       if (timestamp > newestTimestamp) {
         newestTimestamp = timestamp;
         newestSegment = index;
@@ -53,10 +55,39 @@ final class TimeLookup {
       return Optional.empty();
     }
     try {
-      return firstInSegment(newestSegment, newestTimestamp);
+      Optional<TimestampAndOffset> found = firstInSegment(newestSegment, newestTimestamp);
+      requireIntact(newestSegment, Long.MAX_VALUE);
+      return found;
     } catch (IOException e) {
       throw new LogIoException("read", view.segments().get(newestSegment).file().path(), e);
     }
+  }
+
+  /** The record that was searched for may be among the damaged ones before this offset. */
+  private void requireIntact(int index, long upToOffset) {
+    Segment segment = view.segments().get(index);
+    Damage damage = segment.health().damageFrom(view.logStartOffset());
+    if (damage != null && damage.offsets().from() <= upToOffset) {
+      throw view.damaged(damage.offsets().from(), damage.offsets().to());
+    }
+    if (segment.health().isSuspect()) {
+      throw view.damaged(segment.baseOffset(), view.endOffsetOf(index));
+    }
+  }
+
+  private BatchScanner scanner(int index, DiskFile file, int start) {
+    return SegmentLookup.scanner(file, start, view.bytesOf(index))
+        .skipping(view.segments().get(index).health().damage());
+  }
+
+  /** Moves to the next batch, unless that is damaged; then the segment becomes suspect. */
+  private boolean nextIntact(int index, BatchScanner batches) throws IOException {
+    boolean found = batches.next();
+    if (found ? batches.hasValidChecksum() : batches.isAtEnd()) {
+      return found;
+    }
+    view.segments().get(index).health().suspect();
+    return false;
   }
 
   /** The largest timestamp in a segment's readable batches, or -1 if they have none. */
@@ -138,8 +169,8 @@ final class TimeLookup {
     int limit = view.bytesOf(index);
     int start = SegmentLookup.positionOf(view.segments().get(index), file, offset, limit);
     if (start != SegmentLookup.NOT_FOUND) {
-      BatchScanner batches = SegmentLookup.scanner(file, start, limit);
-      while (batches.next()) {
+      BatchScanner batches = scanner(index, file, start);
+      while (nextIntact(index, batches)) {
         boolean isPartlyDeleted =
             offset == view.logStartOffset() && batches.batch().baseOffset() < offset;
         largest =
@@ -192,8 +223,8 @@ final class TimeLookup {
     if (start == SegmentLookup.NOT_FOUND) {
       return Optional.empty();
     }
-    BatchScanner batches = SegmentLookup.scanner(file, start, limit);
-    while (batches.next()) {
+    BatchScanner batches = scanner(index, file, start);
+    while (nextIntact(index, batches)) {
       if (batches.batch().newestRecordTimestamp() >= timestampMs) {
         Optional<TimestampAndOffset> found = firstInBatch(batches.wholeBatch(), timestampMs);
         if (found.isPresent()) {

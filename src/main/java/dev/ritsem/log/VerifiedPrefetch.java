@@ -9,6 +9,9 @@ import java.io.IOException;
  * Reads old records into the page cache before they are sent, and verifies them on the way. Blocks.
  */
 final class VerifiedPrefetch {
+  /** With a sparse or damaged index, the last indexed batch can be far away. */
+  private static final int LEAD_IN_BYTES_MAX = 4 << 20;
+
   private final PublishedView view;
   private final int index;
   private final Segment segment;
@@ -99,6 +102,9 @@ final class VerifiedPrefetch {
     int floor = entries.floor(offset);
     if (floor >= 0 && SegmentLookup.confirms(segment, file, entries, floor)) {
       start = entries.position(floor);
+    }
+    if (foundBatch && found - start > LEAD_IN_BYTES_MAX) {
+      start = found;
     }
     for (Damage earlier : segment.health().damage()) {
       if (earlier.offsets().to() <= offset && earlier.endPosition() >= start) {

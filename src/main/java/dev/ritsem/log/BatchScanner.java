@@ -163,7 +163,7 @@ final class BatchScanner {
     }
     int readable = Math.min(buffer.capacity(), end - from);
     buffer.clear().limit(readable);
-    int read = file.read(buffer, from);
+    int read = BadSectors.read(file, buffer, from);
     buffer.clear().limit(read);
     bufferedFrom = from;
     if (read < count) {

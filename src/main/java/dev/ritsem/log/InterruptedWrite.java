@@ -14,13 +14,11 @@ final class InterruptedWrite {
 
   private InterruptedWrite() {}
 
-  /**
-   * False if the damaged batches are all there, are followed by another one, and lack no sector.
-   */
+  /** False if an intact batch follows, and the damaged ones are unreadable, or lack no sector. */
   static boolean explains(Damage damage, DiskFile file) throws IOException {
     return damage.endPosition() >= file.size()
-        || !hasWholeBatches(damage, file)
-        || hasUnwrittenSector(damage, file);
+        || (BadSectors.areAbsent(file, damage.position(), damage.endPosition())
+            && (!hasWholeBatches(damage, file) || hasUnwrittenSector(damage, file)));
   }
 
   /** Otherwise the batch after the damage may be part of the value of an incomplete one. */

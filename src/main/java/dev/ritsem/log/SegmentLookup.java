@@ -141,7 +141,7 @@ final class SegmentLookup {
   /** The header of the batch at a position; null if none can begin there. */
   private static @Nullable ByteBuffer header(DiskFile file, int position) throws IOException {
     ByteBuffer header = HEADERS.get().clear().limit(HEADER_BYTES);
-    return file.read(header, position) == HEADER_BYTES
+    return BadSectors.read(file, header, position) == HEADER_BYTES
             && RecordBatch.at(header, 0).magic() == RecordBatch.MAGIC_V2
         ? header
         : null;

@@ -59,6 +59,11 @@ public final class SimulatedDisk implements Disk {
     byte[] written = new byte[0];
     int size;
     byte[] forced = new byte[0];
+    int badSector = -1;
+
+    boolean overlapsBadSector(int position, int count) {
+      return badSector >= 0 && position < badSector + SECTOR_BYTES && position + count > badSector;
+    }
 
     void resize(int newSize) {
       if (newSize > written.length) {
@@ -213,6 +218,11 @@ public final class SimulatedDisk implements Disk {
     Inode inode = inode(file);
     inode.written[position] ^= 0x55;
     inode.forced = inode.content();
+  }
+
+  /** Reads of the sector at this position fail until it is written again. */
+  public synchronized void breakSector(Path file, int position) throws IOException {
+    inode(file).badSector = position / SECTOR_BYTES * SECTOR_BYTES;
   }
 
   /** Removes a file silently. */
@@ -467,6 +477,9 @@ public final class SimulatedDisk implements Disk {
         boolean full = taken < source.remaining();
         inode.resize(Math.max(inode.size, at + taken));
         source.get(inode.written, at, taken);
+        if (inode.overlapsBadSector(at, taken)) {
+          inode.badSector = -1;
+        }
         if (bytesUntilFull != Long.MAX_VALUE) {
           bytesUntilFull -= taken;
         }
@@ -482,6 +495,9 @@ public final class SimulatedDisk implements Disk {
         checkOpen();
         int at = Math.toIntExact(position);
         int count = Math.max(0, Math.min(target.remaining(), inode.size - at));
+        if (inode.overlapsBadSector(at, count)) {
+          throw new IOException("Input/output error");
+        }
         target.put(inode.written, Math.min(at, inode.size), count);
         return count;
       }

@@ -183,8 +183,9 @@ final class SegmentVerifier {
       return;
     }
     BatchScanner search = new BatchScanner(file, position, end, buffer);
+    DamagedBatch first = new DamagedBatch(file, position, nextOffset);
     for (int at = position + 1; at <= end - RecordBatch.HEADER_BYTES; at++) {
-      if (resumeAt(search.movedTo(at))) {
+      if (search.movedTo(at).next() && first.mayEndAt(at) && resumeAt(search.movedTo(at))) {
         return;
       }
     }

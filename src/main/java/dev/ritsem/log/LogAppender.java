@@ -15,22 +15,28 @@ import java.nio.ByteBuffer;
 
 /** Appends batches to the active segment of a log. For the log's writer. */
 final class LogAppender {
+  /** The default of {@code delivery.timeout.ms}, after which producers give a batch up. */
+  private static final long RETRY_MS_MAX = 120_000;
+
   private final Log log;
   private final SegmentChain chain;
   private final ProducerStates producers;
   private final LeaderEpochFile epochs;
+  private final long openedMs;
 
   LogAppender(Log log, SegmentChain chain, ProducerStates producers, LeaderEpochFile epochs) {
     this.log = log;
     this.chain = chain;
     this.producers = producers;
     this.epochs = epochs;
+    this.openedMs = log.nowMs();
   }
 
   /** See {@link Log#appendAsLeader(ValidatedBatches, int, TransactionTerms)}. */
   LogAppend appendAsLeader(ValidatedBatches batches, int leaderEpoch, TransactionTerms terms) {
     ByteBuffer buffer = batches.buffer();
     checkFitsSegment(buffer.remaining());
+    checkIsNotAmongDamaged(RecordBatch.at(buffer, buffer.position()));
     long firstOffset = log.published().logEndOffset();
     long endOffset = batches.assign(firstOffset, leaderEpoch);
     ProducerBatch repeated = producers.check(buffer, terms);
@@ -49,6 +55,16 @@ final class LogAppender {
         batches.logAppendTimeMs(),
         log.published().logStartOffset(),
         false);
+  }
+
+  private void checkIsNotAmongDamaged(RecordBatch batch) {
+    if (producers.mayRepeatDamaged(batch, log.logStartOffset(), openedMs)
+        && log.nowMs() - openedMs < RETRY_MS_MAX) {
+      throw new WireException(
+          ErrorCode.KAFKA_STORAGE_ERROR,
+          "Partition %s has damaged records, of which this batch may be a duplicate; send it again after the repair"
+              .formatted(log.id().topicPartition()));
+    }
   }
 
   private void checkFitsSegment(int bytes) {

@@ -46,7 +46,7 @@ final class LogLoader {
   private LeaderEpochs epochs = LeaderEpochs.NONE;
   private LeaderEpochs written = LeaderEpochs.NONE;
   private long logEndOffset;
-  private long replayFrom = LogManifest.NO_REPLAY;
+
   private final TransactionIndexChecksums transactionChecksums;
 
   LogLoader(
@@ -71,7 +71,7 @@ final class LogLoader {
     PartitionFiles files = PartitionFiles.sweep(disk, directory);
     findSegments(files);
     loadEpochs();
-    long rebuiltFrom = Math.min(recover(files), forgetStateAcrossRepair(files));
+    long rebuiltFrom = Math.min(recover(files), forgetStateAcrossDamage(files));
     if (logEndOffset < state.logStartOffset() && !segments.isEmpty()) {
       LOG.warn(
           "{}: the log ends at offset {}, below its log start offset {}; no record is readable",
@@ -87,34 +87,29 @@ final class LogLoader {
     }
     removeStraySnapshots(files);
     ProducerStates producers = new ProducerStates(partition);
-    replayFrom =
-        Math.min(
-            replayFrom,
-            new ProducerReplay(disk, directory, producers, segments, rebuiltFrom)
-                .upTo(logEndOffset, files.snapshots()));
+    long replayFrom =
+        new ProducerReplay(disk, directory, producers, segments, rebuiltFrom)
+            .upTo(logEndOffset, files.snapshots());
     forceTransactionsFrom(rebuiltFrom);
     transactionChecksums.noteUnknown(segments, rebuiltFrom);
     producers.expire(nowMs, config.producerIdExpirationMs());
-    return loaded(producers);
+    return loaded(producers, replayFrom);
   }
 
   /**
-   * Removes the snapshots and transaction indexes that were computed while a segment was damaged,
-   * once it is repaired.
+   * Removes the snapshots and transaction indexes that were computed while a segment was damaged.
+   * It is repaired by now, or the replay must meet the damage again.
    *
    * @return base of the first segment whose transactions have to be indexed again
    */
-  private long forgetStateAcrossRepair(PartitionFiles files) throws IOException {
+  private long forgetStateAcrossDamage(PartitionFiles files) throws IOException {
     long from = state.manifest().replayFrom();
     if (from == LogManifest.NO_REPLAY || segments.isEmpty()) {
       return Long.MAX_VALUE;
     }
     List<Segment> later = segments.subList(floor(from), segments.size());
     long baseOffset = later.get(0).baseOffset();
-    if (!later.get(0).health().damage().isEmpty()) {
-      replayFrom = from;
-      return Long.MAX_VALUE;
-    }
+
     removeSnapshots(files, new HashSet<>(files.snapshots().headSet(baseOffset, true)));
     for (Segment segment : later) {
       segment.transactionIndex().reset();
@@ -134,7 +129,7 @@ final class LogLoader {
     }
   }
 
-  private LoadedLog loaded(ProducerStates producers) throws IOException {
+  private LoadedLog loaded(ProducerStates producers, long replayFrom) throws IOException {
     long logStartOffset = Math.max(state.logStartOffset(), firstReadable());
     // An epoch that begins at the log end has no records yet and is kept.
     epochs = epochs.truncatedTo(logEndOffset + 1);

@@ -154,6 +154,11 @@ final class ManifestCheck {
       damage.remove(damage.size() - 1);
       segment.setSizeInBytes(last.position());
       segment.cutFile();
+    } else if (last != null
+        && last.endPosition() == segment.sizeInBytes()
+        && manifest.damagedSegments().contains(segment.baseOffset())) {
+      // The segment may have been sealed with the size of its cut file.
+      segment.sizeIsUnknown();
     }
     segment.health().verified(damage);
   }

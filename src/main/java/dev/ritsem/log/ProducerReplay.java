@@ -117,6 +117,9 @@ final class ProducerReplay {
       BatchScanner batches = batchesFrom(segment, file, from);
       while (batches.next()) {
         RecordBatch batch = batches.batch();
+        if (batch.baseOffset() > nextOffset && isDamagedBefore(segment, batch.baseOffset())) {
+          passedDamage(segment);
+        }
         if (batch.isControl() && !batches.wholeBatch().hasValidCrc()) {
           passedDamage(segment);
           continue;
@@ -134,7 +137,7 @@ final class ProducerReplay {
           }
         }
       }
-      if (!batches.isAtEnd() || !segment.health().damage().isEmpty()) {
+      if (!batches.isAtEnd() || isDamagedBefore(segment, Long.MAX_VALUE)) {
         passedDamage(segment);
       }
     } finally {
@@ -142,7 +145,14 @@ final class ProducerReplay {
     }
   }
 
+  /** Whether known damage lies between the replayed batches and an offset. */
+  private boolean isDamagedBefore(Segment segment, long offset) {
+    Damage damage = segment.health().damageFrom(nextOffset);
+    return damage != null && damage.offsets().from() < offset;
+  }
+
   private void passedDamage(Segment segment) {
+    producers.passedDamage(nextOffset);
     firstDamaged = Math.min(firstDamaged, segment.baseOffset());
     if (segment.health().damage().isEmpty()) {
       segment.health().suspect();

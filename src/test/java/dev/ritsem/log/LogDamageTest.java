@@ -8,6 +8,8 @@ import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordsSlice;
@@ -199,25 +201,28 @@ class LogDamageTest extends LogFixture {
 
     assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
     assertThat(readUntilError()).isLessThan(2);
+    restart(() -> {});
     repair();
     assertThat(disk.content(segment)).isEqualTo(twinDisk.content(segment));
   }
 
-  @Test
-  void aBatchInTheValueOfAnIncompleteOneIsNoRecord() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {RECORDS, RECORDS + 100})
+  void aBatchInTheValueOfAnIncompleteOneIsNoRecord(int highWatermark) throws IOException {
     Path active = segments().get(segments().size() - 1);
     ByteBuffer forged = ByteBuffer.allocate(1_000).put(disk.content(active));
     int tornAt = forged.position();
     forged.put(fromTwin(0)).putLong(tornAt, RECORDS).putInt(tornAt + RecordBatch.LENGTH_AT, 900);
+    forged.putInt(tornAt + RecordBatch.CRC_AT, 1);
     int innerAt = forged.position();
     forged.put(fromTwin(RECORDS - 1)).putLong(innerAt, RECORDS + 1);
     disk.killProcess();
     disk.put(active, Arrays.copyOf(forged.array(), forged.position()));
 
-    log = open(new OpenState(false, 0, 0, RECORDS));
+    log = open(new OpenState(false, 0, 0, highWatermark));
 
     assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
-    assertThat(log.integrity().isSuspect()).isFalse();
+    assertThat(log.integrity().damage()).isEmpty();
   }
 
   /** Apache Kafka's compaction leaves such segments. */
@@ -334,6 +339,80 @@ class LogDamageTest extends LogFixture {
 
     assertThat(records(log.view().read(RECORDS - 1, 300, true, Long.MAX_VALUE).records()))
         .hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUnreadableSectorIsRepaired(boolean crashes) throws IOException {
+    disk.breakSector(segments().get(0), 0);
+    if (crashes) {
+      disk.killProcess();
+      log = open(OpenState.UNKNOWN);
+    }
+
+    assertThat(readUntilError()).isZero();
+    assertThat(damagedOffsets()).isBetween(1L, 7L);
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
+    repair();
+    assertThat(readUntilError()).isEqualTo(RECORDS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {RecordBatch.MAGIC_AT, RecordBatch.MAX_TIMESTAMP_AT + 2})
+  void aSearchByTimeDoesNotPassOverDamage(int position) throws IOException {
+    disk.corrupt(segments().get(0), position);
+
+    assertThatThrownBy(() -> log.view().offsetForTimestamp(NOW_MS)).hasMessageContaining("damaged");
+    run(log.integrity().verification(/* suspectOnly= */ true));
+    assertThatThrownBy(() -> log.view().offsetForTimestamp(NOW_MS)).hasMessageContaining("damaged");
+
+    repair();
+    assertThat(log.view().offsetForTimestamp(NOW_MS)).map(TimestampAndOffset::offset).contains(0L);
+  }
+
+  @Test
+  void aTransactionWhoseMarkerMayBeDamagedStaysUndecided() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 2);
+    int marker = log.published().activeBytes();
+    endTransaction(ControlRecordType.ABORT);
+    log.appendAsLeader(TestBatches.transactional(7, 0, 1, NOW_MS, 1), 2);
+    endTransaction(ControlRecordType.COMMIT);
+
+    crashWithFlippedBit(marker);
+    assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS);
+    restart(() -> {});
+    assertThat(log.view().lastStableOffset()).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void aBatchThatMayBeAmongTheDamagedOnesIsNotAppendedAgain() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
+
+    crashWithFlippedBit(0);
+
+    assertThatThrownBy(() -> log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2))
+        .isInstanceOfSatisfying(
+            WireException.class, error -> assertThat(error.error().retriable()).isTrue());
+    clock.advanceMs(1);
+    log.appendAsLeader(TestBatches.idempotent(8, 0, 0, clock.nowMs(), 1), 2);
+  }
+
+  private void endTransaction(ControlRecordType outcome) {
+    log.appendAsLeader(
+        TestBatches.validated(
+            BatchBuilder.endTransaction(outcome, 0, 7, (short) 0, NOW_MS), NOW_MS),
+        2);
+  }
+
+  private void crashWithFlippedBit(int batchOfActiveSegment) throws IOException {
+    long end = log.view().logEndOffset();
+    disk.killProcess();
+    disk.corrupt(
+        segments().get(segments().size() - 1), batchOfActiveSegment + RecordBatch.HEADER_BYTES + 3);
+    log = open(new OpenState(false, 0, 0, end));
   }
 
   @Test

@@ -52,6 +52,12 @@ public final class ProducerStates {
   /** The leader's own, and no function of the log. */
   private final UnknownProducerSequences unknownProducers = new UnknownProducerSequences();
 
+  /** The last offset from which a replay has passed over damaged batches; -1 if it has not. */
+  private long damagedFrom = -1;
+
+  /** The first offset of a transaction whose marker may be among the damaged batches. */
+  private long undecidedFrom = Long.MAX_VALUE;
+
   public ProducerStates(TopicPartition partition) {
     this.partition = partition;
   }
@@ -81,6 +87,32 @@ public final class ProducerStates {
     open.clear();
     endedAboveHighWatermark.clear();
     unknownProducers.clear();
+    damagedFrom = -1;
+    undecidedFrom = Long.MAX_VALUE;
+  }
+
+  /** A replay cannot read the batches from an offset on, so this state lacks them. */
+  public void passedDamage(long offset) {
+    damagedFrom = Math.max(damagedFrom, offset);
+    if (!openTransactions.isEmpty()) {
+      undecidedFrom = Math.min(undecidedFrom, openTransactions.firstKey());
+    }
+  }
+
+  /**
+   * Whether a batch may repeat one that a replay could not read.
+   *
+   * @param replayedMs when the log was opened; batches that were created later are new
+   */
+  public boolean mayRepeatDamaged(RecordBatch batch, long logStartOffset, long replayedMs) {
+    if (damagedFrom < logStartOffset
+        || !batch.hasProducerId()
+        || batch.isControl()
+        || !hasSequence(batch)) {
+      return false;
+    }
+    ProducerState known = producers.get(batch.producerId());
+    return known == null ? batch.maxTimestamp() <= replayedMs : known.lastOffset() < damagedFrom;
   }
 
   /** Adds a producer from a snapshot. */
@@ -249,9 +281,11 @@ public final class ProducerStates {
   /** The offset up to which consumers of committed records can read. */
   public long lastStableOffset(long logStartOffset, long highWatermark) {
     long unstable = firstUnstableOffset();
-    return unstable < 0
-        ? highWatermark
-        : Math.min(highWatermark, Math.max(unstable, logStartOffset));
+    long end =
+        Math.min(
+            unstable < 0 ? Long.MAX_VALUE : unstable,
+            damagedFrom >= logStartOffset ? undecidedFrom : Long.MAX_VALUE);
+    return Math.min(highWatermark, Math.max(end, logStartOffset));
   }
 
   /** Removes producers that were idle for too long and have no open transaction. */

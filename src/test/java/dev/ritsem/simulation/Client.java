@@ -57,7 +57,7 @@ final class Client {
   }
 
   /** Whether the client's topic was deleted; then its timers stop. */
-  private boolean isObsolete() {
+  boolean isObsolete() {
     return !cluster.observer().exists(partition);
   }
 

@@ -117,12 +117,22 @@ final class IdempotentProducer implements SimulatedProducer {
       // The answer to an earlier attempt is as much of a promise as the first one.
       observer.acknowledged(client.partition(), batch.produced.storedAs(result));
       onAcknowledged(batch);
-    } else if (result.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
+    } else if (result.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER
+        || isForgotten(batch, result.error())) {
       onAcknowledged(batch);
     } else {
       lastError = result.error();
       sendAgainLater(batch);
     }
+  }
+
+  /**
+   * A committed batch that the broker no longer recognizes must not block the batches behind it.
+   */
+  private boolean isForgotten(Batch batch, ErrorCode error) {
+    return error == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
+        && !client.isObsolete()
+        && observer.isCommitted(client.partition(), producerId, batch.sequence());
   }
 
   private void onAcknowledged(Batch batch) {

@@ -1,5 +1,6 @@
 package dev.ritsem.coordinator.group.offset;
 
+import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.StateMachineOutput;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.PartitionOffset;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.TopicOffsets;
@@ -18,6 +19,7 @@ import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +40,12 @@ public final class GroupOffsets {
 
   /** Partitions whose committed offset may move soon; not logged. */
   private final Set<TopicPartition> withheld = new HashSet<>();
+
+  /** Whether the state has a commit whose append has an unknown result; not logged. */
+  private boolean inDoubt;
+
+  /** Tells an append that was refused, and so rolled back, from one with an unknown result. */
+  private int rollBacks;
 
   public GroupOffsets(String groupId, OffsetSettings settings) {
     this.groupId = groupId;
@@ -79,10 +87,18 @@ public final class GroupOffsets {
         append(request, request.partitions().get(i), nowMs, expireTimestampMs, output);
       }
     }
+    boolean takesEffect = !request.producer().isPresent() && errors.contains(ErrorCode.NONE);
+    if (takesEffect && inDoubt) {
+      output.answer(new Confirmation(), true);
+    }
+    int rollBacksBefore = rollBacks;
     output.answer(
         request.reply(),
         errors,
-        failure -> Collections.nCopies(request.partitions().size(), failure));
+        failure -> {
+          inDoubt |= takesEffect && rollBacks == rollBacksBefore;
+          return Collections.nCopies(request.partitions().size(), failure);
+        });
   }
 
   /** One error per partition; all are checked before anything is appended. */
@@ -148,17 +164,57 @@ public final class GroupOffsets {
   }
 
   /**
-   * Responds with the committed offsets, once they are all in the log.
+   * Responds with the committed offsets, once they are all replicated.
    *
    * @throws dev.ritsem.model.WireException if the validator rejects the fetch
    */
   public void fetch(
       FetchOffsets request, CommitValidator validator, StateMachineOutput<GroupEvent> output) {
     validator.checkFetch(request.memberId(), request.memberEpoch());
+    if (inDoubt) {
+      confirm(output);
+    }
     List<FetchOffsets.Topic> topics = request.topics();
     output.answer(
         request.reply(),
         topics == null ? fetchAll(request.requireStable()) : fetch(topics, request));
+  }
+
+  /**
+   * Appends an offset again, so that the response waits for all earlier records. It must be one
+   * without an open transaction, which the new record would override.
+   */
+  private void confirm(StateMachineOutput<GroupEvent> output) {
+    Collection<Entry> committed = state.committed().values();
+    if (committed.isEmpty()) {
+      return;
+    }
+    Entry entry =
+        committed.stream()
+            .filter(one -> !state.isOpen(one.partition()))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new WireException(
+                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                        "The last commit is not replicated yet"));
+    output.append(
+        new OffsetCommitted(
+            groupId, entry.partition().topic(), entry.partition().partition(), entry.offset()));
+    output.answer(new Confirmation(), true);
+  }
+
+  /** Records are committed in order, so a committed append settles all earlier ones. */
+  private final class Confirmation implements ResponseCallback<Boolean> {
+    @Override
+    public void send(Boolean committed) {
+      inDoubt = false;
+    }
+
+    @Override
+    public void refuse(ErrorCode error, @Nullable String message) {
+      // The doubt remains.
+    }
   }
 
   private List<TopicOffsets> fetch(List<FetchOffsets.Topic> topics, FetchOffsets request) {
@@ -304,5 +360,6 @@ public final class GroupOffsets {
   /** Restores the logged state of the savepoint. */
   public void rollBack(Object savepoint) {
     state = (OffsetsState) savepoint;
+    rollBacks++;
   }
 }

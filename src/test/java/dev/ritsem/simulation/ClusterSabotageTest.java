@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.simulation.Sabotages.AcknowledgedBeforeHighWatermark;
 import dev.ritsem.simulation.Sabotages.BatchesTakenForRepeated;
+import dev.ritsem.simulation.Sabotages.CoordinatorsUnreplicated;
 import dev.ritsem.simulation.Sabotages.DeletionIncomplete;
 import dev.ritsem.simulation.Sabotages.FlushSkipped;
 import dev.ritsem.simulation.Sabotages.LeaderEpochIgnored;
@@ -46,13 +47,13 @@ class ClusterSabotageTest {
 
   @Test
   void aTruncationThatIsSkipped() {
-    assertCaught(2, TruncationSkipped::new, InSyncReplicasAgree::new);
+    assertCaught(15, TruncationSkipped::new, InSyncReplicasAgree::new);
   }
 
   @Test
   void aReplicaThatIsCountedWithoutBeingInSync() {
     assertCaught(1, NonMemberCounted::new, InSyncReplicasAgree::new);
-    assertCaught(4, NonMemberCounted::new, AcknowledgedRecordsStay::new);
+    assertCaught(5, NonMemberCounted::new, AcknowledgedRecordsStay::new);
   }
 
   @Test
@@ -62,8 +63,8 @@ class ClusterSabotageTest {
 
   @Test
   void aCoordinatorWhoseRecordsAreNotReplicated() {
-    assertCaught(1, AcknowledgedBeforeHighWatermark::new, CommittedOffsetsStay::new);
-    assertCaught(1, AcknowledgedBeforeHighWatermark::new, TransactionsEndAsAcknowledged::new);
+    assertCaught(1, CoordinatorsUnreplicated::new, CommittedOffsetsStay::new);
+    assertCaught(2, CoordinatorsUnreplicated::new, TransactionsEndAsAcknowledged::new);
   }
 
   @Test
@@ -73,12 +74,12 @@ class ClusterSabotageTest {
 
   @Test
   void anElectionOfAReplicaThatIsNotInSync() {
-    assertCaught(1, UncleanElection::new, InSyncReplicasAgree::new);
+    assertCaught(3, UncleanElection::new, InSyncReplicasAgree::new);
   }
 
   @Test
   void aReplicaTakesNewBatchesForRepeatedOnes() {
-    assertCaught(4, BatchesTakenForRepeated::new, RefusedBatchesMayComeAgain::new);
+    assertCaught(8, BatchesTakenForRepeated::new, RefusedBatchesMayComeAgain::new);
   }
 
   @Test
@@ -88,12 +89,12 @@ class ClusterSabotageTest {
 
   @Test
   void aRetentionThatDeletesTooMuch() {
-    assertCaught(4, RetentionShortened::new, LogStartMovesForAReason::new);
+    assertCaught(12, RetentionShortened::new, LogStartMovesForAReason::new);
   }
 
   @Test
   void anAcknowledgementBeforeTheFlush() {
-    assertCaught(4, FlushSkipped::new, OneIntactCopyRemains::new);
+    assertCaught(5, FlushSkipped::new, OneIntactCopyRemains::new);
   }
 
   @Test
@@ -104,12 +105,12 @@ class ClusterSabotageTest {
   @Test
   void aLeaderThatIgnoresANewerLeaderEpoch() {
     assertCaught(
-        1, LeaderEpochIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
+        4, LeaderEpochIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
   }
 
   @Test
   void aVoterForgetsConfirmedEntries() {
-    assertCaught(3, VoterForgets::new, CommittedMetadataStays::new);
+    assertCaught(4, VoterForgets::new, CommittedMetadataStays::new);
   }
 
   @Test

@@ -150,6 +150,23 @@ record ClusterScenario(
         settings);
   }
 
+  ClusterScenario withCoordinators() {
+    return new ClusterScenario(
+        brokers,
+        partitions,
+        flushBeforeAck,
+        segmentBytes,
+        cleanup,
+        tiered,
+        restMs,
+        /* transactions= */ true,
+        /* groups= */ true,
+        logDirectories,
+        faults,
+        operations,
+        settings);
+  }
+
   /** The topics to create, in order: that of the clients is the last one. */
   List<NewTopic> topics() {
     List<NewTopic> topics = new ArrayList<>();

@@ -100,8 +100,8 @@ final class Sabotages {
     }
   }
 
-  /** The leader answers producers and coordinators once it has the records itself. */
-  static final class AcknowledgedBeforeHighWatermark extends WithoutDiskFaults {
+  /** The leader answers once it has the records itself. */
+  static class AcknowledgedBeforeHighWatermark extends WithoutDiskFaults {
     @Override
     Replicas seenByFrontEnd(Replicas replicas) {
       return InterceptedReplicas.before(
@@ -118,6 +118,14 @@ final class Sabotages {
                     request.guard(),
                     request.markerVersion());
           });
+    }
+  }
+
+  /** The same for coordinators, whose leaders often lose their followers. */
+  static final class CoordinatorsUnreplicated extends AcknowledgedBeforeHighWatermark {
+    @Override
+    ClusterScenario scenario(ClusterScenario drawn) {
+      return drawn.with(EnumSet.of(Fault.NETWORK_CUT), Set.of()).withCoordinators();
     }
   }
 

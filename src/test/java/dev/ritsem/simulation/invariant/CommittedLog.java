@@ -89,8 +89,10 @@ public final class CommittedLog {
     switch (batch.kind()) {
       case PLAIN -> batch.records().forEach(this::replaceOlder);
 
-      case TRANSACTIONAL ->
-          open.computeIfAbsent(batch.producerId(), id -> new ArrayList<>()).add(batch);
+      case TRANSACTIONAL -> {
+        open.computeIfAbsent(batch.producerId(), id -> new ArrayList<>()).add(batch);
+        releaseIfAborted(batch);
+      }
       case COMMIT_MARKER, ABORT_MARKER -> endTransaction(batch);
     }
   }
@@ -111,9 +113,15 @@ public final class CommittedLog {
       markers.put(batch.baseOffset(), marker);
       if (marker.kind() == StoredBatch.Kind.COMMIT_MARKER) {
         batch.records().forEach(this::replaceOlder);
-      } else if (cleanup.compacts()) {
-        newest.clear((int) batch.baseOffset(), (int) batch.nextOffset());
       }
+      releaseIfAborted(batch);
+    }
+  }
+
+  /** A replica may compact aborted records away before their marker is committed. */
+  private void releaseIfAborted(StoredBatch batch) {
+    if (cleanup.compacts() && outcomeOf(batch).equals(Optional.of(false))) {
+      newest.clear((int) batch.baseOffset(), (int) batch.nextOffset());
     }
   }
 
@@ -122,6 +130,7 @@ public final class CommittedLog {
    */
   public void decided(TransactionEnd end) {
     decisions.put(end.producerId(), end);
+    open.getOrDefault(end.producerId(), List.of()).forEach(this::releaseIfAborted);
   }
 
   /** Whether the transaction of a batch is committed; empty while it is open. */

@@ -98,7 +98,7 @@ final class FaultBudget {
 
   /**
    * Batches that are not committed yet may still be, and nothing protects their other copies. So
-   * they are only lost from the end of the log, and not while its process runs.
+   * they are only lost from the end of the newest segment, and not while its process runs.
    */
   private boolean sparesUncommitted(
       ObservedPartition partition, BrokerId victim, SimulatedDisk after) {
@@ -108,6 +108,7 @@ final class FaultBudget {
       anyLost |= !kept.contains(batch);
       if (anyLost
           && (cluster.machine(victim).isAlive()
+              || batch.baseOffset() < partition.scanner(victim).activeBaseOffset(after)
               || kept.stream().anyMatch(other -> other.crc() == batch.crc()))) {
         return false;
       }

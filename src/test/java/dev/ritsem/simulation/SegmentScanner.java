@@ -69,6 +69,15 @@ final class SegmentScanner {
     return segments;
   }
 
+  /** The base offset of the newest segment; 0 if there is none. */
+  long activeBaseOffset(SimulatedDisk disk) {
+    return segments(disk).stream().mapToLong(SegmentScanner::baseOffsetOf).max().orElse(0);
+  }
+
+  private static long baseOffsetOf(Path segment) {
+    return Long.parseLong(segment.getFileName().toString().replaceFirst("\\..*", ""));
+  }
+
   ScannedReplica scan(SimulatedDisk disk) {
     ScannedReplica all = new ScannedReplica(new BitSet(), new ArrayList<>(), new ArrayList<>());
     for (Path file : segments(disk)) {
@@ -197,7 +206,7 @@ final class SegmentScanner {
 
     Scanned(Path file) {
       this.file = file;
-      this.nextOffset = Long.parseLong(file.getFileName().toString().replaceFirst("\\..*", ""));
+      this.nextOffset = baseOffsetOf(file);
     }
 
     /** Whether the file is unchanged, or has only grown after a complete batch. */

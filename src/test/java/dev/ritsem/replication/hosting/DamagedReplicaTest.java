@@ -157,12 +157,12 @@ class DamagedReplicaTest {
   }
 
   @Test
-  void afterAllReplicasCrashedTheIntactLogLeads() throws IOException {
+  void afterAllReplicasCrashedTheLongestLogLeads() throws IOException {
     try (ReplicationTestCluster cluster = start(Settings.defaults())) {
       byte[] intact = Files.readAllBytes(segment(cluster, ONE));
       ALL.forEach(cluster::kill);
-      flip(segment(cluster, ONE), 3);
-      flip(segment(cluster, THREE), 9);
+      Files.write(segment(cluster, ONE), Arrays.copyOf(intact, intact.length / 4));
+      Files.write(segment(cluster, THREE), Arrays.copyOf(intact, intact.length / 2));
 
       ALL.forEach(cluster::restart);
 

@@ -7,6 +7,7 @@ import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
 import dev.ritsem.log.producer.ProducerStates;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,6 +47,45 @@ public final class LogTiering {
       }
     }
     return closed;
+  }
+
+  /**
+   * The segment with an offset, if it is closed and flushed, and ends at or before a committed
+   * offset.
+   *
+   * @throws LogIoException if a file cannot be read
+   */
+  public Optional<ClosedSegment> closedSegmentWith(long offset, long upToOffset) {
+    PublishedView view = log.published();
+    int index = view.floor(offset);
+    return offset >= view.localLogStartOffset()
+            && index < view.segments().size() - 1
+            && view.endOffsetOf(index) <= Math.min(upToOffset, flusher.closedUpTo())
+        ? Optional.of(closed(view, index))
+        : Optional.empty();
+  }
+
+  /**
+   * Whether a follower may discard its records and begin at this start, because the committed ones
+   * have verified copies. If not, the active segment is closed, so that it can replace a damaged
+   * object. For the log's writer.
+   */
+  public boolean prepareRestart(RemoteStart start) {
+    long end = log.published().logEndOffset();
+    int epoch = log.published().epochAt(end - 1);
+    if (end <= start.startOffset() && epoch >= 0 && epoch == start.epochs().epochAt(end - 1)) {
+      // The high watermark may be from an old checkpoint; the leader has committed all these
+      // records.
+      log.advanceHighWatermark(end);
+    }
+    PublishedView view = log.published();
+    long from = Math.max(view.localLogStartOffset(), start.logStartOffset());
+    long to = Math.min(view.highWatermark(), start.startOffset());
+    if (from >= to || view.remote().verifiedUpTo(new OffsetRange(from, to)) >= to) {
+      return true;
+    }
+    log.roll();
+    return false;
   }
 
   /**

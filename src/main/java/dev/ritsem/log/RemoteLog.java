@@ -27,6 +27,15 @@ public interface RemoteLog {
   int endEpoch();
 
   /**
+   * The end of the offsets at the start of a range whose copies this node has recently read and
+   * found intact. Only those may be deleted locally. The others are verified in the background, and
+   * are uploaded again from this replica if they are damaged, so the caller asks again later.
+   *
+   * @param local committed records that this replica is about to delete
+   */
+  long verifiedUpTo(OffsetRange local);
+
+  /**
    * Reads what {@link #fetch} has brought into memory.
    *
    * @return empty if the records are not there yet, or not any more
@@ -92,6 +101,11 @@ public interface RemoteLog {
     @Override
     public int endEpoch() {
       return -1;
+    }
+
+    @Override
+    public long verifiedUpTo(OffsetRange local) {
+      return local.from();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.FileFaults;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.util.OptionalLong;
@@ -15,8 +16,8 @@ import java.util.OptionalLong;
  * <p>The active segment is never removed, but closed once all in the log has expired, as Kafka does
  * it: a quiet topic keeps its records no longer than a busy one.
  *
- * <p>Of a tiered log the local limits count, and only what the remote storage has may go. The total
- * limits raise the log start: {@code dev.ritsem.tier}.
+ * <p>Of a tiered log the local limits count, and only what is verified in the remote storage may
+ * go. The total limits raise the log start: {@code dev.ritsem.tier}.
  */
 final class Retention {
   private final PublishedView view;
@@ -32,12 +33,20 @@ final class Retention {
   }
 
   int expiredSegments() throws IOException {
-    int expired = belowLogStart();
-    if (deletes()) {
-      expired = Math.max(expired, byTime());
-      expired = Math.max(expired, bySize());
+    int limit = deletes() ? Math.max(byTime(), bySize()) : 0;
+    return Math.max(
+        belowLogStart(),
+        config.isTiered() && !config.isCopyDisabled() ? withVerifiedCopies(limit) : limit);
+  }
+
+  /** An object may have been damaged since its upload; then the local segment is the last copy. */
+  private int withVerifiedCopies(int expired) {
+    long from = view.localLogStartOffset();
+    if (expired == 0 || view.endOffsetOf(expired - 1) <= from) {
+      return expired;
     }
-    return expired;
+    return view.floor(
+        view.remote().verifiedUpTo(new OffsetRange(from, view.endOffsetOf(expired - 1))));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.ritsem.tier;
 
+import dev.ritsem.model.Clock;
 import dev.ritsem.model.OffsetRange;
 import java.io.IOException;
 import java.util.HashMap;
@@ -27,6 +28,7 @@ final class ObjectScans {
   private final RemoteStorageManager storage;
   private final StorageCalls calls;
   private final RemoteIndexes indexes;
+  private final Clock clock;
   private final Map<RemoteLogSegmentId, CompletableFuture<ScannedObject>> running =
       new ConcurrentHashMap<>();
 
@@ -38,7 +40,12 @@ final class ObjectScans {
   private final Map<TopicIdPartition, Map<RemoteLogSegmentId, List<OffsetRange>>> damage =
       new HashMap<>();
 
-  ObjectScans(RemoteStorageManager storage, StorageCalls calls, RemoteIndexes indexes) {
+  /** When each object was last scanned, by the clock's nanoTime. */
+  private final Map<TopicIdPartition, Map<RemoteLogSegmentId, Long>> scannedNanos = new HashMap<>();
+
+  ObjectScans(
+      RemoteStorageManager storage, StorageCalls calls, RemoteIndexes indexes, Clock clock) {
+    this.clock = clock;
     this.storage = storage;
     this.calls = calls;
     this.indexes = indexes;
@@ -62,14 +69,37 @@ final class ObjectScans {
     remember(segment, scanned, /* forReaders= */ !scanned.damaged().isEmpty());
   }
 
+  /** Notes that an object was just scanned. */
+  synchronized void scanned(RemoteLogSegmentMetadata segment) {
+    scannedNanos
+        .computeIfAbsent(segment.topicIdPartition(), first -> new HashMap<>())
+        .put(segment.remoteLogSegmentId(), clock.nanoTime());
+  }
+
+  synchronized boolean isScannedWithin(RemoteLogSegmentMetadata segment, long nanos) {
+    Long last =
+        scannedNanos
+            .getOrDefault(segment.topicIdPartition(), Map.of())
+            .get(segment.remoteLogSegmentId());
+    return last != null && clock.nanoTime() - last <= nanos;
+  }
+
   /** The known damage in the objects of a partition. */
   synchronized Map<RemoteLogSegmentId, List<OffsetRange>> damageIn(TopicIdPartition partition) {
     return Map.copyOf(damage.getOrDefault(partition, Map.of()));
   }
 
-  /** Forgets the damage of a partition, except for that in the given segments. */
+  /** Forgets the scans of a partition, except for those of the given segments. */
   synchronized void retain(TopicIdPartition partition, List<RemoteLogSegmentMetadata> segments) {
-    Map<RemoteLogSegmentId, List<OffsetRange>> known = damage.get(partition);
+    retain(damage, partition, segments);
+    retain(scannedNanos, partition, segments);
+  }
+
+  private static <V> void retain(
+      Map<TopicIdPartition, Map<RemoteLogSegmentId, V>> all,
+      TopicIdPartition partition,
+      List<RemoteLogSegmentMetadata> segments) {
+    Map<RemoteLogSegmentId, V> known = all.get(partition);
     if (known != null) {
       known
           .keySet()
@@ -78,7 +108,7 @@ final class ObjectScans {
                   .map(RemoteLogSegmentMetadata::remoteLogSegmentId)
                   .collect(Collectors.toSet()));
       if (known.isEmpty()) {
-        damage.remove(partition);
+        all.remove(partition);
       }
     }
   }
@@ -115,6 +145,7 @@ final class ObjectScans {
   private synchronized void remember(
       RemoteLogSegmentMetadata segment, ScannedObject scanned, boolean forReaders) {
     RemoteLogSegmentId id = segment.remoteLogSegmentId();
+    scanned(segment);
     recent.remove(id);
     if (forReaders) {
       recent.put(id, scanned);

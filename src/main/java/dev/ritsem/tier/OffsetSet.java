@@ -24,6 +24,16 @@ final class OffsetSet {
     return this;
   }
 
+  /** Adds the offsets of a range that are not in the given ones, which are in order. */
+  void addExcept(long from, long to, List<OffsetRange> excluded) {
+    long next = from;
+    for (OffsetRange range : excluded) {
+      add(next, Math.min(range.from(), to));
+      next = range.to();
+    }
+    add(next, to);
+  }
+
   /** The first offset at or after the given one that is not in the set. */
   long firstAbsentFrom(long offset) {
     Map.Entry<Long, Long> floor = ends.floorEntry(offset);

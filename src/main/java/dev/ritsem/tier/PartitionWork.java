@@ -109,9 +109,9 @@ final class PartitionWork {
     return led;
   }
 
-  /** The remote log, if this replica leads a topic that is still tiered. */
-  Optional<TieredLog> ledLog() {
-    return role == Role.LEADER && !deletes ? Optional.of(tiered.log()) : Optional.empty();
+  /** The remote log, if this replica is online and its topic is still tiered. */
+  Optional<TieredLog> activeLog() {
+    return role != Role.OFFLINE && !deletes ? Optional.of(tiered.log()) : Optional.empty();
   }
 
   boolean isDeleted() {
@@ -155,7 +155,8 @@ final class PartitionWork {
         start(threads.copiers(), () -> attempt(() -> copy(epoch)));
       }
     } else {
-      start(threads.followers(), () -> attempt(this::refresh));
+      int epoch = leaderEpoch;
+      start(threads.followers(), () -> attempt(() -> follow(epoch)));
     }
   }
 
@@ -173,8 +174,11 @@ final class PartitionWork {
     return intervalMs();
   }
 
-  private long refresh() throws RemoteStorageException {
-    return tiered.refresh() ? intervalMs() : NOT_LOADED_MS;
+  private long follow(int epoch) throws RemoteStorageException, IOException, InterruptedException {
+    if (!tiered.refresh()) {
+      return NOT_LOADED_MS;
+    }
+    return tiered.nextToCopy(sources.clock().nowMs()).isPresent() ? copy(epoch) : intervalMs();
   }
 
   /** Deletes what has expired, and sets the time for that again. Copies follow without a pause. */

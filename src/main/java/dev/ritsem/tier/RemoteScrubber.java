@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background verification of the objects of the partitions that this node leads, one object at
- * a time.
+ * The background verification of the objects of the partitions that this node leads, and of those
+ * that it could upload again as a follower, one object at a time.
  *
  * <p>An object is due whenever a whole number of intervals has passed since its upload. That
  * spreads the downloads evenly, and a restart neither repeats them nor begins with the same objects
@@ -49,7 +49,7 @@ final class RemoteScrubber {
   private final Map<TieredLog, CompletableFuture<Verification>> requested =
       new ConcurrentHashMap<>();
 
-  /** For each object of a leader; only the running task uses it. */
+  /** For each object; only the running task uses it. */
   private Map<RemoteLogSegmentId, Visit> visits = new HashMap<>();
 
   private volatile boolean busy;
@@ -74,12 +74,12 @@ final class RemoteScrubber {
   }
 
   /** Starts the verification of the next object that is due. For the timer's thread. */
-  void runDue(Supplier<List<TieredLog>> leaders) {
+  void runDue(List<TieredLog> logs) {
     long intervalMs = settings.get().get(TierSettings.SCRUB_INTERVAL_MS);
     if (busy || intervalMs == 0 || nextNanos - clock.nanoTime() > 0) {
       return;
     }
-    List<TieredLog> logs = leaders.get();
+
     busy = true;
     thread.execute(
         () -> {
@@ -128,7 +128,7 @@ final class RemoteScrubber {
     Due first = null;
     for (TieredLog log : logs) {
       RemoteSegments segments = Objects.requireNonNullElse(log.segments(), RemoteSegments.NONE);
-      for (RemoteLogSegmentMetadata segment : segments.all()) {
+      for (RemoteLogSegmentMetadata segment : log.scrubbed(segments)) {
         Visit last = visits.getOrDefault(segment.remoteLogSegmentId(), new Visit(nowMs, false));
         present.put(segment.remoteLogSegmentId(), last);
         long afterMs =

@@ -134,12 +134,7 @@ final class RemoteSegments {
   }
 
   private void addIntact(Usable one, OffsetSet intact) {
-    long from = one.segment().startOffset();
-    for (OffsetRange range : damageIn(one)) {
-      intact.add(from, Math.min(range.from(), one.endOffset()));
-      from = range.to();
-    }
-    intact.add(from, one.endOffset());
+    intact.addExcept(one.segment().startOffset(), one.endOffset(), damageIn(one));
   }
 
   private List<OffsetRange> withoutIntactCopy() {
@@ -163,7 +158,7 @@ final class RemoteSegments {
   }
 
   /** The first offset at which a segment has another record than the log, or else its end. */
-  private static long divergesAt(RemoteLogSegmentMetadata segment, LogView log) {
+  static long divergesAt(RemoteLogSegmentMetadata segment, LogView log) {
     long low = segment.startOffset();
     long high = Math.min(segment.endOffset() + 1, log.logEndOffset());
     if (agrees(segment, log, high - 1)) {
@@ -261,6 +256,7 @@ final class RemoteSegments {
                 .thenComparing(
                     one -> damageIn(one).stream().noneMatch(range -> range.contains(offset)))
                 .thenComparing(Usable::isWhole)
+                .thenComparingLong(one -> one.segment().eventTimestampMs())
                 .thenComparingLong(Usable::endOffset))
         .map(Usable::segment);
   }

@@ -140,6 +140,7 @@ final class SegmentTransfer {
           "offsets %s of %s are damaged or missing when the upload is read back"
               .formatted(damaged.get(0), uploaded.topicIdPartition().topicPartition()));
     }
+    scans.scanned(uploaded);
   }
 
   private RemoteLogSegmentMetadata describe(

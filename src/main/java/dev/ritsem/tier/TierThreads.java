@@ -33,6 +33,7 @@ final class TierThreads {
   private final Pool readers;
   private final Pool searches;
   private final Pool scrubber;
+  private final Pool deletionChecks;
   private final List<Pool> all;
   private final Supplier<Settings> settings;
 
@@ -79,7 +80,15 @@ final class TierThreads {
             now -> now.get(TierSettings.READER_THREADS));
     // At most one task for each partition, and one for the next object that is due.
     this.scrubber = new Pool("tier-scrubber", new LinkedBlockingQueue<>(), now -> 1);
-    this.all = List.of(copiers, expirations, followers, readers, searches, scrubber);
+    // One task for each partition. Each upload is followed by a check, so they need as many
+    // threads.
+    this.deletionChecks =
+        new Pool(
+            "tier-deletion-check",
+            new LinkedBlockingQueue<>(),
+            now -> now.get(TierSettings.COPIER_THREADS));
+    this.all =
+        List.of(copiers, expirations, followers, readers, searches, scrubber, deletionChecks);
     adapt();
   }
 
@@ -171,6 +180,10 @@ final class TierThreads {
 
   Pool scrubber() {
     return scrubber;
+  }
+
+  Pool deletionChecks() {
+    return deletionChecks;
   }
 
   /** Follows changed settings. */

@@ -9,9 +9,12 @@ import dev.ritsem.log.TimestampAndOffset;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.PartitionView;
+import dev.ritsem.replication.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,11 +33,15 @@ final class TieredLog implements RemoteLog {
   private final RemoteTimeSearches searches;
   private final ObjectScans scans;
   private final RemoteScrubber scrubber;
+  private final DeletionCheck deletionCheck;
   private final IntSupplier waitMsMax;
   private final int tieredEpoch;
 
   /** Null while the metadata is not loaded. */
   private volatile @Nullable RemoteSegments segments;
+
+  /** All segments of this tiered epoch, in any state. Written before {@link #segments}. */
+  private volatile List<RemoteLogSegmentMetadata> listed = List.of();
 
   private volatile @Nullable Failure lastFailure;
 
@@ -50,7 +57,7 @@ final class TieredLog implements RemoteLog {
       Partition partition,
       RemoteReader reader,
       RemoteTimeSearches searches,
-      ObjectScans scans,
+      DeletionCheck.Services checks,
       RemoteScrubber scrubber,
       IntSupplier waitMsMax,
       int tieredEpoch) {
@@ -60,12 +67,13 @@ final class TieredLog implements RemoteLog {
             WireIds.uuid(partition.id().topicId()),
             partition.id().partition(),
             partition.id().topic());
-    this.scans = scans;
+    this.scans = checks.scans();
     this.scrubber = scrubber;
     this.reader = reader;
     this.searches = searches;
     this.waitMsMax = waitMsMax;
     this.tieredEpoch = tieredEpoch;
+    this.deletionCheck = new DeletionCheck(checks, this);
   }
 
   TopicIdPartition name() {
@@ -80,6 +88,7 @@ final class TieredLog implements RemoteLog {
   synchronized RemoteSegments changed(List<RemoteLogSegmentMetadata> known, LogView log) {
     scans.retain(name, known);
     RemoteSegments now = RemoteSegments.of(known, log).withDamage(scans.damageIn(name), log);
+    listed = known;
     segments = now;
     return now;
   }
@@ -98,6 +107,27 @@ final class TieredLog implements RemoteLog {
   /** Null while the metadata is not loaded. */
   @Nullable RemoteSegments segments() {
     return segments;
+  }
+
+  /** Null while the metadata is not loaded, or the replica is offline. */
+  @Nullable CopiesOfRange copiesOf(OffsetRange local) {
+    LogView log = partition.view().log();
+    return segments == null || log == null
+        ? null
+        : new CopiesOfRange(local, log, listed, scans.damageIn(name));
+  }
+
+  DeletionCheck deletionCheck() {
+    return deletionCheck;
+  }
+
+  /** The objects that this node scrubs: a follower only those that it could upload again. */
+  List<RemoteLogSegmentMetadata> scrubbed(RemoteSegments known) {
+    PartitionView view = partition.view();
+    LogView log = view.log();
+    return view.role() != Role.FOLLOWER || log == null
+        ? known.all()
+        : known.all().stream().filter(one -> one.endOffset() >= log.localLogStartOffset()).toList();
   }
 
   /** Sets what knows how far the copy is. */
@@ -119,6 +149,11 @@ final class TieredLog implements RemoteLog {
   public long endOffset() {
     RemoteSegments known = segments;
     return known == null ? 0 : known.endOffset();
+  }
+
+  @Override
+  public long verifiedUpTo(OffsetRange local) {
+    return deletionCheck.verifiedUpTo(local);
   }
 
   @Override

@@ -197,16 +197,43 @@ final class TieredPartition {
     return known;
   }
 
-  /** As the leader: the oldest segment that is due to be copied. */
+  /** The oldest segment that is due to be copied. */
   Optional<ClosedSegment> nextToCopy(long nowMs) {
     PartitionView view = partition.view();
     LogTiering tiering = partition.tiering();
     LogView now = view.log();
-    if (tiering == null || now == null || view.role() != Role.LEADER || awaitsListing(nowMs)) {
+    if (tiering == null || now == null || awaitsListing(nowMs)) {
       return Optional.empty();
+    }
+    if (view.role() != Role.LEADER) {
+      return view.role() == Role.FOLLOWER && !view.config().isCopyDisabled()
+          ? replacement(tiering, now)
+          : Optional.empty();
     }
     return CopyChoice.next(
         tiering.closedSegments(firstNotCopied(now)), tiering.activeBytes(), view.config(), nowMs);
+  }
+
+  /**
+   * A follower uploads only records whose object it has found damaged, or that it must discard and
+   * that have no object. The leader may have deleted them already.
+   */
+  private Optional<ClosedSegment> replacement(LogTiering tiering, LogView now) {
+    OffsetRange discarded = log.deletionCheck().wanted();
+    List<OffsetRange> needed = new ArrayList<>(damaged());
+    needed.add(discarded);
+    for (OffsetRange range : needed) {
+      long from = Math.max(range.from(), now.localLogStartOffset());
+      CopiesOfRange copies =
+          from < range.to() ? log.copiesOf(new OffsetRange(from, range.to())) : null;
+      if (copies != null && copies.intactUpTo() < range.to()) {
+        // A lagging log may end in a transaction that was decided long ago.
+        return tiering.closedSegmentWith(
+            copies.intactUpTo(),
+            Math.min(now.highWatermark(), Math.max(now.lastStableOffset(), discarded.to())));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Whether the metadata does not list the last upload yet, so the next would repeat it. */

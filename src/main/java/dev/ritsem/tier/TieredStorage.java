@@ -61,6 +61,7 @@ public final class TieredStorage {
   private final RemoteIndexes indexes;
   private final ObjectScans scans;
   private final RemoteScrubber scrubber;
+  private final DeletionCheck.Services deletionChecks;
   private final RemoteTimeSearches searches;
   private final TransferLimit copyLimit;
   private final DeletedTieredTopics deletedTopics;
@@ -114,7 +115,11 @@ public final class TieredStorage {
             parts.storage(),
             parts.sources().clock(),
             (int) Math.max(1, memory / STREAMS_PART / RemoteBatchCache.PART_BYTES));
-    this.scans = new ObjectScans(parts.storage(), threads.calls(), indexes);
+    this.scans =
+        new ObjectScans(parts.storage(), threads.calls(), indexes, parts.sources().clock());
+    this.deletionChecks =
+        new DeletionCheck.Services(
+            scans, threads.deletionChecks(), fetchLimit, parts.settings(), parts.sources().clock());
     this.scrubber =
         new RemoteScrubber(scans, threads.scrubber(), parts.settings(), parts.sources().clock());
     this.reader =
@@ -245,7 +250,10 @@ public final class TieredStorage {
     endWithout(present);
     deletedTopics.check(parts.replicas().all());
     work.values().forEach(PartitionWork::runDue);
-    scrubber.runDue(() -> work.values().stream().flatMap(one -> one.ledLog().stream()).toList());
+    List<TieredLog> active =
+        work.values().stream().flatMap(one -> one.activeLog().stream()).toList();
+    active.forEach(log -> log.deletionCheck().resume());
+    scrubber.runDue(active);
   }
 
   /** As in Kafka, the setting has no effect on the node's own topics. */
@@ -259,7 +267,7 @@ public final class TieredStorage {
             partition,
             reader,
             searches,
-            scans,
+            deletionChecks,
             scrubber,
             () -> parts.settings().get().get(TierSettings.FETCH_MAX_WAIT_MS),
             tieredEpoch);

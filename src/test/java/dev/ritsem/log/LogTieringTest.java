@@ -12,6 +12,7 @@ import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.testing.Seeds;
 import java.io.IOException;
@@ -43,6 +44,11 @@ class LogTieringTest extends LogFixture {
     @Override
     public long endOffset() {
       return knownCalls-- > 0 ? endOffset : 0;
+    }
+
+    @Override
+    public long verifiedUpTo(OffsetRange local) {
+      return Math.max(local.from(), Math.min(local.to(), endOffset));
     }
 
     @Override

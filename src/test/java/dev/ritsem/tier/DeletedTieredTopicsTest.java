@@ -52,7 +52,10 @@ class DeletedTieredTopicsTest {
               remote.storage,
               calls,
               new ObjectScans(
-                  remote.storage, calls, new RemoteIndexes(remote.storage, calls, clock, () -> 0)),
+                  remote.storage,
+                  calls,
+                  new RemoteIndexes(remote.storage, calls, clock, () -> 0),
+                  clock),
               remote.metadata,
               new BrokerId(1),
               Sources.of(clock, Seeds.random(1)),

@@ -25,13 +25,19 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The leader of a partition with a real log, without actors. */
+/** The leader of a partition, or a follower, with a real log, without actors. */
 final class LeaderOfLog implements Partition {
   private final Log log;
+  private final Role role;
   private boolean refusesDeletions;
 
   LeaderOfLog(Log log) {
+    this(log, Role.LEADER);
+  }
+
+  LeaderOfLog(Log log, Role role) {
     this.log = log;
+    this.role = role;
   }
 
   void refuseDeletions() {
@@ -45,7 +51,7 @@ final class LeaderOfLog implements Partition {
 
   @Override
   public PartitionView view() {
-    return new PartitionView(Role.LEADER, 0, log.view(), log.config(), ErrorCode.NONE, 0);
+    return new PartitionView(role, 0, log.view(), log.config(), ErrorCode.NONE, 0);
   }
 
   @Override

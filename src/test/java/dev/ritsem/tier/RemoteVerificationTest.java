@@ -55,7 +55,7 @@ class RemoteVerificationTest extends TieredPartitionInMemory {
   private void scrubAfter(int days) {
     clock.advanceMs(days * DAY_MS);
     for (int i = 0; i < 60; i++) {
-      scrubber.runDue(() -> List.of(leader.log()));
+      scrubber.runDue(List.of(leader.log()));
       clock.advanceMs(1_000);
     }
   }

@@ -127,7 +127,7 @@ class TierLimitsTest {
         new SegmentStreams(remote.storage, clock, 4),
         new StorageCalls(timer),
         indexes,
-        new ObjectScans(remote.storage, new StorageCalls(timer), indexes),
+        new ObjectScans(remote.storage, new StorageCalls(timer), indexes, clock),
         new RemoteBatchCache(1 << 20),
         new Downloads(Runnable::run, timer, limit, 1, clock),
         new TierMetrics());

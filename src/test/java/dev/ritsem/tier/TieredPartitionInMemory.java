@@ -21,6 +21,8 @@ import dev.ritsem.record.BatchValidator;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.Origin;
 import dev.ritsem.record.RecordBatch;
+import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.Role;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import dev.ritsem.tier.config.TierSettings;
@@ -55,13 +57,13 @@ abstract class TieredPartitionInMemory {
   final StorageCalls calls = new StorageCalls(timer);
   final RemoteIndexes indexes = new RemoteIndexes(remote.storage, calls, clock, () -> 1 << 20);
   Settings settings = Settings.defaults();
-  ObjectScans scans = new ObjectScans(remote.storage, calls, indexes);
+  ObjectScans scans = new ObjectScans(remote.storage, calls, indexes, clock);
   RemoteScrubber scrubber = new RemoteScrubber(scans, Runnable::run, () -> settings, clock);
   RemoteReader reader = newReader();
 
   /** From now on the leaders are on a node that has nothing in memory. */
   final void restartNode() {
-    scans = new ObjectScans(remote.storage, calls, indexes);
+    scans = new ObjectScans(remote.storage, calls, indexes, clock);
     scrubber = new RemoteScrubber(scans, Runnable::run, () -> settings, clock);
     reader = newReader();
   }
@@ -128,17 +130,31 @@ abstract class TieredPartitionInMemory {
   }
 
   TieredPartition lead(Log log, int seed, RemoteReader reader) {
+    return attach(log, Role.LEADER, seed, reader);
+  }
+
+  TieredPartition follow(Log log, int seed) {
+    return attach(log, Role.FOLLOWER, seed, reader);
+  }
+
+  private TieredPartition attach(Log log, Role role, int seed, RemoteReader reader) {
+    Partition replica = new LeaderOfLog(log, role);
     TieredLog tiered =
         new TieredLog(
-            new LeaderOfLog(log),
+            replica,
             reader,
             new RemoteTimeSearches(reader, indexes, Runnable::run, timer, () -> 1_000),
-            scans,
+            new DeletionCheck.Services(
+                scans,
+                Runnable::run,
+                new TransferLimit(clock, () -> settings, TierSettings.FETCH_MAX_BYTES_PER_SECOND),
+                () -> settings,
+                clock),
             scrubber,
             () -> 1_000,
             log.config().tieredEpoch());
     log.serveRemote(tiered);
-    return new TieredPartition(new LeaderOfLog(log), tiered, remote.metadata, transfer(seed));
+    return new TieredPartition(replica, tiered, remote.metadata, transfer(seed));
   }
 
   void work(TieredPartition partition)

@@ -92,9 +92,6 @@ sealed interface RepairSource {
   record Tier(RemoteLog remote) implements RepairSource {
     @Override
     public CompletableFuture<ByteBuffer> read(long offset) {
-      if (offset >= remote.endOffset()) {
-        return CompletableFuture.completedFuture(nothing());
-      }
       // The tier reports its own failures.
       return remote
           .fetch(offset, READ_BYTES)
@@ -104,7 +101,7 @@ sealed interface RepairSource {
     }
 
     private ByteBuffer downloaded(long offset) {
-      RecordsSlice records = remote.read(offset, READ_BYTES, true, remote.endOffset()).records();
+      RecordsSlice records = remote.read(offset, READ_BYTES, true, Long.MAX_VALUE).records();
       try {
         return copyOf(records);
       } finally {

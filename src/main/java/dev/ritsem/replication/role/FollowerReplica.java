@@ -5,6 +5,7 @@ import dev.ritsem.log.LogView;
 import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.directory.LogDirectories.Owner;
 import dev.ritsem.metadata.topic.LogReport;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
@@ -78,6 +79,9 @@ public final class FollowerReplica implements ReplicaRole {
 
   /** Whether the last records had a wrong checksum. */
   private boolean refetches;
+
+  /** Whether a restart from the remote storage is delayed, which is logged once. */
+  private boolean awaitsVerifiedCopies;
 
   /** That of the leader's last response; {@code Long.MAX_VALUE} before the first. */
   private long leaderHighWatermark = Long.MAX_VALUE;
@@ -294,6 +298,18 @@ public final class FollowerReplica implements ReplicaRole {
 
   private void beginAfterCopied(RemoteStart start) {
     start.verify();
+    if (!log.tiering().prepareRestart(start)) {
+      if (!awaitsVerifiedCopies) {
+        logger.info(
+            "{}: the leader's log continues at offset {}; keeping the local records until their remote copies are verified",
+            log.id().topicPartition(),
+            start.startOffset());
+      }
+      awaitsVerifiedCopies = true;
+      pause();
+      return;
+    }
+    awaitsVerifiedCopies = false;
     logger.info(
         "{}: the records before offset {} are in the remote storage; replicating from there on",
         log.id().topicPartition(),

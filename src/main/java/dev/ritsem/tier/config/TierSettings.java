@@ -285,6 +285,15 @@ public final class TierSettings {
                   + " segment delays the next one until both conform to it.")
           .addTo(DECLARED);
 
+  public static final Setting<Long> SCRUB_BEFORE_DELETE_MS =
+      Setting.ofLong("ritsem.tier.scrub.before.delete.ms", TimeUnit.HOURS.toMillis(1))
+          .dynamic()
+          .atLeast(0L)
+          .documentation(
+              "A replica downloads and verifies the remote copy of a segment before it deletes the segment,"
+                  + " unless it has done so within this time plus log.retention.check.interval.ms.")
+          .addTo(DECLARED);
+
   private TierSettings() {}
 
   /** All settings of tiered storage. */

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.OpenState;
+import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.producer.ProducerSnapshotFile;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.OffsetRange;
@@ -91,6 +93,29 @@ class FollowerReplicaTest {
     assertThat(follower.view().logStartOffset()).isEqualTo(2);
     assertThat(follower.view().highWatermark()).isEqualTo(4);
     assertThat(content(follower)).isEqualTo(content(leader)).hasSize(2);
+  }
+
+  @Test
+  void aRestartAfterTheRemoteRecordsWaitsUntilTheLocalOnesHaveVerifiedCopies() throws IOException {
+    lead(3, "a");
+    fetchOnce(follower, following, link, leader);
+    SimulatedDisk disk = new SimulatedDisk();
+    Path snapshot = Path.of("/snapshot");
+    disk.createDirectories(snapshot.getParent());
+    ProducerSnapshotFile.write(disk, snapshot, List.of());
+    ByteBuffer state =
+        ByteBuffer.allocate(100).putInt(1).putInt(3).putLong(0).put(disk.content(snapshot)).flip();
+    assertThat(link.take()).isNotNull();
+
+    following.responded(
+        new FollowerFetchResponse.Restart(ID.topicId(), 0, 3, new RemoteStart(0, 9, state)));
+
+    assertThat(follower.view().highWatermark()).isOne();
+    following.timeReached();
+    assertThat(link.take())
+        .as("no truncation is pending")
+        .extracting(FollowerFetchRequest::fetchOffset)
+        .isEqualTo(1L);
   }
 
   @Test

@@ -1,0 +1,162 @@
+package dev.ritsem.tier;
+
+import dev.ritsem.config.Settings;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.model.Clock;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.tier.config.TierSettings;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The verification of the objects whose records one replica is about to delete, one object at a
+ * time and in the order of their offsets. Thread-safe; does not block.
+ */
+final class DeletionCheck {
+  private static final Logger logger = LoggerFactory.getLogger(DeletionCheck.class);
+
+  private final Services node;
+  private final TieredLog log;
+  private final AtomicBoolean running = new AtomicBoolean();
+  private volatile OffsetRange wanted = new OffsetRange(0, 0);
+
+  /** A long range is not started over just because its first objects were verified long ago. */
+  private volatile @Nullable Progress progress;
+
+  /** Whether the last attempt has failed; only the first failure in a row is logged. */
+  private volatile boolean failing;
+
+  private volatile boolean throttled;
+
+  /**
+   * What the checks of a node share.
+   *
+   * @param limit of all downloads; the scrubber's limit is too low to keep up with producers
+   */
+  record Services(
+      ObjectScans scans,
+      Executor threads,
+      TransferLimit limit,
+      Supplier<Settings> settings,
+      Clock clock) {}
+
+  private record Progress(long verifiedUpTo, long atNanos) {}
+
+  DeletionCheck(Services node, TieredLog log) {
+    this.node = node;
+    this.log = log;
+  }
+
+  /** The records that the replica last asked to delete. */
+  OffsetRange wanted() {
+    return wanted;
+  }
+
+  /** See {@link dev.ritsem.log.RemoteLog#verifiedUpTo}. */
+  long verifiedUpTo(OffsetRange local) {
+    wanted = local;
+    if (nextObject() != null && running.compareAndSet(false, true)) {
+      verifyLater();
+    }
+    return firstUnverified(local);
+  }
+
+  private long firstUnverified(OffsetRange range) {
+    CopiesOfRange copies = log.copiesOf(range);
+    if (copies == null) {
+      return range.from();
+    }
+    Progress last = progress;
+    long from =
+        last != null && node.clock().nanoTime() - last.atNanos() <= ageNanosMax()
+            ? Math.max(range.from(), last.verifiedUpTo())
+            : range.from();
+    return Math.min(copies.intactUpTo(), copies.intactUpTo(from, this::isRecent));
+  }
+
+  /** Null if all are verified, or if the next records have to be uploaded again first. */
+  private @Nullable RemoteLogSegmentMetadata nextObject() {
+    OffsetRange range = wanted;
+    CopiesOfRange copies = log.copiesOf(range);
+    return copies == null
+        ? null
+        : copies.bestWith(firstUnverified(range), one -> !isRecent(one)).orElse(null);
+  }
+
+  private boolean isRecent(RemoteLogSegmentMetadata segment) {
+    return node.scans().isScannedWithin(segment, ageNanosMax());
+  }
+
+  /** A result must last until the next retention check, which uses it. */
+  private long ageNanosMax() {
+    Settings now = node.settings().get();
+    return Clock.later(
+        TimeUnit.MILLISECONDS.toNanos(now.get(TierSettings.SCRUB_BEFORE_DELETE_MS)),
+        TimeUnit.MILLISECONDS.toNanos(now.get(LogSettings.RETENTION_CHECK_INTERVAL_MS)));
+  }
+
+  /** Continues a check that the rate limit has interrupted. For the timer's thread. */
+  void resume() {
+    if (throttled && running.compareAndSet(false, true)) {
+      verifyLater();
+    }
+  }
+
+  private void verifyLater() {
+    try {
+      node.threads().execute(this::run);
+    } catch (RejectedExecutionException e) {
+      logger.debug("{}: no object is verified, because the node stops", log.name(), e);
+    }
+  }
+
+  private void run() {
+    boolean continues = false;
+    try {
+      continues = verifyNext();
+    } finally {
+      running.set(continues);
+    }
+    if (continues) {
+      verifyLater();
+    }
+  }
+
+  /**
+   * Returns whether an object was verified. After a failure, the replica's next request tries
+   * again.
+   */
+  // A plugin may throw anything.
+  @SuppressWarnings("IllegalCatch")
+  private boolean verifyNext() {
+    RemoteLogSegmentMetadata segment = nextObject();
+    throttled = segment != null && node.limit().begin(segment.segmentSizeInBytes()) > 0;
+    if (segment == null || throttled) {
+      return false;
+    }
+    try {
+      node.scans().verify(segment);
+    } catch (Exception | LinkageError e) {
+      if (!failing) {
+        logger.warn(
+            "{}: the remote segment {} cannot be verified; keeping its local records until it can",
+            log.name().topicPartition(),
+            segment.remoteLogSegmentId().id(),
+            e);
+      }
+      failing = true;
+      return false;
+    }
+    failing = false;
+    log.updateDamage();
+    progress = new Progress(firstUnverified(wanted), node.clock().nanoTime());
+    return true;
+  }
+}

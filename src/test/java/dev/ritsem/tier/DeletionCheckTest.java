@@ -1,0 +1,175 @@
+package dev.ritsem.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.log.Log;
+import dev.ritsem.log.OpenState;
+import dev.ritsem.log.RemoteStart;
+import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.node.NodeSettings;
+import dev.ritsem.record.RecordBatch;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** No replica deletes local records before it has seen that their remote copy is intact. */
+class DeletionCheckTest extends TieredPartitionInMemory {
+  private static final int PER_SEGMENT = 5;
+
+  @TempDir Path directory;
+  private final List<Log> logs = new ArrayList<>();
+  private Log log;
+  private TieredPartition leader;
+  private List<RemoteLogSegmentMetadata> copied;
+
+  @BeforeEach
+  void upload() throws Exception {
+    log = open("leader", RECORDS);
+    leader = lead(log, 1);
+    work(leader);
+    copied = remote.segments();
+  }
+
+  @AfterEach
+  void close() {
+    logs.forEach(Log::abandon);
+  }
+
+  private Log open(String name, int records) {
+    Log opened =
+        Log.open(NioDisk.INSTANCE, directory.resolve(name), ID, config, clock, OpenState.UNKNOWN);
+    logs.add(opened);
+    append(opened, records, 0);
+    return opened;
+  }
+
+  private void damage(int index) {
+    remote.damageRecords(
+        copied.get(index),
+        records -> {
+          records[records.length - 1] ^= 1;
+          return records;
+        });
+  }
+
+  private void waitForADay() {
+    clock.advanceMs(Duration.ofDays(1).toMillis());
+  }
+
+  private TieredPartition followOnAnotherNode(Log replica) throws Exception {
+    restartNode();
+    TieredPartition follower = follow(replica, 2);
+    assertThat(follower.refresh()).isTrue();
+    return follower;
+  }
+
+  private void uploadOnce(TieredPartition follower) throws Exception {
+    clock.advanceMs(1);
+    assertThat(follower.copy(follower.nextToCopy(clock.nowMs()).orElseThrow())).isTrue();
+    assertThat(follower.nextToCopy(clock.nowMs())).isEmpty();
+  }
+
+  private void assertAllAreReadable() throws Exception {
+    restartNode();
+    assertThat(lead(log, 3).refresh()).isTrue();
+    assertThat(offsets(log)).hasSize(RECORDS);
+  }
+
+  @Test
+  void theUploaderDoesNotReadAnObjectAgainRightAfterItsUpload() {
+    int requests = remote.requests();
+
+    assertThat(log.applyRetention()).isEqualTo(copied.size());
+    assertThat(remote.requests()).isEqualTo(requests);
+  }
+
+  @Test
+  void theLeaderKeepsAndUploadsASegmentWhoseObjectWasDamagedLater() throws Exception {
+    damage(1);
+    waitForADay();
+
+    assertThat(log.applyRetention()).isOne();
+    work(leader);
+    assertThat(log.applyRetention()).isEqualTo(copied.size() - 1);
+    assertAllAreReadable();
+  }
+
+  @Test
+  void nothingIsDeletedWhileTheStorageFails() {
+    waitForADay();
+    remote.damage(
+        content -> {
+          throw new IllegalStateException("as tested");
+        });
+    assertThat(log.applyRetention()).isZero();
+
+    remote.damage(content -> content);
+    assertThat(log.applyRetention()).isEqualTo(copied.size());
+  }
+
+  @Test
+  void aCheckThatTheRateLimitSlowsDownStillEnds() {
+    int secondsPerObject = copied.get(0).segmentSizeInBytes();
+    settings =
+        NodeSettings.of(
+            Map.of(
+                "remote.log.manager.fetch.max.bytes.per.second",
+                "1",
+                "ritsem.tier.scrub.before.delete.ms",
+                String.valueOf(secondsPerObject * 1_000)));
+    waitForADay();
+    OffsetRange all = new OffsetRange(0, log.view().remote().endOffset());
+    assertThat(log.view().remote().verifiedUpTo(all)).isLessThan(all.to());
+
+    for (int i = 1; i < copied.size(); i++) {
+      clock.advanceMs(secondsPerObject * 1_000L + 1);
+      leader.log().deletionCheck().resume();
+    }
+
+    assertThat(log.view().remote().verifiedUpTo(all)).isEqualTo(all.to());
+  }
+
+  @Test
+  void aFollowerReplacesAnObjectWhoseRecordsTheLeaderHasDeleted() throws Exception {
+    Log replica = open("follower", RECORDS);
+    assertThat(log.applyRetention()).isEqualTo(copied.size());
+    remote.lose(copied.get(2));
+    TieredPartition follower = followOnAnotherNode(replica);
+    assertThat(follower.nextToCopy(clock.nowMs())).isEmpty();
+
+    assertThat(replica.applyRetention()).isEqualTo(2);
+    uploadOnce(follower);
+
+    assertThat(replica.applyRetention()).isEqualTo(copied.size() - 2);
+    assertAllAreReadable();
+  }
+
+  @Test
+  void aLaggingFollowerReplacesADamagedObjectBeforeItRestarts() throws Exception {
+    Log replica = open("follower", 2 * PER_SEGMENT + 2);
+    assertThat(log.applyRetention()).isEqualTo(copied.size());
+    remote.damageRecords(
+        copied.get(2),
+        records -> {
+          records[RecordBatch.CRC_AT] ^= 1;
+          return records;
+        });
+    RemoteStart start = log.tiering().start().orElseThrow();
+    TieredPartition follower = followOnAnotherNode(replica);
+
+    assertThat(replica.tiering().prepareRestart(start)).isFalse();
+    replica.flush();
+    uploadOnce(follower);
+
+    assertThat(replica.tiering().prepareRestart(start)).isTrue();
+    assertAllAreReadable();
+  }
+}

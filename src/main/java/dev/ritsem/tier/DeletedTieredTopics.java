@@ -15,6 +15,7 @@ import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Role;
 import dev.ritsem.tier.metadata.LeftSegments;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +41,7 @@ final class DeletedTieredTopics {
   private static final Logger logger = LoggerFactory.getLogger(DeletedTieredTopics.class);
 
   private static final long AGAIN_NANOS = TimeUnit.DAYS.toNanos(1);
+  private static final Duration CONTROLLER_LIMIT = Duration.ofMinutes(2);
 
   private final ImagePublisher images;
   private final Controller controller;
@@ -47,6 +49,7 @@ final class DeletedTieredTopics {
   private final Executor threads;
   private final Clock clock;
   private final LongSupplier waitMs;
+  private final Waits waits;
   private final Map<TopicIdPartition, Search> searches = new HashMap<>();
   private TopicsImage seen = TopicsImage.EMPTY;
 
@@ -72,13 +75,15 @@ final class DeletedTieredTopics {
       SegmentTransfer transfer,
       Executor threads,
       Clock clock,
-      LongSupplier waitMs) {
+      LongSupplier waitMs,
+      Waits waits) {
     this.images = images;
     this.controller = controller;
     this.transfer = transfer;
     this.threads = threads;
     this.clock = clock;
     this.waitMs = waitMs;
+    this.waits = waits;
   }
 
   /** Starts the searches that are due. */
@@ -163,12 +168,12 @@ final class DeletedTieredTopics {
     // This node's image may be old, and lack new topics.
     Set<TopicId> tiered =
         new HashSet<>(
-            controller
-                .ask(
+            waits.await(
+                controller.ask(
                     new FindTieredTopics(
-                        left.stream().map(DeletedTieredTopics::topic).distinct().toList()))
-                .toCompletableFuture()
-                .join());
+                        left.stream().map(DeletedTieredTopics::topic).distinct().toList())),
+                CONTROLLER_LIMIT,
+                "the controller cannot be asked for the tiered topics"));
     left.removeIf(
         segment ->
             tiered.contains(topic(segment)) || isOfPresent(image.find(topic(segment)), segment));

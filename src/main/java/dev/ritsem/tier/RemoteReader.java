@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -249,14 +248,5 @@ final class RemoteReader {
 
   private static Uuid id(RemoteLogSegmentMetadata segment) {
     return segment.remoteLogSegmentId().id();
-  }
-
-  /** Waits for a download; for searches, which may block. */
-  static void await(CompletableFuture<Void> download) throws IOException {
-    try {
-      download.join();
-    } catch (CompletionException e) {
-      throw new IOException(e.getCause());
-    }
   }
 }

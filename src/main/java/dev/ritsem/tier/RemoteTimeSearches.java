@@ -32,6 +32,7 @@ final class RemoteTimeSearches {
   private final TopicTurns turns;
   private final ScheduledExecutorService timer;
   private final LongSupplier limitMs;
+  private final Waits waits;
 
   /**
    * @param threads refuses a search if too many wait
@@ -42,12 +43,14 @@ final class RemoteTimeSearches {
       RemoteIndexes indexes,
       Executor threads,
       ScheduledExecutorService timer,
-      LongSupplier limitMs) {
+      LongSupplier limitMs,
+      Waits waits) {
     this.reader = reader;
     this.indexes = indexes;
     this.turns = new TopicTurns(threads);
     this.timer = timer;
     this.limitMs = limitMs;
+    this.waits = waits;
   }
 
   /** See {@link dev.ritsem.log.RemoteLog#firstAtOrAfter}. */
@@ -104,7 +107,7 @@ final class RemoteTimeSearches {
   /** Ends early if the search has, because its time is up. */
   private Optional<TimestampAndOffset> first(
       Future<?> search, RemoteSegments segments, long timestampMs, long fromOffset)
-      throws IOException, RemoteStorageException {
+      throws IOException, RemoteStorageException, InterruptedException {
     for (RemoteLogSegmentMetadata segment : segments.all()) {
       if (search.isDone()) {
         break;
@@ -118,7 +121,10 @@ final class RemoteTimeSearches {
               indexes.offsetBefore(segment, timestampMs));
       long end = segments.abandonedFrom(segment);
       while (offset <= segment.endOffset() && offset < end && !search.isDone()) {
-        RemoteReader.await(reader.fetch(segments, segment, offset));
+        waits.await(
+            reader.fetch(segments, segment, offset),
+            StorageCalls.limit(segment.segmentSizeInBytes()),
+            "the download failed");
         LogRead read =
             reader.read(
                 segment, offset, RemoteBatchCache.PART_BYTES, /* atLeastOneBatch= */ true, end);

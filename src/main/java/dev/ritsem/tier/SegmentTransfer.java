@@ -3,7 +3,6 @@ package dev.ritsem.tier;
 import dev.ritsem.log.ClosedSegment;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
-import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.Sources;
@@ -12,15 +11,14 @@ import dev.ritsem.tier.config.TierSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
@@ -45,7 +43,7 @@ final class SegmentTransfer {
   /** For the rest of a copy besides the upload, and for clocks that differ. */
   private static final long ABANDONED_MS = TimeUnit.MINUTES.toMillis(30);
 
-  private static final long METADATA_MS_MAX = TimeUnit.MINUTES.toMillis(2);
+  private static final Duration METADATA_LIMIT = Duration.ofMinutes(2);
 
   private final RemoteStorageManager storage;
   private final StorageCalls calls;
@@ -55,6 +53,7 @@ final class SegmentTransfer {
   private final Sources sources;
   private final int customMetadataBytesMax;
   private final TierMetrics metrics;
+  private final Waits waits;
 
   SegmentTransfer(
       RemoteStorageManager storage,
@@ -64,7 +63,8 @@ final class SegmentTransfer {
       BrokerId self,
       Sources sources,
       int customMetadataBytesMax,
-      TierMetrics metrics) {
+      TierMetrics metrics,
+      Waits waits) {
     this.storage = storage;
     this.calls = calls;
     this.scans = scans;
@@ -73,6 +73,7 @@ final class SegmentTransfer {
     this.sources = sources;
     this.customMetadataBytesMax = customMetadataBytesMax;
     this.metrics = metrics;
+    this.waits = waits;
   }
 
   /** The plug-in's metadata of a segment is larger than allowed, and so would be that of others. */
@@ -301,16 +302,7 @@ final class SegmentTransfer {
         segment.remoteLogSegmentId(), clock.nowMs(), custom, state, self.value());
   }
 
-  private static void await(CompletableFuture<Void> written)
-      throws IOException, InterruptedException {
-    try {
-      written.get(METADATA_MS_MAX, TimeUnit.MILLISECONDS);
-    } catch (ExecutionException e) {
-      throw new IOException(
-          "The metadata of remote segments cannot be written: " + CompletionCause.of(e), e);
-    } catch (TimeoutException e) {
-      throw new IOException(
-          "The metadata of remote segments was not written in " + METADATA_MS_MAX + " ms", e);
-    }
+  private void await(CompletableFuture<Void> written) throws IOException, InterruptedException {
+    waits.await(written, METADATA_LIMIT, "The metadata of remote segments cannot be written");
   }
 }

@@ -27,6 +27,7 @@ final class TierThreads {
   private final ScheduledExecutorService timer;
   private final UnaryOperator<Executor> executorOf;
   private final StorageCalls calls;
+  private final Waits waits;
   private final Pool copiers;
   private final Pool expirations;
   private final Pool followers;
@@ -38,7 +39,7 @@ final class TierThreads {
   private final Supplier<Settings> settings;
 
   TierThreads(Supplier<Settings> settings) {
-    this(settings, newTimer(), pool -> pool);
+    this(settings, newTimer(), pool -> pool, Waits.BLOCKING);
   }
 
   /**
@@ -49,7 +50,9 @@ final class TierThreads {
   TierThreads(
       Supplier<Settings> settings,
       ScheduledExecutorService timer,
-      UnaryOperator<Executor> executorOf) {
+      UnaryOperator<Executor> executorOf,
+      Waits waits) {
+    this.waits = waits;
     this.settings = settings;
     this.timer = timer;
     this.executorOf = executorOf;
@@ -189,6 +192,10 @@ final class TierThreads {
   /** Follows changed settings. */
   void adapt() {
     all.forEach(Pool::adapt);
+  }
+
+  Waits waits() {
+    return waits;
   }
 
   /** The calls of the storage. */

@@ -13,6 +13,7 @@ import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Role;
 import dev.ritsem.tier.metadata.SegmentHistory;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TieredPartition {
   /** A replica that ends before it has journaled the new log start offset does not respond. */
-  private static final long DELETE_RECORDS_S_MAX = 60;
+  private static final Duration DELETE_RECORDS_LIMIT = Duration.ofSeconds(60);
 
   /** After this time an upload that the metadata has confirmed but does not list is repeated. */
   private static final long UNLISTED_MS_MAX = TimeUnit.HOURS.toMillis(1);
@@ -45,6 +46,7 @@ final class TieredPartition {
   private final TieredLog log;
   private final RemoteLogMetadataManager metadata;
   private final SegmentTransfer transfer;
+  private final Waits waits;
 
   /** What the metadata knew last. */
   private volatile RemoteLogState inStorage = RemoteLogState.NONE;
@@ -63,11 +65,13 @@ final class TieredPartition {
       Partition partition,
       TieredLog log,
       RemoteLogMetadataManager metadata,
-      SegmentTransfer transfer) {
+      SegmentTransfer transfer,
+      Waits waits) {
     this.partition = partition;
     this.log = log;
     this.metadata = metadata;
     this.transfer = transfer;
+    this.waits = waits;
     this.name = log.name();
   }
 
@@ -313,16 +317,12 @@ final class TieredPartition {
   }
 
   /** Objects are deleted only below an offset that the next leader has, too. */
-  private void commitLogStartOffset(long offset) throws IOException {
+  private void commitLogStartOffset(long offset) throws IOException, InterruptedException {
+    String problem = "the log start offset %d was not confirmed".formatted(offset);
     DeleteRecordsResult result =
-        partition
-            .deleteRecords(offset)
-            .toCompletableFuture()
-            .orTimeout(DELETE_RECORDS_S_MAX, TimeUnit.SECONDS)
-            .join();
+        waits.await(partition.deleteRecords(offset), DELETE_RECORDS_LIMIT, problem);
     if (result.error() != ErrorCode.NONE) {
-      throw new IOException(
-          "the log start offset %d was not confirmed: %s".formatted(offset, result.error()));
+      throw new IOException(problem + ": " + result.error());
     }
   }
 

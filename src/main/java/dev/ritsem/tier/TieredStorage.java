@@ -86,15 +86,18 @@ public final class TieredStorage {
       Sources sources) {}
 
   public TieredStorage(Parts parts) {
-    this(parts, new TierThreads(parts.settings()));
+    this(parts, new TierThreads(parts.settings()), Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
   }
 
-  TieredStorage(Parts parts, TierThreads threads) {
+  /**
+   * @param memory bytes for downloaded records
+   */
+  TieredStorage(Parts parts, TierThreads threads, long memory) {
     this.parts = parts;
     Settings settings = parts.settings().get();
     TierMetrics metrics = new TierMetrics();
     TransferLimit fetchLimit = limit(TierSettings.FETCH_MAX_BYTES_PER_SECOND);
-    long memory = Runtime.getRuntime().maxMemory() / PART_OF_HEAP;
+
     this.threads = threads;
     this.indexes =
         new RemoteIndexes(
@@ -137,7 +140,8 @@ public final class TieredStorage {
             indexes,
             threads.searches(),
             threads.timer(),
-            () -> setting(TierSettings.LIST_OFFSETS_TIMEOUT_MS));
+            () -> setting(TierSettings.LIST_OFFSETS_TIMEOUT_MS),
+            threads.waits());
     this.copyLimit = limit(TierSettings.COPY_MAX_BYTES_PER_SECOND);
     this.transfer =
         new SegmentTransfer(
@@ -148,7 +152,8 @@ public final class TieredStorage {
             parts.self(),
             parts.sources(),
             settings.get(TierSettings.CUSTOM_METADATA_MAX_BYTES),
-            metrics);
+            metrics,
+            threads.waits());
     this.deletedTopics =
         new DeletedTieredTopics(
             parts.images(),
@@ -156,7 +161,8 @@ public final class TieredStorage {
             transfer,
             threads.expirations(),
             parts.sources().clock(),
-            () -> DELETED_AFTER_INTERVALS * setting(TierSettings.TASK_INTERVAL_MS));
+            () -> DELETED_AFTER_INTERVALS * setting(TierSettings.TASK_INTERVAL_MS),
+            threads.waits());
     this.metrics =
         new TierMetricTables(
             work::values,
@@ -273,7 +279,7 @@ public final class TieredStorage {
             tieredEpoch);
     PartitionWork begun =
         new PartitionWork(
-            new TieredPartition(partition, log, parts.metadata(), transfer),
+            new TieredPartition(partition, log, parts.metadata(), transfer, threads.waits()),
             threads,
             copyLimit,
             parts.settings(),

@@ -17,6 +17,7 @@ import dev.ritsem.replication.hosting.LocalReplicas;
 import dev.ritsem.replication.hosting.ReplicaHost;
 import dev.ritsem.tier.TieredStorage;
 import dev.ritsem.tier.TieredStorageOnExecutors;
+import dev.ritsem.tier.Waits;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -102,7 +103,8 @@ final class SimulatedBroker {
                 cluster.scenario()::settings,
                 Sources.of(machine.clock(), cluster.random())),
             threads.timer(),
-            threads.blockingPool())
+            threads.blockingPool(),
+            Waits.BLOCKING)
         .start();
   }
 

@@ -151,7 +151,7 @@ class CompactedRemoteLogTest {
 
   private long firstFrom(RemoteSegments segments, long offset) throws IOException {
     RemoteLogSegmentMetadata segment = segments.find(offset).orElseThrow();
-    RemoteReader.await(reader.fetch(segments, segment, offset));
+    reader.fetch(segments, segment, offset).join();
     LogRead read =
         Objects.requireNonNull(
             reader.read(segment, offset, 1, /* atLeastOneBatch= */ true, Long.MAX_VALUE));

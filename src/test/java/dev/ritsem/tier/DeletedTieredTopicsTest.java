@@ -60,10 +60,12 @@ class DeletedTieredTopicsTest {
               new BrokerId(1),
               Sources.of(clock, Seeds.random(1)),
               128,
-              new TierMetrics()),
+              new TierMetrics(),
+              Waits.BLOCKING),
           Runnable::run,
           clock,
-          () -> WAIT_MS);
+          () -> WAIT_MS,
+          Waits.BLOCKING);
 
   @AfterEach
   void stop() {

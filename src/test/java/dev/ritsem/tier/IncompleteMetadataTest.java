@@ -132,7 +132,8 @@ class IncompleteMetadataTest extends TieredPartitionInMemory {
     LeaderOfLog deposed = new LeaderOfLog(log);
     deposed.refuseDeletions();
     TieredPartition leader =
-        new TieredPartition(deposed, lead(log, 2).log(), remote.metadata, transfer(3));
+        new TieredPartition(
+            deposed, lead(log, 2).log(), remote.metadata, transfer(3), Waits.BLOCKING);
     assertThat(leader.refresh()).isTrue();
 
     assertThatThrownBy(() -> leader.expire(clock.nowMs()))

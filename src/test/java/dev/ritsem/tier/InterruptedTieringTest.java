@@ -136,7 +136,8 @@ class InterruptedTieringTest extends TieredPartitionInMemory {
             transfer(random.nextInt()),
             Runnable::run,
             clock,
-            () -> Duration.ofHours(1).toMillis());
+            () -> Duration.ofHours(1).toMillis(),
+            Waits.BLOCKING);
     for (int hour = 0; hour < 30; hour++) {
       Log metadata =
           MetadataLog.with(directory.resolve("metadata-" + hour), clock, remote.records());

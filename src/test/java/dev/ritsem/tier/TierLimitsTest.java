@@ -155,7 +155,8 @@ class TierLimitsTest {
     RemoteIndexes indexes = indexes(remote);
     RemoteReader reader = reader(remote, indexes);
     RemoteTimeSearches searches =
-        new RemoteTimeSearches(reader, indexes, neverRun -> {}, timer, () -> 60_000);
+        new RemoteTimeSearches(
+            reader, indexes, neverRun -> {}, timer, () -> 60_000, Waits.BLOCKING);
     CompletableFuture<Optional<TimestampAndOffset>> search =
         searches.firstAtOrAfter(RemoteSegments.NONE, 1, 0, 10).toCompletableFuture();
 

@@ -49,7 +49,13 @@ class TieredAgainTest extends TieredPartitionInMemory {
   private void deleteLeft(Controller controller) {
     DeletedTieredTopics topics =
         new DeletedTieredTopics(
-            new ImagePublisher(), controller, transfer(3), Runnable::run, clock, () -> WAIT_MS);
+            new ImagePublisher(),
+            controller,
+            transfer(3),
+            Runnable::run,
+            clock,
+            () -> WAIT_MS,
+            Waits.BLOCKING);
     Log metadata = MetadataLog.with(directory.resolve("metadata"), clock, remote.records());
     topics.check(List.of(new LeaderOfLog(metadata)));
     clock.advanceMs(WAIT_MS);

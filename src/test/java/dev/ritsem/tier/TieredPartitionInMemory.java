@@ -122,7 +122,8 @@ abstract class TieredPartitionInMemory {
         new BrokerId(1),
         Sources.of(clock, Seeds.random(seed)),
         128,
-        new TierMetrics());
+        new TierMetrics(),
+        Waits.BLOCKING);
   }
 
   TieredPartition lead(Log log, int seed) {
@@ -143,7 +144,8 @@ abstract class TieredPartitionInMemory {
         new TieredLog(
             replica,
             reader,
-            new RemoteTimeSearches(reader, indexes, Runnable::run, timer, () -> 1_000),
+            new RemoteTimeSearches(
+                reader, indexes, Runnable::run, timer, () -> 1_000, Waits.BLOCKING),
             new DeletionCheck.Services(
                 scans,
                 Runnable::run,
@@ -154,7 +156,7 @@ abstract class TieredPartitionInMemory {
             () -> 1_000,
             log.config().tieredEpoch());
     log.serveRemote(tiered);
-    return new TieredPartition(replica, tiered, remote.metadata, transfer(seed));
+    return new TieredPartition(replica, tiered, remote.metadata, transfer(seed), Waits.BLOCKING);
   }
 
   void work(TieredPartition partition)

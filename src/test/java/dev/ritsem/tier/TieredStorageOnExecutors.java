@@ -7,8 +7,12 @@ import java.util.concurrent.ScheduledExecutorService;
 public final class TieredStorageOnExecutors {
   private TieredStorageOnExecutors() {}
 
+  /** So little memory that downloads replace each other. */
   public static TieredStorage of(
-      TieredStorage.Parts parts, ScheduledExecutorService timer, Executor pools) {
-    return new TieredStorage(parts, new TierThreads(parts.settings(), timer, pool -> pools));
+      TieredStorage.Parts parts, ScheduledExecutorService timer, Executor pools, Waits waits) {
+    return new TieredStorage(
+        parts,
+        new TierThreads(parts.settings(), timer, pool -> pools, waits),
+        3L * RemoteBatchCache.PART_BYTES);
   }
 }

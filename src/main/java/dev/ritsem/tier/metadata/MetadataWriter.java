@@ -12,6 +12,7 @@ import dev.ritsem.routing.BrokerClient;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -285,17 +286,20 @@ final class MetadataWriter {
     }
   }
 
-  /** Ends the writes whose time is over. */
+  /** Ends the writes whose time is over, oldest first. */
   void expire() {
     long now = clock.nanoTime();
-    for (Write write : open) {
-      if (write.deadlineNanos - now <= 0) {
-        write.done.completeExceptionally(
-            new TimeoutException(
-                "Metadata of a remote segment of %s was not written and read within %d ms; the"
-                        .formatted(write.id, limitMs)
-                    + " outcome is not known"));
-      }
+    List<Write> expired =
+        open.stream()
+            .filter(write -> write.deadlineNanos - now <= 0)
+            .sorted(Comparator.comparingLong(write -> write.deadlineNanos - now))
+            .toList();
+    for (Write write : expired) {
+      write.done.completeExceptionally(
+          new TimeoutException(
+              "Metadata of a remote segment of %s was not written and read within %d ms; the"
+                      .formatted(write.id, limitMs)
+                  + " outcome is not known"));
     }
   }
 

@@ -1,12 +1,12 @@
 package dev.ritsem.tier.storage;
 
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.SeekableByteChannel;
-import java.nio.file.Files;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -44,23 +44,17 @@ final class ByteSource {
   }
 
   /** The file with the length that it has now. */
-  static ByteSource of(Path file) throws IOException {
-    return of(file, Files.size(file));
+  static ByteSource of(Disk disk, Path file) throws IOException {
+    try (DiskFile opened = disk.openForReading(file)) {
+      return of(disk, file, opened.size());
+    }
   }
 
   /** The file with the length that it should have. */
-  static ByteSource of(Path file, long length) {
-    return new ByteSource(List.of(new Piece(position -> open(file, position), 0, length)));
-  }
-
-  private static InputStream open(Path file, long position) throws IOException {
-    SeekableByteChannel channel = Files.newByteChannel(file);
-    try {
-      return Channels.newInputStream(channel.position(position));
-    } catch (IOException e) {
-      channel.close();
-      throw e;
-    }
+  static ByteSource of(Disk disk, Path file, long length) {
+    return new ByteSource(
+        List.of(
+            new Piece(position -> new FileStream(disk.openForReading(file), position), 0, length)));
   }
 
   static ByteSource join(List<ByteSource> sources) {
@@ -98,6 +92,38 @@ final class ByteSource {
     return length + " bytes";
   }
 
+  private static final class FileStream extends InputStream {
+    private final DiskFile file;
+    private long position;
+
+    FileStream(DiskFile file, long position) {
+      this.file = file;
+      this.position = position;
+    }
+
+    @Override
+    public int read() throws IOException {
+      return readOne(this);
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int count) throws IOException {
+      int read = file.read(ByteBuffer.wrap(target, offset, count), position);
+      position += read;
+      return read == 0 && count > 0 ? -1 : read;
+    }
+
+    @Override
+    public void close() throws IOException {
+      file.close();
+    }
+  }
+
+  private static int readOne(InputStream stream) throws IOException {
+    byte[] one = new byte[1];
+    return stream.read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+  }
+
   private static final class Reading extends InputStream {
     private final Iterator<Piece> following;
     private @Nullable InputStream current;
@@ -109,8 +135,7 @@ final class ByteSource {
 
     @Override
     public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+      return readOne(this);
     }
 
     @Override

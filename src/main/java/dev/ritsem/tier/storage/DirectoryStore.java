@@ -1,20 +1,16 @@
 package dev.ritsem.tier.storage;
 
-import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.IdSource;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -35,13 +31,15 @@ final class DirectoryStore implements ObjectStore {
   /** A deletion may remove an empty directory that a copy has just found. */
   private static final int ATTEMPTS = 10;
 
+  private final Disk disk;
   private final Path root;
   private final IdSource ids;
 
   /**
    * @param ids for temporary names: a copy that was given up may still write to its file
    */
-  DirectoryStore(Path root, IdSource ids) {
+  DirectoryStore(Disk disk, Path root, IdSource ids) {
+    this.disk = disk;
     this.root = root.toAbsolutePath().normalize();
     this.ids = ids;
   }
@@ -51,18 +49,17 @@ final class DirectoryStore implements ObjectStore {
     Path file = file(name);
     Path temporary = file.resolveSibling(file.getFileName() + "." + ids.nextUuid() + TEMPORARY);
     try {
-      try (FileChannel out = create(temporary)) {
+      try (DiskFile out = create(temporary)) {
         write(content, out);
       }
-      Files.move(
-          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      disk.rename(temporary, file);
       for (Path parent : parents(file)) {
-        NioDisk.INSTANCE.forceDirectory(parent);
+        disk.forceDirectory(parent);
       }
     } catch (IOException e) {
       RemoteStorageException fault = fault("store", name, e);
       try {
-        Files.deleteIfExists(temporary);
+        disk.delete(temporary);
       } catch (IOException left) {
         fault.addSuppressed(left);
       }
@@ -70,11 +67,11 @@ final class DirectoryStore implements ObjectStore {
     }
   }
 
-  private static FileChannel create(Path file) throws IOException {
+  private DiskFile create(Path file) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        Files.createDirectories(file.getParent());
-        return FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        disk.createDirectories(file.getParent());
+        return disk.open(file);
       } catch (NoSuchFileException e) {
         if (attempt == ATTEMPTS) {
           throw e;
@@ -83,17 +80,16 @@ final class DirectoryStore implements ObjectStore {
     }
   }
 
-  private static void write(ByteSource content, FileChannel out) throws IOException {
+  private static void write(ByteSource content, DiskFile out) throws IOException {
     byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, content.length())];
     try (InputStream in = content.open()) {
+      long position = 0;
       for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
-        ByteBuffer bytes = ByteBuffer.wrap(buffer, 0, count);
-        while (bytes.hasRemaining()) {
-          out.write(bytes);
-        }
+        out.write(ByteBuffer.wrap(buffer, 0, count), position);
+        position += count;
       }
     }
-    out.force(true);
+    out.force();
   }
 
   @Override
@@ -101,8 +97,8 @@ final class DirectoryStore implements ObjectStore {
     Path file = file(name);
     try {
       // A truncated file fails only at its end, so that the records before remain readable.
-      long size = Math.max(Files.size(file), position + length);
-      return ByteSource.of(file, size).slice(position, length).open();
+      long size = Math.max(ByteSource.of(disk, file).length(), position + length);
+      return ByteSource.of(disk, file, size).slice(position, length).open();
     } catch (IOException e) {
       throw fault("read", name, e);
     }
@@ -112,7 +108,7 @@ final class DirectoryStore implements ObjectStore {
   public byte[] readEnd(String name, int length) throws RemoteStorageException {
     Path file = file(name);
     try {
-      ByteSource all = ByteSource.of(file);
+      ByteSource all = ByteSource.of(disk, file);
       try (InputStream in = part(all, all.length() - length, length).open()) {
         return in.readNBytes(length);
       }
@@ -134,16 +130,15 @@ final class DirectoryStore implements ObjectStore {
     Path file = file(name);
     List<Path> parents = parents(file);
     try {
-      Files.deleteIfExists(file);
-      try (DirectoryStream<Path> unfinished =
-          Files.newDirectoryStream(parents.get(0), file.getFileName() + ".*" + TEMPORARY)) {
-        for (Path one : unfinished) {
-          Files.deleteIfExists(one);
+      disk.delete(file);
+      for (Disk.Entry one : interrupted ? disk.list(parents.get(0)) : List.<Disk.Entry>of()) {
+        if (one.name().startsWith(file.getFileName() + ".") && one.name().endsWith(TEMPORARY)) {
+          disk.delete(one.path());
         }
       }
-      NioDisk.INSTANCE.forceDirectory(parents.get(0));
+      disk.forceDirectory(parents.get(0));
       for (Path empty : parents.subList(0, parents.size() - 1)) {
-        Files.deleteIfExists(empty);
+        disk.delete(empty);
       }
     } catch (NoSuchFileException | DirectoryNotEmptyException e) {
       // Deleted before, or there are other segments.
@@ -159,10 +154,18 @@ final class DirectoryStore implements ObjectStore {
         .toList();
   }
 
+  private boolean isMounted() throws RemoteStorageException {
+    try {
+      return disk.exists(root);
+    } catch (IOException e) {
+      throw fault("find", "", e);
+    }
+  }
+
   private Path file(String name) throws RemoteStorageException {
-    if (!Files.isDirectory(root)) {
+    if (!isMounted()) {
       throw new RetriableRemoteStorageException(
-          "the directory of ritsem.tier is not there, or not a directory: mount or create " + root);
+          "the directory of ritsem.tier is not there: mount or create " + root);
     }
     Path file = root.resolve(name).normalize();
     if (!file.startsWith(root) || file.equals(root)) {

@@ -3,6 +3,8 @@ package dev.ritsem.tier.storage;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.Sources;
 import dev.ritsem.model.SystemClock;
@@ -35,10 +37,16 @@ public final class SegmentStorage implements RemoteStorageManager {
   @SuppressWarnings("NullAway.Init")
   private ObjectStore objects;
 
-  /** For {@link #configure}. */
-  public SegmentStorage() {}
+  /** Has the files of the segments that are copied. */
+  private final Disk disk;
 
-  SegmentStorage(ObjectStore objects) {
+  /** For {@link #configure}. */
+  public SegmentStorage() {
+    this.disk = NioDisk.INSTANCE;
+  }
+
+  SegmentStorage(Disk disk, ObjectStore objects) {
+    this.disk = disk;
     this.objects = objects;
   }
 
@@ -87,8 +95,8 @@ public final class SegmentStorage implements RemoteStorageManager {
     return Optional.of(new CustomMetadata(layout.toBytes()));
   }
 
-  private static int add(List<ByteSource> files, Path file) throws IOException {
-    return add(files, ByteSource.of(file));
+  private int add(List<ByteSource> files, Path file) throws IOException {
+    return add(files, ByteSource.of(disk, file));
   }
 
   private static int add(List<ByteSource> files, ByteSource file) {

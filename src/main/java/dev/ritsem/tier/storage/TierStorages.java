@@ -2,6 +2,7 @@ package dev.ritsem.tier.storage;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Sources;
 import dev.ritsem.routing.Backoff;
@@ -58,7 +59,7 @@ public final class TierStorages {
               TierSettings.STORAGE_CLASS_PATH,
               KafkaPlugin.configs(settings, settings.get(TierSettings.STORAGE_PREFIX), self)));
     }
-    return new SegmentStorage(store(settings, sources));
+    return new SegmentStorage(NioDisk.INSTANCE, store(settings, sources));
   }
 
   /** Where {@link TierSettings#TIER} is. */
@@ -66,7 +67,7 @@ public final class TierStorages {
     String tier = settings.get(TierSettings.TIER);
     return tier.startsWith(TierSettings.S3_SCHEME)
         ? bucket(settings, System.getenv(), sources)
-        : new DirectoryStore(directory(tier), sources.ids());
+        : new DirectoryStore(NioDisk.INSTANCE, directory(tier), sources.ids());
   }
 
   /** What a user should know who starts a node while the directory for segments is not there. */

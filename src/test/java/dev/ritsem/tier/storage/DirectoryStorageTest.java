@@ -3,6 +3,7 @@ package dev.ritsem.tier.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.IdSource;
 import java.io.EOFException;
 import java.io.IOException;
@@ -24,8 +25,11 @@ class DirectoryStorageTest extends StorageContract {
   @Override
   protected RemoteStorageManager open() throws IOException {
     return new SegmentStorage(
+        NioDisk.INSTANCE,
         new DirectoryStore(
-            Files.createDirectories(directory.resolve("tier")), IdSource.from(new Random(1))));
+            NioDisk.INSTANCE,
+            Files.createDirectories(directory.resolve("tier")),
+            IdSource.from(new Random(1))));
   }
 
   private List<Path> files() throws IOException {
@@ -36,7 +40,8 @@ class DirectoryStorageTest extends StorageContract {
 
   @Test
   void aTruncatedFileIsReadUpToItsEnd() throws Exception {
-    DirectoryStore store = new DirectoryStore(directory, IdSource.from(new Random(1)));
+    DirectoryStore store =
+        new DirectoryStore(NioDisk.INSTANCE, directory, IdSource.from(new Random(1)));
     store.put("short", ByteSource.of(new byte[] {1, 2, 3}));
 
     try (InputStream in = store.read("short", 1, 10)) {

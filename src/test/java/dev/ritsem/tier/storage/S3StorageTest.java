@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.ritsem.config.Settings;
+import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.routing.Backoff;
@@ -58,6 +59,7 @@ class S3StorageTest extends StorageContract {
                 "ritsem.tier.s3.secret.access.key", "test"));
     S3Bucket bucket = S3Bucket.of(settings, Map.of());
     return new SegmentStorage(
+        NioDisk.INSTANCE,
         new S3Store(
             bucket,
             new S3Client(

@@ -211,10 +211,19 @@ final class BrokerService {
 
   /** Requests the log start offset. */
   void earliestOffset(TopicIdPartition partition, Consumer<AtOffset> answer) {
+    listOffset(
+        partition,
+        ListOffsetsRequest.EARLIEST_TIMESTAMP,
+        start -> {
+          offered(partition, start);
+          answer.accept(start);
+        });
+  }
+
+  /** Requests the first offset whose record is not older than a timestamp; -1 if there is none. */
+  void listOffset(TopicIdPartition partition, long timestamp, Consumer<AtOffset> answer) {
     ListOffsetsPartition wanted =
-        new ListOffsetsPartition()
-            .setPartitionIndex(partition.partition())
-            .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP);
+        new ListOffsetsPartition().setPartitionIndex(partition.partition()).setTimestamp(timestamp);
     send(
         new ListOffsetsRequestData()
             .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
@@ -227,9 +236,7 @@ final class BrokerService {
         ListOffsetsResponseData.class,
         response -> {
           var part = response.topics().get(0).partitions().get(0);
-          AtOffset start = atOffset(partition, part.errorCode(), part.offset());
-          offered(partition, start);
-          answer.accept(start);
+          answer.accept(atOffset(partition, part.errorCode(), part.offset()));
         });
   }
 

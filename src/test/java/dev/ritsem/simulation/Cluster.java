@@ -30,6 +30,7 @@ final class Cluster {
   private final Trace trace = new Trace(scheduler);
   private final SimulatedNetwork network;
   private final SimulatedTier tier;
+  private final Baton baton = new Baton();
   private final ClusterObserver observer;
   private final ClusterScenario scenario;
   private final ClusterSabotage sabotage;
@@ -59,8 +60,8 @@ final class Cluster {
       double rate = 1 + CLOCK_DRIFT * (random.nextDouble() - 0.5);
       machines.put(id, new Machine(id, scheduler, new MachineClock(scheduler, offsetMs, rate)));
     }
-    this.tier = new SimulatedTier(random);
-    this.observer = new ClusterObserver(invariants, scenario, scheduler, machines, tier.finished());
+    this.tier = new SimulatedTier(random, scheduler);
+    this.observer = new ClusterObserver(invariants, scenario, scheduler, machines, tier);
     this.singleton = new Singleton(this, random);
   }
 
@@ -78,6 +79,10 @@ final class Cluster {
 
   SimulatedTier tier() {
     return tier;
+  }
+
+  Baton baton() {
+    return baton;
   }
 
   ClusterObserver observer() {

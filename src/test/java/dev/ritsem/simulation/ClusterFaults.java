@@ -79,6 +79,7 @@ final class ClusterFaults {
       case NO_FILE_HANDLES -> exhaustHandles(victim);
       case FULL_DISK -> fill(victim);
       case TIER_FAILURE -> failTier();
+      case DAMAGED_OBJECT -> damageObjects();
       default -> damage(victim, fault);
     }
   }
@@ -207,6 +208,14 @@ final class ClusterFaults {
     if (full.remove(broker, machine.life())) {
       machine.disk().emptied();
       end(broker, random.nextBoolean() ? Fault.KILL : Fault.CLEAN_STOP, () -> {});
+    }
+  }
+
+  /** Few objects qualify at a time, so this fault lasts until the end. */
+  private void damageObjects() {
+    if (!over) {
+      ObjectDamage.inject(cluster, budget);
+      cluster.scheduler().afterMs(random.nextInt(PAUSE_MS_MAX), this::damageObjects);
     }
   }
 

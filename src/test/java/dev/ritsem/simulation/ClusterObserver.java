@@ -3,7 +3,6 @@ package dev.ritsem.simulation;
 import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
-import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.topic.PartitionRegistration;
@@ -13,6 +12,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TransactionEnd;
+import dev.ritsem.protocol.WireIds;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.ReplicaStatus;
@@ -32,6 +32,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checker of a cluster simulation, which reports all events to the invariants. It takes the
@@ -43,7 +45,7 @@ final class ClusterObserver {
   private final ClusterScenario scenario;
   private final Scheduler scheduler;
   private final Map<BrokerId, Machine> machines;
-  private final SimulatedDisk tier;
+  private final SimulatedTier tier;
 
   /** The partitions of the committed metadata. */
   private final Map<TopicIdPartition, ObservedPartition> partitions = new LinkedHashMap<>();
@@ -59,7 +61,7 @@ final class ClusterObserver {
       ClusterScenario scenario,
       Scheduler scheduler,
       Map<BrokerId, Machine> machines,
-      SimulatedDisk tier) {
+      SimulatedTier tier) {
     this.tier = tier;
     this.invariants = invariants;
     this.scenario = scenario;
@@ -79,6 +81,13 @@ final class ClusterObserver {
   /** The partitions that clients produce to; the others belong to internal topics. */
   List<ObservedPartition> clientPartitions() {
     return partitions.values().stream().filter(partition -> !partition.isInternal()).toList();
+  }
+
+  /** Null if the segment's topic is deleted. */
+  @Nullable ObservedPartition partitionOf(RemoteLogSegmentMetadata segment) {
+    var id = segment.topicIdPartition();
+    return partitions.get(
+        new TopicIdPartition(WireIds.topicId(id.topicId()), id.topic(), id.partition()));
   }
 
   boolean exists(TopicIdPartition partition) {
@@ -114,7 +123,7 @@ final class ClusterObserver {
                   new CommittedLog(id, cleanupOf(topic)),
                   machines,
                   scenario.logDirectories(),
-                  tier));
+                  tier.finished()));
     }
   }
 
@@ -185,6 +194,9 @@ final class ClusterObserver {
       StoredBatch batch = partition.nextBatch(leader, view);
       invariants.forEach(invariant -> invariant.committed(log, batch));
       log.commit(batch);
+      if (partition.id().topic().equals(TopicImage.REMOTE_LOG_METADATA)) {
+        tier.metadataCommitted(batch);
+      }
       if (partition.id().topic().equals(CoordinatorTopic.TRANSACTION_STATE)) {
         TransactionDecisions.in(batch).forEach(this::decided);
       }

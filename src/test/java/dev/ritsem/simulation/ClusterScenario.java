@@ -57,6 +57,9 @@ record ClusterScenario(
 
   private static final int BURST_MS = 700;
 
+  /** What the producers write in a few seconds. */
+  private static final int LOCAL_BYTES_WITH_OBJECT_DAMAGE = 20_000;
+
   static ClusterScenario of(Random random) {
     boolean flushBeforeAck = random.nextInt(4) == 0;
     boolean damages = random.nextInt(3) > 0;
@@ -66,6 +69,7 @@ record ClusterScenario(
     boolean tiered = !cleanup.compacts() && random.nextInt(4) == 0;
     if (!tiered) {
       faults.remove(Fault.TIER_FAILURE);
+      faults.remove(Fault.DAMAGED_OBJECT);
     }
     return new ClusterScenario(
         random.nextInt(4) == 0 ? 5 : 3,
@@ -125,6 +129,7 @@ record ClusterScenario(
     values.put(TierSettings.TASK_RETRY_BACKOFF_MS, "20");
     values.put(TierSettings.TASK_RETRY_BACKOFF_MAX_MS, "500");
     values.put(TierSettings.SCRUB_INTERVAL_MS, "5000");
+    values.put(TierSettings.SCRUB_BEFORE_DELETE_MS, "200");
     values.put(TierSettings.FETCH_MAX_WAIT_MS, "200");
     return Settings.defaults().overriddenBy(values, "the simulation");
   }
@@ -210,9 +215,16 @@ record ClusterScenario(
     configs.put("retention.ms", String.valueOf(cleanup.retentionMs()));
     if (tiered) {
       configs.put("remote.storage.enable", "true");
-      configs.put("local.retention.bytes", String.valueOf(segmentBytes / 2));
+      configs.put("local.retention.bytes", String.valueOf(localRetentionBytes()));
     }
     return new NewTopic(TOPIC, partitions, REPLICATION_FACTOR, configs);
+  }
+
+  /** Objects may only be damaged while their records are also local. */
+  private long localRetentionBytes() {
+    return faults.contains(Fault.DAMAGED_OBJECT) && cleanup.retentionBytes() < 0
+        ? segmentBytes + LOCAL_BYTES_WITH_OBJECT_DAMAGE
+        : segmentBytes / 2;
   }
 
   /** How far clocks may be off: less than records are kept, or they would expire at once. */

@@ -37,6 +37,10 @@ final class Convergence {
         return partition.log() + ": " + obstacle;
       }
     }
+    if (cluster.tier().copies().stream()
+        .anyMatch(copy -> cluster.observer().partitionOf(copy) == null)) {
+      return "the tier has objects of a deleted topic";
+    }
     return cluster.observer().clientPartitions().isEmpty() ? "there is no topic" : null;
   }
 

@@ -17,6 +17,8 @@ enum Fault {
   FULL_DISK,
   /** The remote storage is not available, or damages uploads. */
   TIER_FAILURE,
+  /** An object in the tier is damaged or lost after its upload. */
+  DAMAGED_OBJECT,
   /** A bit of a batch that its checksum covers. */
   FLIPPED_BIT,
   /**

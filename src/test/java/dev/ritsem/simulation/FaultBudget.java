@@ -3,6 +3,7 @@ package dev.ritsem.simulation;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.util.ArrayList;
@@ -73,6 +74,23 @@ final class FaultBudget {
     }
     anyDamage = true;
     observer.partitions().forEach(partition -> partition.harm(victim));
+    return true;
+  }
+
+  /** Whether the tier may lose some offsets now. */
+  boolean takeObjectDamage(ObservedPartition partition, OffsetRange offsets) {
+    BitSet lost = new BitSet();
+    lost.set((int) offsets.from(), (int) offsets.to());
+    holders(partition)
+        .forEach(
+            broker ->
+                lost.andNot(partition.scanner(broker).survivors(cluster.machine(broker).disk())));
+    if (!lost.isEmpty()) {
+      return false;
+    }
+    observer.checkDisks();
+    anyDamage = true;
+    partition.harmTier(offsets);
     return true;
   }
 

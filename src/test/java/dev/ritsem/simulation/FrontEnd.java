@@ -140,7 +140,7 @@ final class FrontEnd {
         .execute(() -> dispatcher.dispatch(context, request, new Responder(respond)));
   }
 
-  private CompletionStage<ApiMessage> sendToBroker(
+  CompletionStage<ApiMessage> sendToBroker(
       BrokerId broker, ApiKeys api, ApiMessage request, short version) {
     CompletableFuture<ApiMessage> response = new CompletableFuture<>();
     int self = machine.id().value();

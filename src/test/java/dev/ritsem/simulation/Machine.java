@@ -139,6 +139,11 @@ final class Machine {
     afterAction = listener;
   }
 
+  /** The current action continues on another thread; see {@link Baton}. */
+  void continuesOn(Thread thread) {
+    executing = thread;
+  }
+
   /** Whether the caller is an action of the process. */
   boolean isExecuting() {
     return Thread.currentThread().equals(executing);

@@ -4,6 +4,7 @@ import dev.ritsem.log.LogView;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.ReplicaSight;
@@ -31,6 +32,8 @@ final class ObservedPartition {
    * batches before it may still be committed, because the replica may have confirmed them.
    */
   private final Map<BrokerId, Long> harmedBefore = new TreeMap<>();
+
+  private final BitSet harmedInTier = new BitSet();
 
   /** The newest epoch in which each broker was seen to lead. */
   private final Map<BrokerId, Integer> ledEpochs = new TreeMap<>();
@@ -99,7 +102,19 @@ final class ObservedPartition {
         && defect(files, log.deletableBefore()) == null) {
       harmedBefore.remove(broker);
     }
-    return new ReplicaSight(broker, files, harmedBefore.containsKey(broker));
+    BitSet lostInTier = log.requiredFrom(log.deletableBefore());
+    lostInTier.and(harmedInTier);
+    lostInTier.andNot(files.intact());
+    return new ReplicaSight(
+        broker, files, harmedBefore.containsKey(broker) || !lostInTier.isEmpty());
+  }
+
+  /**
+   * A fault is about to damage an object. That harms each replica that relies on it, also one that
+   * starts over later.
+   */
+  void harmTier(OffsetRange offsets) {
+    harmedInTier.set((int) offsets.from(), (int) offsets.to());
   }
 
   /** A fault is about to take bytes from a disk. */

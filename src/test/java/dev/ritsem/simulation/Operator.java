@@ -18,13 +18,16 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.invariant.CommittedLog;
+import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** An administrator who changes the cluster at random times, whatever else goes on. */
 final class Operator {
@@ -38,6 +41,9 @@ final class Operator {
     ELECT_PREFERRED(50),
     REASSIGN(40),
     DELETE_RECORDS(30),
+    SEARCH_BY_TIME(30),
+    /** Has all brokers verify their replicas and the tier. */
+    VERIFY(15),
     RECREATE_TOPIC(15),
     /** Changes a topic config that does not affect which records are kept. */
     RECONFIGURE(25),
@@ -115,6 +121,8 @@ final class Operator {
       case ELECT_PREFERRED -> ask(new ElectLeaders(ElectionType.PREFERRED, null), () -> {});
       case REASSIGN -> reassign(partition, cluster.brokers());
       case RECONFIGURE -> reconfigure();
+      case SEARCH_BY_TIME -> searchByTime(partition);
+      case VERIFY -> verify();
       case REPLACE_BROKER -> replace(any(cluster.brokers()));
       case DELETE_RECORDS -> deleteRecords(partition);
       case RECREATE_TOPIC -> deleteTopicSometimes(partition.id());
@@ -171,6 +179,42 @@ final class Operator {
     return cluster.observer().partitions().stream()
         .filter(partition -> cluster.observer().registration(partition).hasReplica(broker))
         .toList();
+  }
+
+  private void searchByTime(ObservedPartition partition) {
+    List<StoredBatch> batches = partition.log().batches();
+    BrokerId leader = cluster.observer().registration(partition).leader();
+    if (leader == null || batches.isEmpty() || partition.isInternal()) {
+      return;
+    }
+    long timestampMs = any(batches).timestampMs();
+    Consumer<AtOffset> check =
+        found ->
+            cluster
+                .scheduler()
+                .afterMs(
+                    0,
+                    () ->
+                        cluster
+                            .observer()
+                            .report(
+                                partition.id(),
+                                (invariant, log) ->
+                                    invariant.foundByTime(log, timestampMs, found.offset())));
+    cluster.inProcess(
+        leader,
+        process -> new BrokerService(process, 0).listOffset(partition.id(), timestampMs, check));
+  }
+
+  private void verify() {
+    cluster.trace().fault("all brokers are to verify their replicas");
+    for (BrokerId broker : cluster.brokers()) {
+      cluster.inProcess(
+          broker,
+          process -> {
+            var unused = process.replicas().verify(null, /* start= */ true);
+          });
+    }
   }
 
   private void reconfigure() {

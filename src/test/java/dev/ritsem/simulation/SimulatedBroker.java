@@ -9,15 +9,11 @@ import dev.ritsem.metadata.broker.Endpoint;
 import dev.ritsem.metadata.broker.RegisteredLogDir;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.image.ImagePublisher;
-import dev.ritsem.model.Sources;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.Role;
 import dev.ritsem.replication.hosting.LocalReplicas;
 import dev.ritsem.replication.hosting.ReplicaHost;
-import dev.ritsem.tier.TieredStorage;
-import dev.ritsem.tier.TieredStorageOnExecutors;
-import dev.ritsem.tier.Waits;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -74,8 +70,8 @@ final class SimulatedBroker {
                 controller,
                 process.session()::brokerEpoch,
                 ReplicaHost.spawned()));
-    this.frontEnd =
-        new FrontEnd(process, new FrontEnd.Parts(threads, system, images, controller, replicas));
+    FrontEnd.Parts parts = new FrontEnd.Parts(threads, system, images, controller, replicas);
+    this.frontEnd = new FrontEnd(process, parts);
     this.registration =
         new RegisterBroker(
             machine.id(),
@@ -87,25 +83,8 @@ final class SimulatedBroker {
             locked.previousBrokerEpoch(directories),
             locked.clusterId().isEmpty());
     if (cluster.scenario().tiered()) {
-      startTier(threads, images, controller);
+      BrokerTier.start(process, parts, frontEnd::sendToBroker);
     }
-  }
-
-  private void startTier(SimulatedThreads threads, ImagePublisher images, Controller controller) {
-    TieredStorageOnExecutors.of(
-            new TieredStorage.Parts(
-                machine.id(),
-                NonBlockingReplicas.of(replicas),
-                images,
-                controller,
-                new RemoteObjects(cluster.tier(), machine),
-                new RemoteMetadata(cluster.tier(), machine, cluster.random()),
-                cluster.scenario()::settings,
-                Sources.of(machine.clock(), cluster.random())),
-            threads.timer(),
-            threads.blockingPool(),
-            Waits.BLOCKING)
-        .start();
   }
 
   Replicas replicas() {

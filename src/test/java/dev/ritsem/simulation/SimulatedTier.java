@@ -1,62 +1,144 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.model.IdSource;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.simulation.invariant.StoredBatch;
+import dev.ritsem.tier.metadata.MetadataLog;
+import dev.ritsem.tier.storage.ObservedStore;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
-import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
-import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
-import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 
 /**
- * The remote storage and the metadata of its segments, which all brokers share. The storage has
- * outages and damages uploads, but keeps what it has stored.
+ * The directory of objects that all brokers share, and the checker's view of it. An object counts
+ * as a copy while the committed records of the metadata topic list it as finished.
  */
 final class SimulatedTier {
   private static final Path ROOT = Path.of("/tier");
   private static final int ONE_IN_DAMAGED = 4;
 
-  /** A segment in the storage. */
-  @SuppressWarnings("ArrayRecordComponent")
-  record StoredObject(byte[] records, Map<IndexType, byte[]> indexes) {}
-
   private final Random random;
-  private final Map<RemoteLogSegmentId, StoredObject> objects = new HashMap<>();
+  private final Scheduler scheduler;
+  private final SimulatedDisk objects = new SimulatedDisk();
 
-  /** Each change of a segment's metadata, in order. A broker knows a prefix. */
-  private final List<RemoteLogSegmentMetadata> history = new ArrayList<>();
+  /** By the name of the object, also those that are deleted. */
+  private final Map<String, RemoteLogSegmentMetadata> segments = new TreeMap<>();
 
-  private final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> newest = new HashMap<>();
+  private final Map<RemoteLogSegmentId, String> names = new HashMap<>();
 
-  /** For the checker: the records of the objects that are complete and not being deleted. */
+  /** When a broker last read each object. */
+  private final Map<String, Long> readMs = new HashMap<>();
+
+  /** The records of the objects that count, named like segment files. */
   private final SimulatedDisk finished = new SimulatedDisk();
 
-  private boolean available = true;
+  private final Set<RemoteLogSegmentId> damaged = new HashSet<>();
   private boolean damagesUploads;
 
-  SimulatedTier(Random random) {
+  SimulatedTier(Random random, Scheduler scheduler) {
     this.random = random;
+    this.scheduler = scheduler;
+    objects.createDirectories(ROOT);
   }
 
-  void setAvailable(boolean isAvailable) {
-    available = isAvailable;
+  /** The product's storage for a broker. */
+  RemoteStorageManager mount(Machine machine, IdSource ids) {
+    return ObservedStore.storage(
+        machine.disk(),
+        objects,
+        ROOT,
+        ids,
+        new ObservedStore.Listener() {
+          @Override
+          public void stored(String name) {
+            damageSometimes(ROOT.resolve(name));
+          }
+
+          @Override
+          public void read(String name) {
+            readMs.put(name, scheduler.nowMs());
+          }
+
+          @Override
+          public void deleted(String name) {
+            update(name);
+          }
+        });
+  }
+
+  void setAvailable(boolean available) {
+    objects.refuseOpen(!available);
   }
 
   void setDamagesUploads(boolean damages) {
     damagesUploads = damages;
   }
 
+  private void damageSometimes(Path upload) {
+    if (damagesUploads && random.nextInt(ONE_IN_DAMAGED) == 0) {
+      byte[] bytes = SegmentScanner.content(objects, upload);
+      flipBit(bytes, ObservedStore.recordBytes(bytes));
+      objects.put(upload, bytes);
+    }
+  }
+
+  private void flipBit(byte[] bytes, int before) {
+    int position = random.nextInt(before);
+    bytes[position] = (byte) (bytes[position] ^ (1 << random.nextInt(Byte.SIZE)));
+  }
+
+  /** Loses or truncates an object, or flips a bit of its records, and returns what it has done. */
+  String damage(RemoteLogSegmentMetadata segment) {
+    String name = ObservedStore.nameOf(segment);
+    Path file = ROOT.resolve(name);
+    byte[] bytes = SegmentScanner.content(objects, file);
+    int kind = random.nextInt(3);
+    damaged.add(segment.remoteLogSegmentId());
+    switch (kind) {
+      case 0 -> objects.lose(file);
+      case 1 -> objects.put(file, Arrays.copyOf(bytes, random.nextInt(bytes.length)));
+      default -> {
+        flipBit(bytes, segment.segmentSizeInBytes());
+        objects.put(file, bytes);
+      }
+    }
+    update(name);
+    return List.of("is lost", "is truncated", "has a flipped bit").get(kind);
+  }
+
+  /** For how long no broker has read an object. */
+  long unreadForMs(RemoteLogSegmentMetadata segment) {
+    return scheduler.nowMs() - readMs.getOrDefault(ObservedStore.nameOf(segment), 0L);
+  }
+
+  // The checker's view.
+
   SimulatedDisk finished() {
     return finished;
+  }
+
+  /** The segments whose objects count, by partition and offset. */
+  List<RemoteLogSegmentMetadata> copies() {
+    return segments.values().stream().filter(segment -> finished.exists(pathOf(segment))).toList();
+  }
+
+  List<RemoteLogSegmentMetadata> undamagedCopies() {
+    return copies().stream().filter(copy -> !damaged.contains(copy.remoteLogSegmentId())).toList();
   }
 
   /** The directory with a topic's partitions in {@link #finished}. */
@@ -64,59 +146,38 @@ final class SimulatedTier {
     return ROOT.resolve(topic.toString());
   }
 
-  void checkAvailable() throws RemoteStorageException {
-    if (!available) {
-      throw new RemoteStorageException("the storage is not available");
+  /**
+   * A batch of the metadata topic is committed. Writers may repeat records, and race with each
+   * other.
+   */
+  void metadataCommitted(StoredBatch batch) {
+    for (StoredBatch.StoredRecord record : batch.records()) {
+      RemoteLogMetadata metadata =
+          MetadataLog.decode(record.value().getBytes(StandardCharsets.ISO_8859_1));
+      if (metadata instanceof RemoteLogSegmentMetadata started) {
+        names.put(started.remoteLogSegmentId(), ObservedStore.nameOf(started));
+        segments.putIfAbsent(ObservedStore.nameOf(started), started);
+      } else if (metadata instanceof RemoteLogSegmentMetadataUpdate change) {
+        String name = Objects.requireNonNull(names.get(change.remoteLogSegmentId()));
+        segments.computeIfPresent(
+            name,
+            (same, known) ->
+                RemoteLogSegmentState.isValidTransition(known.state(), change.state())
+                    ? known.createWithUpdates(change)
+                    : known);
+        update(name);
+      }
     }
   }
 
-  /** The records of an upload as they arrive. */
-  byte[] transferred(byte[] records) {
-    if (damagesUploads && records.length > 0 && random.nextInt(ONE_IN_DAMAGED) == 0) {
-      int position = random.nextInt(records.length);
-      records[position] = (byte) (records[position] ^ (1 << random.nextInt(Byte.SIZE)));
-    }
-    return records;
-  }
-
-  void store(RemoteLogSegmentMetadata segment, StoredObject object) {
-    objects.put(segment.remoteLogSegmentId(), object);
-  }
-
-  StoredObject find(RemoteLogSegmentMetadata segment) throws RemoteStorageException {
-    checkAvailable();
-    StoredObject object = objects.get(segment.remoteLogSegmentId());
-    if (object == null) {
-      throw new RemoteResourceNotFoundException("there is no such object");
-    }
-    return object;
-  }
-
-  void delete(RemoteLogSegmentMetadata segment) {
-    objects.remove(segment.remoteLogSegmentId());
-    finished.lose(pathOf(segment));
-  }
-
-  List<RemoteLogSegmentMetadata> history() {
-    return Collections.unmodifiableList(history);
-  }
-
-  @Nullable RemoteLogSegmentMetadata newest(RemoteLogSegmentId id) {
-    return newest.get(id);
-  }
-
-  /** Commits the metadata of a segment, unless another broker has taken it further. */
-  void commit(RemoteLogSegmentMetadata segment) {
-    RemoteLogSegmentMetadata before = newest.get(segment.remoteLogSegmentId());
-    if (before != null
-        && !RemoteLogSegmentState.isValidTransition(before.state(), segment.state())) {
-      return;
-    }
-    history.add(segment);
-    newest.put(segment.remoteLogSegmentId(), segment);
-    StoredObject object = objects.get(segment.remoteLogSegmentId());
-    if (object != null && segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
-      finished.put(pathOf(segment), object.records());
+  private void update(String name) {
+    RemoteLogSegmentMetadata segment = Objects.requireNonNull(segments.get(name));
+    Path file = ROOT.resolve(name);
+    if (segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED && objects.exists(file)) {
+      byte[] bytes = SegmentScanner.content(objects, file);
+      finished.put(
+          pathOf(segment),
+          Arrays.copyOf(bytes, Math.min(bytes.length, segment.segmentSizeInBytes())));
     } else {
       finished.lose(pathOf(segment));
     }

@@ -17,6 +17,7 @@ import dev.ritsem.simulation.invariant.OneWriterPerEpoch;
 import dev.ritsem.simulation.invariant.ReadCommittedIsExact;
 import dev.ritsem.simulation.invariant.RefusedBatchesMayComeAgain;
 import dev.ritsem.simulation.invariant.SequencesAreWhole;
+import dev.ritsem.simulation.invariant.TimeSearchesSkipNothing;
 import dev.ritsem.simulation.invariant.TransactionsEndAsAcknowledged;
 import dev.ritsem.testing.Seeds;
 import java.util.List;
@@ -73,6 +74,7 @@ final class Simulation {
         new OneIntactCopyRemains(),
         new ConsumersMissNothing(),
         new OldRecordsAreVerified(),
+        new TimeSearchesSkipNothing(),
         new ReadCommittedIsExact(),
         new TransactionsEndAsAcknowledged(),
         new CommittedOffsetsStay(),
@@ -101,7 +103,8 @@ final class Simulation {
       int damages) {}
 
   Summary run() {
-    try (ProductLog log = new ProductLog(cluster)) {
+    try (ProductLog log = new ProductLog(cluster);
+        Baton unused = cluster.baton()) {
       return runToTheEnd(log);
     } catch (AssertionError | RuntimeException failure) {
       failure.addSuppressed(

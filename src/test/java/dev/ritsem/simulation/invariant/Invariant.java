@@ -108,4 +108,7 @@ public interface Invariant {
    */
   default void disks(
       CommittedLog log, PartitionRegistration registration, List<ReplicaSight> replicas) {}
+
+  /** A client has received this offset for a timestamp. */
+  default void foundByTime(CommittedLog log, long timestampMs, long offset) {}
 }

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.jspecify.annotations.Nullable;
 
 /** A partition of the metadata topic on disk. */
 public final class MetadataLog {
@@ -42,5 +43,10 @@ public final class MetadataLog {
       log.advanceHighWatermark(Long.MAX_VALUE);
     }
     return log;
+  }
+
+  /** Decodes the value of a record. */
+  public static @Nullable RemoteLogMetadata decode(byte[] value) {
+    return MetadataRecordFormat.read(ByteBuffer.wrap(value));
   }
 }

@@ -1,0 +1,42 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.config.Settings;
+import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.tier.config.TierSettings;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/**
+ * The fault that damages an object in the tier after its upload. Within the promise of
+ * docs/guarantees.md, a replica must still have its records, and must not have verified the object
+ * so recently that it may delete them without another look.
+ */
+final class ObjectDamage {
+  /** Between a replica's decision to delete a segment and the removal of its files. */
+  private static final long DELETION_MS = 500;
+
+  private ObjectDamage() {}
+
+  /** Hits the oldest object that qualifies, if any, because its local copies are deleted next. */
+  static void inject(Cluster cluster, FaultBudget budget) {
+    Settings settings = cluster.scenario().settings();
+    long trustedMs =
+        settings.get(TierSettings.SCRUB_BEFORE_DELETE_MS)
+            + settings.get(LogSettings.RETENTION_CHECK_INTERVAL_MS)
+            + DELETION_MS;
+    for (RemoteLogSegmentMetadata segment : cluster.tier().undamagedCopies()) {
+      ObservedPartition partition = cluster.observer().partitionOf(segment);
+      OffsetRange offsets = new OffsetRange(segment.startOffset(), segment.endOffset() + 1);
+      if (partition != null
+          && cluster.tier().unreadForMs(segment) > trustedMs
+          && budget.takeObjectDamage(partition, offsets)) {
+        cluster
+            .trace()
+            .fault(
+                "the object of %s with offsets %s %s"
+                    .formatted(partition.log(), offsets, cluster.tier().damage(segment)));
+        return;
+      }
+    }
+  }
+}

@@ -205,4 +205,15 @@ public final class LogTiering {
       throw new LogIoException("read", snapshot, e);
     }
   }
+
+  /**
+   * The end of the oldest local records that have verified copies; see {@link
+   * RemoteLog#verifiedUpTo}. Does not block.
+   */
+  public long verifiedUpTo() {
+    PublishedView view = log.published();
+    long from = view.localLogStartOffset();
+    long to = Math.min(view.copiedUpTo(), view.highWatermark());
+    return from < to ? view.remote().verifiedUpTo(new OffsetRange(from, to)) : from;
+  }
 }

@@ -103,6 +103,14 @@ class DeletionCheckTest extends TieredPartitionInMemory {
   }
 
   @Test
+  void aRepairThatCopiesTheWholeLogAgainReliesOnlyOnVerifiedObjects() {
+    damage(1);
+    waitForADay();
+
+    assertThat(log.tiering().verifiedUpTo()).isEqualTo(copied.get(1).endOffset());
+  }
+
+  @Test
   void nothingIsDeletedWhileTheStorageFails() {
     waitForADay();
     remote.damage(

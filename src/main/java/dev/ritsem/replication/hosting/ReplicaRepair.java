@@ -219,9 +219,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
           new LogRepair.Patch(usable),
           patches.stream().filter(one -> !usable.contains(one)).toList());
     }
-    return contradicted
-        ? readLeader(Math.max(log.view().localLogStartOffset(), log.view().remote().endOffset()))
-        : finish(null, patches);
+    return contradicted ? readLeader(log.tiering().verifiedUpTo()) : finish(null, patches);
   }
 
   private boolean isLossAccepted(OffsetRange offsets) {

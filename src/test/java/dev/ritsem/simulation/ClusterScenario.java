@@ -129,7 +129,7 @@ record ClusterScenario(
     values.put(TierSettings.TASK_RETRY_BACKOFF_MS, "20");
     values.put(TierSettings.TASK_RETRY_BACKOFF_MAX_MS, "500");
     values.put(TierSettings.SCRUB_INTERVAL_MS, "5000");
-    values.put(TierSettings.SCRUB_BEFORE_DELETE_MS, "200");
+    values.put(TierSettings.SCRUB_BEFORE_DELETE_MS, "1000");
     values.put(TierSettings.FETCH_MAX_WAIT_MS, "200");
     return Settings.defaults().overriddenBy(values, "the simulation");
   }

@@ -285,10 +285,11 @@ public final class TierSettings {
                   + " segment delays the next one until both conform to it.")
           .addTo(DECLARED);
 
+  /** A verification must outlast the pause after which a lagging follower asks for it again. */
   public static final Setting<Long> SCRUB_BEFORE_DELETE_MS =
       Setting.ofLong("ritsem.tier.scrub.before.delete.ms", TimeUnit.HOURS.toMillis(1))
           .dynamic()
-          .atLeast(0L)
+          .atLeast(1_000L)
           .documentation(
               "A replica downloads and verifies the remote copy of a segment before it deletes the segment,"
                   + " unless it has done so within this time plus log.retention.check.interval.ms.")

@@ -47,13 +47,13 @@ class ClusterSabotageTest {
 
   @Test
   void aTruncationThatIsSkipped() {
-    assertCaught(15, TruncationSkipped::new, InSyncReplicasAgree::new);
+    assertCaught(3, TruncationSkipped::new, InSyncReplicasAgree::new);
   }
 
   @Test
   void aReplicaThatIsCountedWithoutBeingInSync() {
     assertCaught(1, NonMemberCounted::new, InSyncReplicasAgree::new);
-    assertCaught(5, NonMemberCounted::new, AcknowledgedRecordsStay::new);
+    assertCaught(3, NonMemberCounted::new, AcknowledgedRecordsStay::new);
   }
 
   @Test
@@ -63,23 +63,23 @@ class ClusterSabotageTest {
 
   @Test
   void aCoordinatorWhoseRecordsAreNotReplicated() {
-    assertCaught(1, CoordinatorsUnreplicated::new, CommittedOffsetsStay::new);
-    assertCaught(2, CoordinatorsUnreplicated::new, TransactionsEndAsAcknowledged::new);
+    assertCaught(2, CoordinatorsUnreplicated::new, CommittedOffsetsStay::new);
+    assertCaught(3, CoordinatorsUnreplicated::new, TransactionsEndAsAcknowledged::new);
   }
 
   @Test
   void aReadBeyondTheHighWatermark() {
-    assertCaught(2, ReadBeyondHighWatermark::new, ConsumersMissNothing::new);
+    assertCaught(1, ReadBeyondHighWatermark::new, ConsumersMissNothing::new);
   }
 
   @Test
   void anElectionOfAReplicaThatIsNotInSync() {
-    assertCaught(3, UncleanElection::new, InSyncReplicasAgree::new);
+    assertCaught(2, UncleanElection::new, InSyncReplicasAgree::new);
   }
 
   @Test
   void aReplicaTakesNewBatchesForRepeatedOnes() {
-    assertCaught(8, BatchesTakenForRepeated::new, RefusedBatchesMayComeAgain::new);
+    assertCaught(7, BatchesTakenForRepeated::new, RefusedBatchesMayComeAgain::new);
   }
 
   @Test
@@ -89,28 +89,28 @@ class ClusterSabotageTest {
 
   @Test
   void aRetentionThatDeletesTooMuch() {
-    assertCaught(12, RetentionShortened::new, LogStartMovesForAReason::new);
+    assertCaught(10, RetentionShortened::new, LogStartMovesForAReason::new);
   }
 
   @Test
   void anAcknowledgementBeforeTheFlush() {
-    assertCaught(5, FlushSkipped::new, OneIntactCopyRemains::new);
+    assertCaught(1, FlushSkipped::new, OneIntactCopyRemains::new);
   }
 
   @Test
   void aLeaderIgnoresItsLease() {
-    assertCaught(3, LeaseIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
+    assertCaught(94, LeaseIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
   }
 
   @Test
   void aLeaderThatIgnoresANewerLeaderEpoch() {
     assertCaught(
-        4, LeaderEpochIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
+        9, LeaderEpochIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
   }
 
   @Test
   void aVoterForgetsConfirmedEntries() {
-    assertCaught(4, VoterForgets::new, CommittedMetadataStays::new);
+    assertCaught(5, VoterForgets::new, CommittedMetadataStays::new);
   }
 
   @Test
@@ -119,7 +119,7 @@ class ClusterSabotageTest {
     // it.
     assertThat(
             firstFailure(
-                3,
+                2,
                 OlderWriterAppends::new,
                 CommittedMetadataStays::new,
                 IllegalStateException.class::isInstance))

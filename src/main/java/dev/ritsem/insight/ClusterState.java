@@ -131,9 +131,9 @@ public record ClusterState(
   /**
    * A node that keeps the metadata.
    *
-   * @param behind entries that it lacks
+   * @param current whether it responds, has almost all entries, and counts towards a majority
    */
-  public record Voter(int id, long behind) {}
+  public record Voter(int id, boolean current) {}
 
   /** A partition with its topic. */
   record Located(Topic topic, Partition partition) {

@@ -131,6 +131,7 @@ public record Health(
     problems.addAll(DamagedRemoteSegments.problems(directories.copies()));
     problems.addAll(LateCopies.problems(directories.copies()));
     quorum(problems, state);
+    problems.addAll(VoterHealth.problems(state));
     groups(problems, groups.groups());
     unknown(problems, state, directories, groups);
     problems.sort(Comparator.comparing(Problem::severity).reversed());

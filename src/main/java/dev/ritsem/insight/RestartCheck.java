@@ -17,8 +17,6 @@ import org.apache.kafka.common.TopicPartition;
  * @param reason why not; if it can, what clients notice all the same
  */
 public record RestartCheck(boolean allowed, String reason) {
-  /** A voter that lacks more entries than this does not count for the majority. */
-  private static final long BEHIND_MAX = 1_000;
 
   /**
    * Judges the restart of a node. Partitions whose replicas are no more than min.insync.replicas
@@ -132,7 +130,7 @@ public record RestartCheck(boolean allowed, String reason) {
     }
     long others =
         voters.stream()
-            .filter(voter -> voter.id() != node && voter.behind() <= BEHIND_MAX)
+            .filter(voter -> voter.id() != node && voter.current())
             .filter(voter -> !state.brokers().containsKey(voter.id()) || state.isUp(voter.id()))
             .count();
     return others > voters.size() / 2;

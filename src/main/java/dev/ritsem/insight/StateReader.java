@@ -54,8 +54,9 @@ final class StateReader {
             MetadataResponseData.class);
     CompletionStage<Map<String, Integer>> minIsr = metadata.thenCompose(this::minIsr);
     CompletionStage<Voters> voters =
-        voters()
-            .thenApply(known -> new Voters(known, null, true))
+        reader
+            .quorum()
+            .thenApply(response -> new Voters(VoterHealth.voters(response), null, true))
             .exceptionally(
                 failure ->
                     new Voters(
@@ -166,24 +167,5 @@ final class StateReader {
               }
               return found;
             });
-  }
-
-  private CompletionStage<List<Voter>> voters() {
-    return reader
-        .quorum()
-        .thenApply(
-            response ->
-                response.topics().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .flatMap(
-                        quorum ->
-                            quorum.currentVoters().stream()
-                                .map(
-                                    voter ->
-                                        new Voter(
-                                            voter.replicaId(),
-                                            Math.max(
-                                                0, quorum.highWatermark() - voter.logEndOffset()))))
-                    .toList());
   }
 }

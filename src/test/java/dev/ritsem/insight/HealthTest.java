@@ -22,9 +22,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.junit.jupiter.api.Test;
 
 class HealthTest {
@@ -38,17 +43,16 @@ class HealthTest {
 
   /** Three nodes, of which some are down, and a topic that needs two in-sync replicas. */
   private static ClusterState cluster(List<Integer> up, Partition... partitions) {
+    return cluster(up, ALL.stream().map(id -> new Voter(id, true)).toList(), partitions);
+  }
+
+  private static ClusterState cluster(
+      List<Integer> up, List<Voter> voters, Partition... partitions) {
     SortedMap<Integer, Broker> brokers = new TreeMap<>();
     ALL.forEach(id -> brokers.put(id, new Broker(id, "host", 9_092, null, up.contains(id))));
     SortedMap<String, Topic> topics = new TreeMap<>();
     topics.put("orders", new Topic("orders", Uuid.ONE_UUID, false, 2, List.of(partitions)));
-    return new ClusterState(
-        "cluster",
-        1,
-        brokers,
-        topics,
-        ALL.stream().map(id -> new Voter(id, 0)).toList(),
-        List.of());
+    return new ClusterState("cluster", 1, brokers, topics, voters, List.of());
   }
 
   private static LogDirectories directories(LogDirectory... known) {
@@ -70,6 +74,59 @@ class HealthTest {
     assertThat(health.status()).isEqualTo(Status.HEALTHY);
     assertThat(health.summary()).isEqualTo("All 3 nodes run, and all replicas are in sync");
     assertThat(health.nodes()).allMatch(node -> node.restart().allowed());
+  }
+
+  @Test
+  void aVoterThatLacksMetadataIsNamedAndTheOthersMayNotRestart() {
+    ReplicaState damaged = voter(3).setLogEndOffset(-1);
+    ReplicaState farBehind = voter(3).setLogEndOffset(10);
+    ReplicaState silent = voter(3).setLastFetchTimestamp(40_000);
+    for (PartitionData quorum :
+        List.of(
+            quorum(500, damaged),
+            quorum(5_000, farBehind),
+            quorum(5_000, silent),
+            quorum(5_000).setObservers(List.of(voter(3))))) {
+      Health health = health(ALL, quorum);
+
+      assertThat(health.status()).as("%s", quorum).isEqualTo(Status.DEGRADED);
+      assertThat(health.summary()).startsWith("The metadata journal of node 3 is damaged");
+      assertThat(health.problems().get(0).next()).contains("'ritsem voters'", "check its disk");
+      assertThat(health.nodes())
+          .extracting(node -> node.restart().allowed())
+          .containsExactly(false, false, true);
+    }
+  }
+
+  @Test
+  void neitherAnObserverNorABrokerThatIsDownIsALaggingVoter() {
+    PartitionData observed = quorum(5_010, voter(3)).setObservers(List.of(voter(4)));
+    assertThat(health(ALL, observed).status()).isEqualTo(Status.HEALTHY);
+    assertThat(health(List.of(1, 2), quorum(5_000, voter(3).setLogEndOffset(-1))).problems())
+        .extracting(Problem::kind)
+        .containsExactly("nodes-down");
+  }
+
+  private static ReplicaState voter(int id) {
+    return new ReplicaState().setReplicaId(id).setLogEndOffset(5_000).setLastFetchTimestamp(60_000);
+  }
+
+  /** The voters 1 and 2 are up to date. */
+  private static PartitionData quorum(long committedEnd, ReplicaState... others) {
+    return new PartitionData()
+        .setHighWatermark(committedEnd)
+        .setCurrentVoters(Stream.concat(Stream.of(voter(1), voter(2)), Stream.of(others)).toList());
+  }
+
+  private static Health health(List<Integer> up, PartitionData quorum) {
+    DescribeQuorumResponseData response =
+        new DescribeQuorumResponseData()
+            .setTopics(List.of(new TopicData().setPartitions(List.of(quorum))));
+    ALL.forEach(id -> response.nodes().add(new DescribeQuorumResponseData.Node().setNodeId(id)));
+    return Health.of(
+        cluster(up, VoterHealth.voters(response), partition(1, 1, 2, 3)),
+        EMPTY_DISKS,
+        GroupLags.NONE);
   }
 
   @Test

@@ -204,7 +204,7 @@ class SuspectLogsTest {
         1,
         brokers,
         new TreeMap<>(Map.of("orders", topic)),
-        ALL.stream().map(id -> new Voter(id, 0)).toList(),
+        ALL.stream().map(id -> new Voter(id, true)).toList(),
         List.of());
   }
 

@@ -24,6 +24,7 @@ import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
 import dev.ritsem.model.BrokerId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -268,8 +269,12 @@ final class VoterCore {
     known.retain(
         voter ->
             !voter.node().equals(self.node())
-                && (log.voterSet().counts(voter) || contents.voterSet().counts(voter)));
-    log.othersAre(known.toList());
+                && (log.voterSet().hasNotReplaced(voter) || contents.voterSet().counts(voter)));
+    // The state file has limited room, and the members matter most.
+    log.othersAre(
+        known.toList().stream()
+            .sorted(Comparator.comparing(one -> !log.voterSet().has(one.voter().node())))
+            .toList());
   }
 
   private void onLogTailRequest(LogTailRequest read) throws IOException {

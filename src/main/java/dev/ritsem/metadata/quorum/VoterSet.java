@@ -67,6 +67,11 @@ record VoterSet(List<Member> members) {
     return counts(voter.node(), voter.incarnation());
   }
 
+  /** Whether this incarnation counts, or could count again because its node is no member. */
+  boolean hasNotReplaced(VoterId voter) {
+    return counts(voter) || !has(voter.node());
+  }
+
   /** A copy with another incarnation, or none, for one voter. */
   VoterSet with(BrokerId id, @Nullable UUID incarnation) {
     return new VoterSet(

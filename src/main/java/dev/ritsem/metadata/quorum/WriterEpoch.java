@@ -305,14 +305,15 @@ final class WriterEpoch {
                 new VoterId(voter.id(), incarnation), Math.min(voter.matched, committed)));
       }
     }
-    stored.retain(voterSet::counts);
+    stored.retain(voterSet::hasNotReplaced);
   }
 
   /** What a voter needs to recognize an old copy, of its own files or of another voter's. */
   private List<StoredIndex> storedIndexesFor(VoterProgress voter) {
     // With one or two members every majority has all of them, and none could be added again.
     boolean replaceable = voterSet.majority() < voterSet.members().size();
-    List<StoredIndex> known = new ArrayList<>(replaceable ? stored.toList() : List.of());
+    List<StoredIndex> known = new ArrayList<>(stored.toList());
+    known.removeIf(one -> !replaceable && voterSet.counts(one.voter()));
     // This epoch ignores the responses of a former incarnation, so a copy of one needs a new id.
     voter.formerIds().stream()
         .filter(former -> !voterSet.counts(former))

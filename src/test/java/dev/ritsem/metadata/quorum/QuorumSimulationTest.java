@@ -55,7 +55,7 @@ import java.util.stream.Stream;
  * replacing a lost disk in one step. {@link WriterEpochTest} and {@link ElectionRoundTest} define
  * these rules and detect each violation.
  */
-class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
+public class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
   private static final int TROUBLED_MS = 30_000;
 
   /** Long enough for each node that waits for the quorum to succeed or to time out. */
@@ -82,7 +82,7 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
           JournalFaults.FILE_LOST,
           JournalFaults.OLD_COPY);
 
-  QuorumSimulationTest() {
+  public QuorumSimulationTest() {
     super(60);
   }
 
@@ -247,8 +247,16 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
         case 13 -> changeVoters(node);
         case 14 -> damage(faults::damageEntries);
         case 15 -> damage(() -> faults.damageFile(node));
-        case 16, 17, 18 -> damage(() -> faults.copyOrRestore(node));
+        case 16, 17, 18 -> damage(() -> copyOrRestore(node));
         default -> controllers.get(random.nextInt(controllers.size())).recover();
+      }
+    }
+
+    /** Sometimes the voter is removed before any other has noticed the old copy. */
+    private void copyOrRestore(Node node) {
+      faults.copyOrRestore(node);
+      if (node.isOldCopy() && random.nextInt(3) == 0) {
+        changeVoters(node);
       }
     }
 
@@ -265,9 +273,7 @@ class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
       }
       boolean sound =
           simulation.nodes.stream().noneMatch(n -> n.damaged || (n.forgetful && n != node));
-      // The evidence against an old copy ends with its membership, so it would keep its
-      // incarnation.
-      sound &= !node.forgetful || (node.isUp() && !node.isOldCopy());
+
       for (Node writing : simulation.nodes) {
         WriterCore writer = writing.writer;
         WriterEpoch epoch = writer == null ? null : writer.writerEpoch();

@@ -7,6 +7,7 @@ import dev.ritsem.metadata.quorum.ElectionRound.Outcome;
 import dev.ritsem.metadata.quorum.QuorumEntry.Kind;
 import dev.ritsem.metadata.quorum.QuorumMessage.AppendRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.AppendResponse;
+import dev.ritsem.metadata.quorum.QuorumMessage.StoredIndex;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoterId;
 import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
@@ -103,6 +104,28 @@ class WriterEpochTest {
     assertThat(added).as("one of three").isNotDone();
     accept(3, 13);
     assertThat(added).isCompletedWithValue(13L);
+  }
+
+  /** Otherwise an old copy could fetch a part of what it had confirmed, and pass for intact. */
+  @Test
+  void aVoterThatIsBeingRemovedStillLearnsWhatItHadConfirmed() {
+    accept(1, 11);
+    accept(2, 11);
+    accept(3, 11);
+    CompletableFuture<Long> unused = change(3, false);
+    accept(1, 12);
+    sent.clear();
+
+    answer(3, incarnation(3, 0), false, 11, 0);
+
+    assertThat(sent)
+        .singleElement()
+        .isInstanceOfSatisfying(
+            AppendRequest.class,
+            request ->
+                assertThat(request.stored())
+                    .containsExactly(
+                        new StoredIndex(new VoterId(new BrokerId(3), incarnation(3, 0)), 11)));
   }
 
   @Test

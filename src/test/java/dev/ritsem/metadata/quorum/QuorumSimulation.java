@@ -45,6 +45,7 @@ final class QuorumSimulation {
   static final Path DIRECTORY = Path.of("/node/quorum");
   private static final int SEGMENT_BYTES = 8 * 1024;
   private static final int TICK_MS = 50;
+  private static final int EVENTS_AT_ONCE_MAX = 100_000;
 
   /** Small, so that tails and those who are behind take several messages. */
   static final QuorumLimits LIMITS = new QuorumLimits(400, 700, 3_000);
@@ -63,6 +64,7 @@ final class QuorumSimulation {
   private final Set<Link> cuts = new HashSet<>();
   private long nowMs;
   private long eventNumber;
+  private int eventsAtOnce;
   private boolean calm;
 
   private record Event(long atMs, long number, Runnable action) {}
@@ -394,6 +396,10 @@ final class QuorumSimulation {
     Event next = events.peek();
     while (next != null && next.atMs() <= untilMs) {
       events.remove();
+      eventsAtOnce = next.atMs() == nowMs ? eventsAtOnce + 1 : 0;
+      if (eventsAtOnce > EVENTS_AT_ONCE_MAX) {
+        throw new AssertionError("a busy loop keeps the time from passing: " + nodes);
+      }
       nowMs = next.atMs();
       next.action().run();
       nodes.forEach(Node::check);

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The quorum journal's cores with all faults of a network and a disk.
@@ -114,6 +115,9 @@ public class QuorumSimulationTest extends SimulationContract<Map<String, Integer
     /** On these depend leases and memberships; each node learns of them some time later. */
     private List<BrokerId> named;
 
+    /** Whether the controllers have nothing to write. */
+    private boolean idle;
+
     Run(Random random) {
       this.random = random;
       int voters = List.of(1, 3, 3, 3, 5).get(random.nextInt(5));
@@ -133,7 +137,7 @@ public class QuorumSimulationTest extends SimulationContract<Map<String, Integer
       simulation.run(TROUBLED_MS);
       simulation.calmDown();
       checkNewestLogs();
-      simulation.run(SETTLING_MS);
+      settle();
       // The cluster has settled: the controller belongs to one node, the others let go.
       simulation.nodes.forEach(Node::resign);
       simulation.run(100);
@@ -158,6 +162,34 @@ public class QuorumSimulationTest extends SimulationContract<Map<String, Integer
         assertThat(node.forgetful).as("every new disk is taken in: %s", node).isFalse();
         assertThat(node.damaged).as("all damage is repaired: %s", node).isFalse();
       }
+    }
+
+    /** A writer that remains in office brings all voters up to date, also one on an old copy. */
+    private void settle() {
+      simulation.run(SETTLING_MS / 2);
+      WriterEpoch writing = newestEpoch();
+      long committed = writing == null ? 0 : writing.committed();
+      damage(() -> faults.copyOrRestore(simulation.randomNode()));
+      idle = true;
+      simulation.run(SETTLING_MS / 2);
+      idle = false;
+      if (writing != null && writing == newestEpoch()) {
+        for (Node node : simulation.nodes) {
+          if (writing.voterSet().has(node.id)) {
+            assertThat(Objects.requireNonNull(node.voter).committed())
+                .as("every voter catches up: %s", node)
+                .isGreaterThanOrEqualTo(committed);
+          }
+        }
+      }
+    }
+
+    private @Nullable WriterEpoch newestEpoch() {
+      return simulation.nodes.stream()
+          .map(node -> Objects.requireNonNull(node.writer).writerEpoch())
+          .filter(Objects::nonNull)
+          .max(Comparator.comparingInt(WriterEpoch::epoch))
+          .orElse(null);
     }
 
     /** Apache Kafka gets the newest log of a majority when the nodes have stopped. */
@@ -204,7 +236,9 @@ public class QuorumSimulationTest extends SimulationContract<Map<String, Integer
       simulation.at(
           10 + random.nextInt(40),
           () -> {
-            controllers.forEach(SimulatedController::act);
+            if (!idle) {
+              controllers.forEach(SimulatedController::act);
+            }
             actSometimes();
           });
     }

@@ -45,10 +45,10 @@ final class BrokerProcess {
     this.controller = new ControllerHost(this);
   }
 
-  void start() {
+  void start(@Nullable ClusterImage first) {
     SimulatedBroker started = new SimulatedBroker(this, images);
     broker = started;
-    session.start(started.registration());
+    session.start(started.registration(), first);
   }
 
   /**

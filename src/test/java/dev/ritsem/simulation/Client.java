@@ -24,6 +24,7 @@ final class Client {
   private BrokerId target;
   private @Nullable BrokerId leader;
   private boolean hadOtherLeaders;
+  private boolean closed;
 
   Client(int address, Cluster cluster, TopicIdPartition partition) {
     this(address, cluster, partition, (broker, answer) -> broker.findLeader(partition, answer));
@@ -56,9 +57,13 @@ final class Client {
     return random;
   }
 
-  /** Whether the client's topic was deleted; then its timers stop. */
+  void close() {
+    closed = true;
+  }
+
+  /** Whether the client was closed or its topic deleted; then its timers stop. */
   boolean isObsolete() {
-    return !cluster.observer().exists(partition);
+    return closed || !cluster.observer().exists(partition);
   }
 
   /** The true time of day. */

@@ -2,6 +2,7 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.controller.ControllerDecisions;
+import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
@@ -145,6 +146,13 @@ final class Cluster {
 
   /** Starts a process on a machine that has none. */
   void start(BrokerId id) {
+    start(id, null);
+  }
+
+  /**
+   * @param first the broker's first image; null for the one in its file
+   */
+  void start(BrokerId id, @Nullable ClusterImage first) {
     Machine machine = machine(id);
     if (!machine.isAlive()) {
       trace.fault("broker %s starts".formatted(id));
@@ -152,7 +160,7 @@ final class Cluster {
       BrokerProcess process = new BrokerProcess(this, machine);
       processes.put(id, process);
       machine.afterAction(process::afterAction);
-      machine.execute(life, process::start);
+      machine.execute(life, () -> process.start(first));
     }
   }
 
@@ -170,6 +178,7 @@ final class Cluster {
                         () -> {
                           if (machine(id).isAlive() && machine(id).life() == life) {
                             end(id, "has stopped");
+                            observer.stopped(id);
                             stopped.run();
                           }
                         })));

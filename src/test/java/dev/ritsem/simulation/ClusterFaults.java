@@ -1,8 +1,14 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.TopicId;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 
@@ -14,9 +20,11 @@ final class ClusterFaults {
   private static final int CLIENTS_FROM = Workload.FIRST_ADDRESS;
   private static final int PAUSE_MS_MIN = 1_000;
   private static final int PAUSE_MS_MAX = 4_000;
+
   private static final int OUTAGE_SPREAD_MS = 600;
   private static final int DISK_CHANGES_MAX = 60;
   private static final int FREE_BYTES_MAX = 5_000;
+  private static final int STARTING_MS = 100;
   private static final int DOWN_MS = 4_000;
   private static final int STILL_MS = 5_000;
   private static final int CUT_MS = 5_000;
@@ -38,7 +46,12 @@ final class ClusterFaults {
     this.cluster = cluster;
     this.random = cluster.random();
     this.budget = budget;
-    this.pauseMsMax = random.nextInt(PAUSE_MS_MIN, PAUSE_MS_MAX);
+    // One kind of fault at one broker at a time leaves room for progress at the highest rate.
+    this.pauseMsMax =
+        cluster.scenario().faults().size() == 1
+                && !cluster.scenario().faults().contains(Fault.OUTAGE)
+            ? PAUSE_MS_MIN
+            : random.nextInt(PAUSE_MS_MIN, PAUSE_MS_MAX);
     this.damage = new DiskDamage(cluster, budget);
     this.faults = List.copyOf(cluster.scenario().faults());
     this.clients = Workload.CLIENTS_PER_PARTITION * cluster.scenario().partitions();
@@ -62,7 +75,7 @@ final class ClusterFaults {
             random.nextInt(pauseMsMax),
             () -> {
               if (!over && !faults.isEmpty()) {
-                happen(any(faults), any());
+                happen(any(faults), victim());
                 later();
               }
             });
@@ -73,6 +86,8 @@ final class ClusterFaults {
     switch (fault) {
       case KILL, KILL_WHILE_WRITING, POWER_LOSS, CLEAN_STOP ->
           end(victim, fault, () -> damageSometimes(victim));
+      case OLD_IMAGE ->
+          end(victim, faults.contains(Fault.POWER_LOSS) ? Fault.POWER_LOSS : Fault.KILL, () -> {});
       case OUTAGE -> outage();
       case PAUSE -> standStill(victim);
       case NETWORK_CUT -> cut(victim);
@@ -143,12 +158,18 @@ final class ClusterFaults {
   }
 
   private void outage() {
+    boolean onlyCleanStops =
+        faults.contains(Fault.CLEAN_STOP)
+            && !faults.contains(Fault.KILL)
+            && !faults.contains(Fault.POWER_LOSS);
     Fault how =
-        any(
-            List.of(
-                Fault.KILL,
-                Fault.CLEAN_STOP,
-                faults.contains(Fault.POWER_LOSS) ? Fault.POWER_LOSS : Fault.KILL));
+        onlyCleanStops
+            ? Fault.CLEAN_STOP
+            : any(
+                List.of(
+                    Fault.KILL,
+                    Fault.CLEAN_STOP,
+                    faults.contains(Fault.POWER_LOSS) ? Fault.POWER_LOSS : Fault.KILL));
     int spreadMs = random.nextBoolean() ? 1 : OUTAGE_SPREAD_MS;
     for (BrokerId broker : cluster.brokers()) {
       cluster
@@ -168,7 +189,35 @@ final class ClusterFaults {
         .scheduler()
         .afterMs(
             over ? 0 : 50 + random.nextInt(random.nextBoolean() ? DOWN_MS : DOWN_MS / 8),
-            () -> cluster.start(broker));
+            () -> {
+              if (!over
+                  && faults.contains(Fault.OLD_IMAGE)
+                  && !cluster.machine(broker).isAlive()
+                  && random.nextBoolean()) {
+                startWithOldImage(broker);
+              } else {
+                cluster.start(broker);
+              }
+            });
+  }
+
+  /** Each earlier set of topics is equally likely, however briefly it has existed. */
+  private void startWithOldImage(BrokerId broker) {
+    Map<List<TopicId>, ClusterImage> byTopics = new LinkedHashMap<>();
+    for (ClusterImage image : cluster.observer().earlierImages()) {
+      byTopics.put(TopicsImage.of(image).all().stream().map(TopicImage::id).toList(), image);
+    }
+    ClusterImage old = any(List.copyOf(byTopics.values()));
+    cluster
+        .trace()
+        .fault("broker %s gets the image of version %d".formatted(broker, old.version()));
+    cluster.start(broker, old);
+    if (random.nextBoolean()) {
+      cutOff(broker, false);
+      cluster
+          .scheduler()
+          .afterMs(random.nextInt(STARTING_MS), () -> end(broker, Fault.CLEAN_STOP, () -> {}));
+    }
   }
 
   private void exhaustHandles(BrokerId victim) {
@@ -312,6 +361,16 @@ final class ClusterFaults {
                 network.mend(to, from);
               }
             });
+  }
+
+  /** Faults of leaders have the most consequences, so these are chosen more often. */
+  private BrokerId victim() {
+    List<BrokerId> leaders =
+        cluster.observer().partitions().stream()
+            .map(partition -> cluster.observer().registration(partition).leader())
+            .filter(Objects::nonNull)
+            .toList();
+    return leaders.isEmpty() || random.nextBoolean() ? any() : any(leaders);
   }
 
   private BrokerId any() {

@@ -22,6 +22,9 @@ import dev.ritsem.simulation.invariant.CommittedLog.Cleanup;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.ReplicaSight;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -38,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The checker of a cluster simulation, which reports all events to the invariants. It takes the
  * high watermarks from the leaders and the records from the disks. The metadata only tell it which
- * partitions exist and where their replicas are; nothing in them excuses a loss.
+ * partitions exist and where their replicas are; nothing in them excuses a loss that the operator
+ * has not accepted.
  */
 final class ClusterObserver {
   private final List<Invariant> invariants;
@@ -54,6 +58,7 @@ final class ClusterObserver {
   private final Map<PartitionHandle, Log> leading = new IdentityHashMap<>();
 
   private ClusterImage image = ClusterImage.EMPTY;
+  private final List<ClusterImage> images = new ArrayList<>();
   private int leaderships;
 
   ClusterObserver(
@@ -108,10 +113,29 @@ final class ClusterObserver {
   void metadataCommitted(BrokerId writer, long version, MetadataEvent event) {
     invariants.forEach(invariant -> invariant.metadataCommitted(writer, version, event));
     if (version == image.version() + 1) {
+      ClusterImage before = image;
+      images.add(before);
       image = image.apply(event);
       partitions.keySet().removeIf(id -> TopicsImage.of(image).find(id.topicId()) == null);
       TopicsImage.of(image).all().forEach(this::observe);
+      partitions.values().forEach(partition -> applyAcceptedLoss(partition, before));
     }
+  }
+
+  /** An unclean election excuses a loss only if the operator has requested it. */
+  private void applyAcceptedLoss(ObservedPartition partition, ClusterImage before) {
+    PartitionRegistration old = TopicsImage.of(before).partition(partition.id().topicPartition());
+    PartitionRegistration now = registration(partition);
+    if (old != null
+        && now.recovery().uncleanEpoch() > old.recovery().uncleanEpoch()
+        && partition.loseAllAfterEndOf(now.isr().get(0))) {
+      invariants.forEach(invariant -> invariant.lossAccepted(partition.log()));
+    }
+  }
+
+  /** All images before the current one. */
+  List<ClusterImage> earlierImages() {
+    return Collections.unmodifiableList(images);
   }
 
   private void observe(TopicImage topic) {
@@ -207,6 +231,21 @@ final class ClusterObserver {
     partition
         .log()
         .expire(MachineClock.START_MS + scheduler.nowMs() + 2L * scenario.clockOffsetMsMax());
+  }
+
+  /** A broker has stopped in order. It need not have opened the files of a former replica. */
+  void stopped(BrokerId broker) {
+    for (ObservedPartition partition : partitions.values()) {
+      if (images.stream()
+              .map(earlier -> TopicsImage.of(earlier).find(partition.id().topicId()))
+              .filter(Objects::nonNull)
+              .allMatch(
+                  topic -> topic.partitions().get(partition.id().partition()).hasReplica(broker))
+          && registration(partition).hasReplica(broker)) {
+        List<Path> unflushed = partition.unflushedButMarkedClean(broker);
+        invariants.forEach(invariant -> invariant.markedClean(broker, unflushed));
+      }
+    }
   }
 
   /** Compares all disks with the committed logs. */

@@ -60,7 +60,16 @@ record ClusterScenario(
   /** What the producers write in a few seconds. */
   private static final int LOCAL_BYTES_WITH_OBJECT_DAMAGE = 20_000;
 
+  private static final int ONE_IN_FOCUSED = 3;
+
   static ClusterScenario of(Random random) {
+    ClusterScenario drawn = draw(random);
+    return ONLY.isEmpty() && random.nextInt(ONE_IN_FOCUSED) == 0
+        ? Focus.values()[random.nextInt(Focus.values().length)].narrow(drawn, random)
+        : drawn;
+  }
+
+  private static ClusterScenario draw(Random random) {
     boolean flushBeforeAck = random.nextInt(4) == 0;
     boolean damages = random.nextInt(3) > 0;
     Set<Fault> faults =

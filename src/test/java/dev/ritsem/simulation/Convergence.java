@@ -61,7 +61,7 @@ final class Convergence {
     }
     long committedBytes =
         partition.log().batches().stream().mapToLong(StoredBatch::sizeInBytes).sum();
-    if (partition.tierBytes() > TIER_COPIES_MAX * committedBytes) {
+    if (partition.tierBytes() > TIER_COPIES_MAX * committedBytes + partition.abandonedTierBytes()) {
       return "the tier has %d bytes of a log with %d"
           .formatted(partition.tierBytes(), committedBytes);
     }

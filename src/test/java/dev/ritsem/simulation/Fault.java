@@ -11,6 +11,11 @@ enum Fault {
   OUTAGE,
   PAUSE,
   NETWORK_CUT,
+  /**
+   * A broker restarts with an earlier image, as from a deposed controller, and may stop again
+   * before it gets a newer one.
+   */
+  OLD_IMAGE,
   /** For a while the process cannot open files. */
   NO_FILE_HANDLES,
   /** The disk fills up; an operator frees space and restarts the broker later. */

@@ -11,6 +11,7 @@ import dev.ritsem.simulation.invariant.ReplicaSight;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,11 @@ final class ObservedPartition {
 
   /** The highest offset before which a client has been told that all records are deleted. */
   private long deletedBefore;
+
+  private boolean lossAccepted;
+
+  /** The size of the objects before an unclean election, which remain until they expire. */
+  private long abandonedBytes;
 
   ObservedPartition(
       CommittedLog log,
@@ -81,6 +87,26 @@ final class ObservedPartition {
     return scanner(broker).scan(disk(broker));
   }
 
+  /**
+   * The segments with committed records that are not durable, in log directories with a clean mark.
+   */
+  List<Path> unflushedButMarkedClean(BrokerId broker) {
+    SimulatedDisk disk = disk(broker);
+    SimulatedDisk durable = disk.durableCopy();
+    return scanner(broker).segmentsWithCommitted(disk).stream()
+        .filter(
+            file ->
+                disk.exists(
+                    Objects.requireNonNull(file.getParent())
+                        .resolveSibling(".kafka_cleanshutdown")))
+        .filter(
+            file ->
+                !durable.exists(file)
+                    || !Arrays.equals(
+                        SegmentScanner.content(disk, file), SegmentScanner.content(durable, file)))
+        .toList();
+  }
+
   ScannedReplica tierFiles() {
     return tierScanner.scan(tier);
   }
@@ -90,6 +116,10 @@ final class ObservedPartition {
     return tierScanner.segments(tier).stream()
         .mapToLong(file -> SegmentScanner.content(tier, file).length)
         .sum();
+  }
+
+  long abandonedTierBytes() {
+    return abandonedBytes;
   }
 
   /** A replica has the records in the tier as if they were on its disk. */
@@ -124,6 +154,27 @@ final class ObservedPartition {
       end = batch.baseOffset() == end ? batch.nextOffset() : end;
     }
     harmedBefore.merge(broker, end, Math::max);
+  }
+
+  /** The operator is going to request an unclean election. */
+  void acceptLoss() {
+    lossAccepted = true;
+  }
+
+  /**
+   * Gives up the committed records after the end of a replica's files, once per accepted loss;
+   * returns whether one was accepted.
+   */
+  boolean loseAllAfterEndOf(BrokerId elected) {
+    if (!lossAccepted) {
+      return false;
+    }
+    lossAccepted = false;
+    abandonedBytes = tierBytes();
+    log.truncate(scanner(elected).endOffset(disk(elected)));
+    scanners.values().forEach(SegmentScanner::forget);
+    tierScanner.forget();
+    return true;
   }
 
   void beginsToLead(BrokerId broker, int leaderEpoch) {

@@ -45,6 +45,8 @@ final class Operator {
     /** Has all brokers verify their replicas and the tier. */
     VERIFY(15),
     RECREATE_TOPIC(15),
+    /** Once per run, and only with {@link Focus#UNCLEAN_ELECTION}. */
+    ACCEPT_LOSS(0),
     /** Changes a topic config that does not affect which records are kept. */
     RECONFIGURE(25),
     /** Drains a broker, which leaves; a new one joins. Needs more brokers than replicas. */
@@ -67,12 +69,15 @@ final class Operator {
   private final Random random;
   private final FaultBudget budget;
   private final ClusterFaults faults;
+  private final Workload workload;
   private final List<Operation> operations;
   private final List<NewTopic> topics;
   private int reassignments;
+  private boolean lossAccepted;
   private boolean over;
 
-  Operator(Cluster cluster, FaultBudget budget, ClusterFaults faults) {
+  Operator(Cluster cluster, FaultBudget budget, ClusterFaults faults, Workload workload) {
+    this.workload = workload;
     this.faults = faults;
     this.cluster = cluster;
     this.random = cluster.random();
@@ -123,6 +128,7 @@ final class Operator {
       case RECONFIGURE -> reconfigure();
       case SEARCH_BY_TIME -> searchByTime(partition);
       case VERIFY -> verify();
+      case ACCEPT_LOSS -> acceptLossOnce();
       case REPLACE_BROKER -> replace(any(cluster.brokers()));
       case DELETE_RECORDS -> deleteRecords(partition);
       case RECREATE_TOPIC -> deleteTopicSometimes(partition.id());
@@ -204,6 +210,18 @@ final class Operator {
     cluster.inProcess(
         leader,
         process -> new BrokerService(process, 0).listOffset(partition.id(), timestampMs, check));
+  }
+
+  private void acceptLossOnce() {
+    if (!lossAccepted) {
+      lossAccepted = true;
+      ObservedPartition partition = any(cluster.observer().clientPartitions());
+      ElectLeaders election =
+          new ElectLeaders(ElectionType.UNCLEAN, List.of(partition.id().topicPartition()));
+      partition.acceptLoss();
+      new AcceptedLoss(cluster, workload, partition, () -> ask(election, () -> {}), () -> over)
+          .start();
+    }
   }
 
   private void verify() {

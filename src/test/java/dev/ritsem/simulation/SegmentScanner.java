@@ -90,6 +90,29 @@ final class SegmentScanner {
     return all;
   }
 
+  /** Leaves out the files of a deleted topic with the same name. */
+  List<Path> segmentsWithCommitted(SimulatedDisk disk) {
+    return segments(disk).stream()
+        .filter(
+            file -> {
+              Scanned scanned = scan(disk, file);
+              scanned.judge();
+              return !scanned.intact.isEmpty();
+            })
+        .toList();
+  }
+
+  /** The offset after the last committed record, or where an empty log begins. */
+  long endOffset(SimulatedDisk disk) {
+    long lastBase = segments(disk).stream().mapToLong(SegmentScanner::baseOffsetOf).max().orElse(0);
+    return Math.max(lastBase, scan(disk).intact().length());
+  }
+
+  /** The committed log was truncated, so all batches must be compared with it again. */
+  void forget() {
+    cache.clear();
+  }
+
   /** The intact offsets that the recovery after a crash keeps. */
   BitSet survivors(SimulatedDisk disk) {
     ScannedReplica files = scan(disk);

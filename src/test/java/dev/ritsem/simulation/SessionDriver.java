@@ -86,9 +86,9 @@ final class SessionDriver implements LeadershipLease {
     return brokerEpoch;
   }
 
-  /** Begins with the image in the broker's file, which may be old. */
-  void start(RegisterBroker registration) {
-    image = imageFile.read(Cluster.CLUSTER_ID).orElse(ClusterImage.EMPTY);
+  /** Begins with the given image, or else with the one in the broker's file; both may be old. */
+  void start(RegisterBroker registration, @Nullable ClusterImage first) {
+    image = first != null ? first : imageFile.read(Cluster.CLUSTER_ID).orElse(ClusterImage.EMPTY);
     process.imageChanged(image);
     register(registration);
     askForEvents();

@@ -2,6 +2,7 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.liveness.SimulatedWatch;
 import dev.ritsem.simulation.invariant.AcknowledgedRecordsStay;
+import dev.ritsem.simulation.invariant.CleanMarksAreTrue;
 import dev.ritsem.simulation.invariant.CommittedMetadataStays;
 import dev.ritsem.simulation.invariant.CommittedOffsetsStay;
 import dev.ritsem.simulation.invariant.ConsumersMissNothing;
@@ -82,6 +83,7 @@ final class Simulation {
         new DeletedRecordsStayDeleted(),
         new NobodyServesThePast(SILENT_AFTER_MS),
         new InSyncReplicasAgree(),
+        new CleanMarksAreTrue(),
         new SequencesAreWhole(),
         new RefusedBatchesMayComeAgain());
   }
@@ -101,6 +103,10 @@ final class Simulation {
       int leaderships,
       int controllerEpochs,
       int damages) {}
+
+  ClusterScenario scenario() {
+    return cluster.scenario();
+  }
 
   Summary run() {
     try (ProductLog log = new ProductLog(cluster);
@@ -131,7 +137,7 @@ final class Simulation {
   private Summary runToTheEnd(ProductLog log) {
     FaultBudget budget = new FaultBudget(cluster);
     ClusterFaults faults = new ClusterFaults(cluster, budget);
-    Operator operator = new Operator(cluster, budget, faults);
+    Operator operator = new Operator(cluster, budget, faults, workload);
     cluster.brokers().forEach(cluster::start);
     cluster.singleton().start();
     operator.keepTopics();
@@ -146,7 +152,9 @@ final class Simulation {
     workload.end();
     Convergence convergence = new Convergence(cluster, workload);
     if (!runUntil(FINISHED_MS, log, () -> convergence.obstacle() == null)) {
-      throw new AssertionError("the cluster did not recover: " + convergence.obstacle());
+      throw new AssertionError(
+          "the cluster did not recover: %s; unfinished clients: %s"
+              .formatted(convergence.obstacle(), workload.unfinished()));
     }
     return new Summary(
         events,

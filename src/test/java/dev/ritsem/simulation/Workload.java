@@ -4,9 +4,11 @@ import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The clients: producers, a consumer and perhaps a group for each partition that exists. */
@@ -22,6 +24,8 @@ final class Workload {
   /** Above the producer ids that transaction coordinators assign. */
   private long lastProducerId = 1_000_000;
 
+  private final Set<TopicIdPartition> suspended = new LinkedHashSet<>();
+  private final List<Client> open = new ArrayList<>();
   private boolean ending;
 
   private record Clients(List<SimulatedProducer> producers, PollingConsumer consumer) {
@@ -70,12 +74,31 @@ final class Workload {
   }
 
   private Client client(TopicIdPartition partition, int number) {
-    return new Client(
-        FIRST_ADDRESS + CLIENTS_PER_PARTITION * partition.partition() + number, cluster, partition);
+    Client client =
+        new Client(
+            FIRST_ADDRESS + CLIENTS_PER_PARTITION * partition.partition() + number,
+            cluster,
+            partition);
+    open.add(client);
+    return client;
+  }
+
+  /** Closes the clients of a partition, whatever they have in flight. */
+  void suspend(TopicIdPartition partition) {
+    suspended.add(partition);
+    open.stream().filter(client -> client.partition().equals(partition)).forEach(Client::close);
+  }
+
+  /** Replaces the closed clients of a partition by new ones. */
+  void resume(TopicIdPartition partition) {
+    if (suspended.remove(partition)) {
+      byPartition.put(partition, start(partition));
+    }
   }
 
   /** The producers send no new records, and the consumers read everything once more. */
   void end() {
+    List.copyOf(suspended).forEach(this::resume);
     ending = true;
     byPartition.values().forEach(Clients::end);
   }
@@ -85,6 +108,14 @@ final class Workload {
         .flatMap(clients -> clients.producers().stream())
         .mapToInt(SimulatedProducer::acknowledged)
         .sum();
+  }
+
+  /** What the clients of all partitions still have to do. */
+  List<String> unfinished() {
+    return cluster.observer().clientPartitions().stream()
+        .map(partition -> unfinished(partition.log()))
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   /** What the clients of a partition still have to do; null if nothing. */

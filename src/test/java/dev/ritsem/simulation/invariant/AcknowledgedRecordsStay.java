@@ -36,6 +36,11 @@ public final class AcknowledgedRecordsStay implements Invariant {
     }
   }
 
+  @Override
+  public void lossAccepted(CommittedLog log) {
+    endsOf(log).replaceAll((epoch, end) -> Math.min(end, log.endOffset()));
+  }
+
   private TreeMap<Integer, Long> endsOf(CommittedLog log) {
     return ends.computeIfAbsent(log.partition(), partition -> new TreeMap<>());
   }

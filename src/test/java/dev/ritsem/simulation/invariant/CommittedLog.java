@@ -97,6 +97,13 @@ public final class CommittedLog {
     }
   }
 
+  /** Gives up the batches from an offset on, in a log without transactions and cleanup. */
+  public void truncate(long offset) {
+    batches.removeIf(batch -> batch.baseOffset() >= offset);
+    byOffset.removeIf(batch -> batch.baseOffset() >= offset);
+    newest.clear(byOffset.size(), Integer.MAX_VALUE);
+  }
+
   private void replaceOlder(StoredRecord record) {
     int offset = (int) record.offset();
     Integer other = offsetByKey.get(record.key());

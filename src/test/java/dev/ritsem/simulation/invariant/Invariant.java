@@ -6,6 +6,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.model.TopicIdPartition;
+import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
@@ -31,6 +32,15 @@ public interface Invariant {
 
   /** A client has received the confirmation of DeleteRecords from the leader of this epoch. */
   default void deleted(CommittedLog log, long beforeOffset, int leaderEpoch) {}
+
+  /** The operator has elected a replica uncleanly, and the log was truncated to what it has. */
+  default void lossAccepted(CommittedLog log) {}
+
+  /**
+   * A broker has stopped, and a power loss would change these segments of a log that is marked
+   * clean.
+   */
+  default void markedClean(BrokerId broker, List<Path> unflushedSegments) {}
 
   /** A leader has given a consumer this log start offset. */
   default void offered(CommittedLog log, int leaderEpoch, long logStartOffset) {}

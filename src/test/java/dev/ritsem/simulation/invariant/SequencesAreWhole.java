@@ -18,6 +18,12 @@ public final class SequencesAreWhole implements Invariant {
   private record Last(TopicIdPartition partition, StoredBatch batch) {}
 
   @Override
+  public void lossAccepted(CommittedLog log) {
+    byProducer.values().removeIf(last -> last.partition().equals(log.partition()));
+    log.batches().forEach(batch -> committed(log, batch));
+  }
+
+  @Override
   public void committed(CommittedLog log, StoredBatch batch) {
     if (batch.isMarker()) {
       // A marker names its topic, so it may also reach a new topic with that name.

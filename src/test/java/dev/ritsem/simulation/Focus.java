@@ -1,0 +1,68 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.simulation.Operator.Operation;
+import dev.ritsem.simulation.invariant.CommittedLog.Cleanup;
+import java.util.EnumSet;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Combinations of features and faults that independent draws produce too rarely. A part of the
+ * seeds runs one of them, with the sizes and intervals that the seed has drawn.
+ */
+enum Focus {
+  /** Damage to segments before their upload, and to the metadata of remote segments. */
+  TIERED_DAMAGE(
+      EnumSet.of(Fault.FLIPPED_BIT, Fault.ZEROED_BLOCK, Fault.OUTAGE),
+      EnumSet.of(Operation.ELECT_PREFERRED)),
+  /** Damage to the log of a group coordinator, which then has to load it. */
+  GROUP_DAMAGE(EnumSet.of(Fault.FLIPPED_BIT), EnumSet.of(Operation.ELECT_PREFERRED)),
+  /** Logs lose records while their replicas are idle. */
+  IDLE_DAMAGE(EnumSet.of(Fault.CUT_SEGMENT), EnumSet.of(Operation.ELECT_PREFERRED)),
+  /** Compacted logs lose records while the whole cluster is stopped. */
+  OUTAGE_DAMAGE(
+      EnumSet.of(Fault.OUTAGE, Fault.CLEAN_STOP, Fault.LOST_PARTITION_DIRECTORY), Set.of()),
+  /** Brokers start with metadata from before the topic was created, or created again. */
+  OLD_IMAGES(
+      EnumSet.of(Fault.OLD_IMAGE, Fault.OUTAGE, Fault.POWER_LOSS),
+      EnumSet.of(Operation.RECREATE_TOPIC)),
+  /** See {@link AcceptedLoss}. The quorum needs five brokers to outlast two replicas. */
+  UNCLEAN_ELECTION(Set.of(), EnumSet.of(Operation.ACCEPT_LOSS));
+
+  @SuppressWarnings("ImmutableEnumChecker")
+  private final Set<Fault> faults;
+
+  @SuppressWarnings("ImmutableEnumChecker")
+  private final Set<Operation> operations;
+
+  Focus(Set<Fault> faults, Set<Operation> operations) {
+    this.faults = faults;
+    this.operations = operations;
+  }
+
+  ClusterScenario narrow(ClusterScenario drawn, Random random) {
+    return new ClusterScenario(
+        this == UNCLEAN_ELECTION ? 5 : 3,
+        1,
+        drawn.flushBeforeAck(),
+        drawn.segmentBytes(),
+        new Cleanup(this == OUTAGE_DAMAGE, -1, -1),
+        this == TIERED_DAMAGE || (this == UNCLEAN_ELECTION && random.nextInt(8) > 0),
+        restMs(random),
+        /* transactions= */ false,
+        this == GROUP_DAMAGE,
+        drawn.logDirectories(),
+        faults,
+        operations,
+        drawn.settings());
+  }
+
+  /** Rests also make a run cheaper. */
+  private int restMs(Random random) {
+    return switch (this) {
+      case IDLE_DAMAGE -> 2_000 + random.nextInt(2_000);
+      case UNCLEAN_ELECTION -> 300;
+      default -> 1_000;
+    };
+  }
+}

@@ -1,0 +1,257 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.metadata.quorum.QuorumSimulationTest;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The data-loss bugs that Ritsem has had, each as the edits that put it back into the product. Some
+ * also remove checks that were added later and would hide the bug.
+ */
+enum OldBug {
+  /** A log that has lost its end after a clean stop leads, unless its replica can be idle. */
+  SHORT_LOG_AFTER_CLEAN_STOP(
+      scenario ->
+          !canBeIdle(scenario)
+              && has(scenario, Fault.CLEAN_STOP, Fault.OUTAGE)
+              && hasDamage(scenario),
+      Symptoms.LOST_RECORDS,
+      Edits.shortLogIgnoredIf("state.cleanShutdown()"),
+      Edits.FOLLOWERS_TRUNCATE),
+
+  /** After a crash of all replicas the last one to register leads, whatever its log contains. */
+  SHORT_LOG_AFTER_CRASH(
+      scenario -> has(scenario, Fault.OUTAGE),
+      Symptoms.LOST_RECORDS,
+      new SourceEdit(
+          "metadata.topic.NextPartitionRegistration",
+          "if (replicas.size() > 1) { becomeCandidate(broker); }",
+          "if (replicas.size() > 1) { becomeCandidate(broker); } if (comparing && !before.recovery().comparing() && loss != RecordLoss.ALL) { choose(broker); }"),
+      Edits.shortLogIgnoredIf("!state.cleanShutdown()"),
+      Edits.FOLLOWERS_TRUNCATE),
+
+  /** A damaged segment is uploaded, and the replicas delete their intact copies. */
+  DAMAGED_SEGMENT_UPLOADED(
+      scenario -> scenario.tiered() && hasDamage(scenario) && !has(scenario, Fault.TIER_FAILURE),
+      Symptoms.LOST_RECORDS,
+      new SourceEdit("tier.TieredPartition", "tiering.verify(segment);", ""),
+      new SourceEdit("tier.SegmentTransfer", "scans.scan(uploaded).damaged();", "List.of();"),
+      Edits.DELETED_WITHOUT_VERIFIED_COPY),
+
+  /** A log consists of whichever segment files are found. */
+  MISSING_SEGMENT(
+      scenario -> has(scenario, Fault.LOST_SEGMENT),
+      "LogStartMovesForAReason|ConsumersMissNothing|offset \\d+ is missing",
+      new SourceEdit(
+          "log.LogLoader", "ManifestCheck.of(disk, directory, state.manifest(), found)", "found")),
+
+  /**
+   * A damaged batch of the tier's metadata is skipped, and a segment is taken for deleted or
+   * missing.
+   */
+  DAMAGED_TIER_METADATA(
+      scenario -> scenario.tiered() && has(scenario, Fault.FLIPPED_BIT),
+      "LogStartMovesForAReason|the tier has \\d+ bytes|the consumer is at",
+      new SourceEdit("tier.metadata.MetadataBatches", "return batch.hasValidCrc() &&", "return"),
+      new SourceEdit(
+          "tier.metadata.MetadataBatches",
+          "if (batch.isControl()) {",
+          "if (batch.isControl() || !batch.hasValidCrc()) {"),
+      new SourceEdit(
+          "tier.RemoteSegments",
+          "this.endOffset = endOfCopies(notLocal.to());",
+          "this.endOffset = gaps.isEmpty() ? endOfCopies(notLocal.to()) : gaps.get(0).from();"),
+      Edits.DELETED_WITHOUT_VERIFIED_COPY,
+      Edits.GAP_TAKEN_FOR_DELETED,
+      Edits.notScrubbed("__remote_log_metadata"),
+      Edits.readUnverified("__remote_log_metadata")),
+
+  /** After an unclean election a follower counts on an object of the abandoned history. */
+  ABANDONED_OBJECT(
+      scenario ->
+          scenario.tiered() && scenario.operations().contains(Operator.Operation.ACCEPT_LOSS),
+      "LogStartMovesForAReason|the consumer is at",
+      new SourceEdit(
+          "log.LogTruncation",
+          "restartAt(log.config().isTiered() && log.logStartOffset() < offset ? 0 : offset, setsAside);",
+          "truncate(log.logStartOffset(), log.config().isTiered() ? Math.min(log.logStartOffset(), offset) : offset, () -> empty(offset, setsAside));"),
+      new SourceEdit("tier.RemoteSegments", "|| hasUsefulPrefix(one, log)", ""),
+      Edits.DELETED_WITHOUT_VERIFIED_COPY,
+      Edits.GAP_TAKEN_FOR_DELETED),
+
+  /** DeleteRecords is confirmed when the leader alone has the new log start offset. */
+  DELETED_RECORDS_RETURN(
+      scenario -> scenario.operations().contains(Operator.Operation.DELETE_RECORDS),
+      "DeletedRecordsStayDeleted",
+      new SourceEdit(
+          "replication.role.LeaderReplica", "core.deletedEverywhereBefore()", "Long.MAX_VALUE")),
+
+  /**
+   * The writer never lowers the progress of a voter, which keeps its incarnation on an old copy.
+   */
+  RESTORED_VOTER(
+      scenario -> true,
+      "(every voter catches up|busy loop).*new disk",
+      new SourceEdit(
+          "metadata.quorum.WriterEpoch",
+          "voter.committed = response.committed();",
+          "voter.committed = Math.max(voter.committed, response.committed());"),
+      new SourceEdit(
+          "metadata.quorum.WriterEpoch",
+          "voter.matched = -1; voter.next = Math.min(voter.committed,",
+          "voter.next = Math.min(Math.max(voter.matched, voter.committed),"),
+      new SourceEdit("metadata.quorum.WriterEpoch", "return stalled;", "return false;"),
+      new SourceEdit(
+          "metadata.quorum.StoredIndexes",
+          "return lastIndex < indexes.getOrDefault(voter, 0L);",
+          "return false;")) {
+    @Override
+    boolean canAffect(long seed) {
+      return true;
+    }
+
+    @Override
+    SimulationContract<?> simulation() {
+      return new QuorumSimulationTest();
+    }
+  },
+
+  /** Nothing verifies records after their append, so damage on the leader reaches the consumers. */
+  DAMAGED_LEADER(
+      scenario -> !scenario.tiered() && has(scenario, Fault.FLIPPED_BIT, Fault.ZEROED_BLOCK),
+      "ConsumersMissNothing|the consumer is at",
+      Edits.notScrubbed(ClusterScenario.TOPIC),
+      Edits.readUnverified(ClusterScenario.TOPIC),
+      Edits.FOLLOWER_REPORTS_IGNORED),
+
+  /** The same for committed offsets: the coordinator fails to load them again and again. */
+  DAMAGED_GROUP_LOG(
+      scenario -> scenario.groups() && has(scenario, Fault.FLIPPED_BIT, Fault.ZEROED_BLOCK),
+      "CommittedOffsetsStay|group-\\d+: offset",
+      Edits.notScrubbed("__consumer_offsets"),
+      Edits.readUnverified("__consumer_offsets"),
+      Edits.FOLLOWER_REPORTS_IGNORED),
+
+  /** A replica of a deleted topic, in an old image, sets the files of the new topic aside. */
+  OLD_IMAGE_DISPLACES_FILES(
+      scenario ->
+          scenario.operations().contains(Operator.Operation.RECREATE_TOPIC)
+              && has(scenario, Fault.OLD_IMAGE),
+      Symptoms.LOST_RECORDS,
+      new SourceEdit(
+          "replication.hosting.ReplicaAssigner",
+          "!isNewerThanFiles && parts.placement().mayHoldOtherTopic(id)",
+          "false")),
+
+  /** A replica whose log has lost records while it was idle remains in sync, and leads. */
+  IDLE_REPLICA_LOST_RECORDS(
+      scenario -> canBeIdle(scenario) && scenario.restMs() > 0 && hasDamage(scenario),
+      Symptoms.LOST_RECORDS,
+      new SourceEdit(
+          "replication.hosting.ReplicaDirectory",
+          "void reopens(ClosedLog log) {",
+          "final Set<TopicIdPartition> wasIdle = ConcurrentHashMap.newKeySet(); void reopens(ClosedLog log) { wasIdle.add(log.id());"),
+      new SourceEdit(
+          "replication.hosting.ReplicaDirectory",
+          "log.integrity().journaled(decided.log());",
+          "log.integrity().journaled(decided.log()); if (wasIdle.remove(id)) { log.integrity().acceptEnd(); }"),
+      Edits.FOLLOWERS_TRUNCATE),
+
+  /** A broker that stops with an old image marks logs as clean that it has not recovered. */
+  CLEAN_MARK_WITHOUT_RECOVERY(
+      scenario -> has(scenario, Fault.OLD_IMAGE),
+      "CleanMarksAreTrue",
+      new SourceEdit("replication.hosting.ReplicaSupervisor", "&& assigner.hasAllLogs()", ""));
+
+  @SuppressWarnings("ImmutableEnumChecker")
+  private final Predicate<ClusterScenario> affected;
+
+  private final String symptom;
+
+  @SuppressWarnings("ImmutableEnumChecker")
+  private final List<SourceEdit> edits;
+
+  /**
+   * @param affected the scenarios that have the faults which the bug needs
+   * @param symptom a regular expression for the failure, so that no other failure counts
+   */
+  OldBug(Predicate<ClusterScenario> affected, String symptom, SourceEdit... edits) {
+    this.affected = affected;
+    this.symptom = symptom;
+    this.edits = List.of(edits);
+  }
+
+  List<SourceEdit> edits() {
+    return edits;
+  }
+
+  SimulationContract<?> simulation() {
+    return new ClusterSimulationTest();
+  }
+
+  boolean canAffect(long seed) {
+    return affected.test(new Simulation(seed).scenario());
+  }
+
+  boolean isShownBy(Throwable failure) {
+    return failure instanceof AssertionError
+        && Pattern.compile(symptom).matcher(String.valueOf(failure.getMessage())).find();
+  }
+
+  private static boolean has(ClusterScenario scenario, Fault... anyOf) {
+    return Stream.of(anyOf).anyMatch(scenario.faults()::contains);
+  }
+
+  private static boolean hasDamage(ClusterScenario scenario) {
+    return scenario.faults().stream().anyMatch(Fault::isDamage);
+  }
+
+  private static boolean canBeIdle(ClusterScenario scenario) {
+    return !scenario.tiered() && !scenario.cleanup().compacts();
+  }
+
+  private static final class Symptoms {
+    static final String LOST_RECORDS =
+        "AcknowledgedRecordsStay|OneIntactCopyRemains|InSyncReplicasAgree";
+  }
+
+  /** The edits that several bugs share. */
+  private static final class Edits {
+    static final SourceEdit FOLLOWERS_TRUNCATE =
+        new SourceEdit(
+            "replication.role.FollowerReplica", "if (mayLose(committed, before)) {", "if (true) {");
+    static final SourceEdit DELETED_WITHOUT_VERIFIED_COPY =
+        new SourceEdit("log.Retention", "? withVerifiedCopies(limit)", "? limit");
+    static final SourceEdit GAP_TAKEN_FOR_DELETED =
+        new SourceEdit(
+            "tier.TieredPartition",
+            "Math.min(deletedUpTo, segments.gaps().get(0).to())",
+            "segments.gaps().get(0).to()");
+    static final SourceEdit FOLLOWER_REPORTS_IGNORED =
+        new SourceEdit("replication.role.FollowerReplica", "refetches = true;", "");
+
+    static SourceEdit notScrubbed(String topic) {
+      return new SourceEdit(
+          "log.LogIntegrity",
+          "/* suspectOnly= */ false, fromOffset",
+          "log.id().topic().equals(\"%s\"), fromOffset".formatted(topic));
+    }
+
+    static SourceEdit readUnverified(String topic) {
+      return new SourceEdit(
+          "log.PublishedView",
+          "private boolean isRecent(long offset) { return",
+          "private boolean isRecent(long offset) { return source.name().startsWith(\"%s\") ||"
+              .formatted(topic));
+    }
+
+    static SourceEdit shortLogIgnoredIf(String condition) {
+      return new SourceEdit(
+          "log.LogIntegrity",
+          "state.requiredEnd() > loaded.logEndOffset()",
+          "!(%s) && state.requiredEnd() > loaded.logEndOffset()".formatted(condition));
+    }
+  }
+}

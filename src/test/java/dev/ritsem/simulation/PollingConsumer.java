@@ -85,7 +85,8 @@ final class PollingConsumer {
     if (fetched.leaderEpoch() == BrokerService.NOT_LEADING) {
       client.refreshLeader();
     }
-    if (batches.isEmpty()) {
+    // In the end the leader must serve everything: a follower could hide that it cannot.
+    if (batches.isEmpty() || (settled && fetched.leaderEpoch() == BrokerService.NOT_LEADING)) {
       pollSoon();
     } else {
       readEpoch =

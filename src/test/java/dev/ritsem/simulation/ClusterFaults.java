@@ -283,6 +283,13 @@ final class ClusterFaults {
             });
   }
 
+  /** Cuts a leader off from its followers just before it gets a request that it must replicate. */
+  void isolateSometimes(BrokerId leader) {
+    if (faults.contains(Fault.NETWORK_CUT) && random.nextBoolean()) {
+      cutOff(leader, false);
+    }
+  }
+
   private void cut(BrokerId victim) {
     switch (random.nextInt(4)) {
       case 0 -> cutOff(victim, true);

@@ -83,7 +83,9 @@ enum OldBug {
 
   /** DeleteRecords is confirmed when the leader alone has the new log start offset. */
   DELETED_RECORDS_RETURN(
-      scenario -> scenario.operations().contains(Operator.Operation.DELETE_RECORDS),
+      scenario ->
+          scenario.operations().contains(Operator.Operation.DELETE_RECORDS)
+              && has(scenario, Fault.NETWORK_CUT),
       "DeletedRecordsStayDeleted",
       new SourceEdit(
           "replication.role.LeaderReplica", "core.deletedEverywhereBefore()", "Long.MAX_VALUE")),

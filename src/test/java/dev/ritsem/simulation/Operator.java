@@ -257,6 +257,7 @@ final class Operator {
     }
     cluster.trace().fault("%s is to delete the records before offset %d".formatted(log, offset));
     log.deletionRequested(offset);
+    faults.isolateSometimes(leader);
     cluster.inProcess(
         leader,
         process ->

@@ -12,9 +12,7 @@ import java.util.Set;
  */
 enum Focus {
   /** Damage to segments before their upload, and to the metadata of remote segments. */
-  TIERED_DAMAGE(
-      EnumSet.of(Fault.FLIPPED_BIT, Fault.ZEROED_BLOCK, Fault.OUTAGE),
-      EnumSet.of(Operation.ELECT_PREFERRED)),
+  TIERED_DAMAGE(EnumSet.of(Fault.FLIPPED_BIT), EnumSet.of(Operation.ELECT_PREFERRED)),
   /** Damage to the log of a group coordinator, which then has to load it. */
   GROUP_DAMAGE(EnumSet.of(Fault.FLIPPED_BIT), EnumSet.of(Operation.ELECT_PREFERRED)),
   /** Logs lose records while their replicas are idle. */

@@ -288,9 +288,12 @@ final class LeaderCore<T> {
     logStart = Math.max(logStart, offset);
   }
 
-  /** The offset before which no other replica that can be elected has records. */
+  /**
+   * The offset before which no other replica that can be elected has records; 0 while too few
+   * replicas are in sync to keep that decision.
+   */
   long deletedEverywhereBefore() {
-    long smallest = hasEligibleLeaders ? 0 : Long.MAX_VALUE;
+    long smallest = lacksReplicas() ? 0 : Long.MAX_VALUE;
     for (FollowerProgress follower : counted) {
       smallest = Math.min(smallest, follower.logStart());
     }

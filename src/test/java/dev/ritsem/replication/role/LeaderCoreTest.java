@@ -232,6 +232,19 @@ class LeaderCoreTest {
     assertThat(core.highWatermark()).isEqualTo(5);
   }
 
+  /** Otherwise one disk would have the only record of the deletion. */
+  @Test
+  void aDeletionIsNotConfirmedByTooFewReplicas() {
+    LeaderCore<String> core = leader(List.of(SELF), 2);
+    core.deletedBefore(5, 0);
+    assertThat(core.deletedEverywhereBefore()).isZero();
+
+    commit(core, 1, SELF, SECOND);
+    core.followerStartsAt(SECOND, 1, 5);
+    core.followerFetched(SECOND, 1, 0, 0);
+    assertThat(core.deletedEverywhereBefore()).isEqualTo(5);
+  }
+
   @Test
   void minInSyncReplicasIsLimitedByTheReplicationFactor() {
     LeaderCore<String> alone =

@@ -47,13 +47,13 @@ class ClusterSabotageTest {
 
   @Test
   void aTruncationThatIsSkipped() {
-    assertCaught(3, TruncationSkipped::new, InSyncReplicasAgree::new);
+    assertCaught(4, TruncationSkipped::new, InSyncReplicasAgree::new);
   }
 
   @Test
   void aReplicaThatIsCountedWithoutBeingInSync() {
     assertCaught(1, NonMemberCounted::new, InSyncReplicasAgree::new);
-    assertCaught(3, NonMemberCounted::new, AcknowledgedRecordsStay::new);
+    assertCaught(1, NonMemberCounted::new, AcknowledgedRecordsStay::new);
   }
 
   @Test
@@ -64,7 +64,7 @@ class ClusterSabotageTest {
   @Test
   void aCoordinatorWhoseRecordsAreNotReplicated() {
     assertCaught(2, CoordinatorsUnreplicated::new, CommittedOffsetsStay::new);
-    assertCaught(3, CoordinatorsUnreplicated::new, TransactionsEndAsAcknowledged::new);
+    assertCaught(5, CoordinatorsUnreplicated::new, TransactionsEndAsAcknowledged::new);
   }
 
   @Test
@@ -74,7 +74,7 @@ class ClusterSabotageTest {
 
   @Test
   void anElectionOfAReplicaThatIsNotInSync() {
-    assertCaught(2, UncleanElection::new, InSyncReplicasAgree::new);
+    assertCaught(1, UncleanElection::new, InSyncReplicasAgree::new);
   }
 
   @Test
@@ -89,7 +89,7 @@ class ClusterSabotageTest {
 
   @Test
   void aRetentionThatDeletesTooMuch() {
-    assertCaught(10, RetentionShortened::new, LogStartMovesForAReason::new);
+    assertCaught(2, RetentionShortened::new, LogStartMovesForAReason::new);
   }
 
   @Test
@@ -99,18 +99,18 @@ class ClusterSabotageTest {
 
   @Test
   void aLeaderIgnoresItsLease() {
-    assertCaught(94, LeaseIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
+    assertCaught(1, LeaseIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
   }
 
   @Test
   void aLeaderThatIgnoresANewerLeaderEpoch() {
     assertCaught(
-        9, LeaderEpochIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
+        8, LeaderEpochIgnored::new, () -> new NobodyServesThePast(Simulation.SILENT_AFTER_MS));
   }
 
   @Test
   void aVoterForgetsConfirmedEntries() {
-    assertCaught(5, VoterForgets::new, CommittedMetadataStays::new);
+    assertCaught(1, VoterForgets::new, CommittedMetadataStays::new);
   }
 
   @Test

@@ -157,7 +157,8 @@ final class BrokerService {
         response -> {
           var part = response.responses().iterator().next().partitionResponses().get(0);
           AtOffset result = atOffset(partition, part.errorCode(), part.baseOffset());
-          if (result.succeeded()) {
+          // The leadership can end between the commit and the response.
+          if (result.succeeded() && result.leaderEpoch() != NOT_LEADING) {
             served(partition, result.leaderEpoch());
           }
           answer.accept(result);

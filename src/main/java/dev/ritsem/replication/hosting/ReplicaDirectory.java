@@ -200,7 +200,8 @@ final class ReplicaDirectory implements LogHome {
     }
     return added.isEmpty()
             && !found.containsKey(id.topicPartition())
-            && !directory.hasLost(id.topicPartition())
+            && Stream.concat(Stream.of(directory), others.stream())
+                .noneMatch(one -> one.hasLost(id.topicPartition()))
         ? ClosedLog.unwritten(id)
         : null;
   }

@@ -26,7 +26,7 @@ final class Segment {
   /** The checksum of a segment without batches. */
   static final long EMPTY_CHECKSUM = 1;
 
-  private static final long UNKNOWN_CHECKSUM = 0;
+  static final long UNKNOWN_CHECKSUM = 0;
 
   private final Disk disk;
   private final Path directory;

@@ -157,6 +157,10 @@ public final class SegmentPatch {
       }
       disk.delete(file);
       disk.forceDirectory(log.directory());
+      if (damage.position() == 0 && damage.endPosition() == segment.sizeInBytes()) {
+        // The checksum may be that of damaged headers, which a compaction has copied.
+        segment.setChecksum(Segment.UNKNOWN_CHECKSUM);
+      }
     } catch (IOException e) {
       throw new LogIoException("repair", records, e);
     }

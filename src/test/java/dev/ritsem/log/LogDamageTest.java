@@ -437,6 +437,19 @@ class LogDamageTest extends LogFixture {
     log.tiering().verify(first);
   }
 
+  /** Compaction computes the checksum of its new segment from headers that may be damaged. */
+  @Test
+  void aSegmentWithAWrongChecksumIsRepairedOnce() {
+    log.published().segments().get(0).setChecksum(Segment.EMPTY_CHECKSUM);
+    run(log.integrity().verification(/* suspectOnly= */ false));
+    assertThat(log.integrity().damage()).hasSize(1);
+
+    repair();
+
+    run(log.integrity().verification(/* suspectOnly= */ false));
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
   @Test
   void batchesOfAnotherHistoryAreNoRepair() throws IOException {
     disk.corrupt(segments().get(0), RecordBatch.HEADER_BYTES + 3);

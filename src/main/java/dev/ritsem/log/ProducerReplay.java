@@ -38,6 +38,8 @@ final class ProducerReplay {
   /** The offset after those that are replayed. */
   private long nextOffset;
 
+  private long endOffset;
+
   /** After that, each open transaction has a batch in the log, and so keeps its marker. */
   private boolean hasPassedGap;
 
@@ -67,6 +69,7 @@ final class ProducerReplay {
    *     LogManifest#NO_REPLAY}
    */
   long upTo(long logEndOffset, NavigableSet<Long> snapshots) throws IOException {
+    endOffset = logEndOffset;
     long usable = Math.min(logEndOffset, indexTransactionsFrom);
     long from = segments.get(0).baseOffset();
     for (long offset : snapshots.headSet(usable, true).descendingSet()) {
@@ -115,7 +118,7 @@ final class ProducerReplay {
     DiskFile file = segment.file().acquire();
     try {
       BatchScanner batches = batchesFrom(segment, file, from);
-      while (batches.next()) {
+      while (batches.next() || skipNewDamage(segment, batches)) {
         RecordBatch batch = batches.batch();
         if (batch.baseOffset() > nextOffset && isDamagedBefore(segment, batch.baseOffset())) {
           passedDamage(segment);
@@ -137,12 +140,23 @@ final class ProducerReplay {
           }
         }
       }
-      if (!batches.isAtEnd() || isDamagedBefore(segment, Long.MAX_VALUE)) {
+      if (isDamagedBefore(segment, Long.MAX_VALUE)) {
         passedDamage(segment);
       }
     } finally {
       segment.file().release();
     }
+  }
+
+  /** Moves to the next intact batch, if there is one. Deleted records are never repaired. */
+  private boolean skipNewDamage(Segment segment, BatchScanner batches) throws IOException {
+    if (batches.isAtEnd()) {
+      return false;
+    }
+    passedDamage(segment);
+    SegmentVerifier.Bounds bounds =
+        new SegmentVerifier.Bounds(segment.sizeInBytes(), endOffset, LeaderEpochs.NONE, 0);
+    return batches.skipping(SegmentVerifier.damageOf(segment, bounds)).next();
   }
 
   /** Whether known damage lies between the replayed batches and an offset. */

@@ -400,6 +400,25 @@ class LogDamageTest extends LogFixture {
     log.appendAsLeader(TestBatches.idempotent(8, 0, 0, clock.nowMs(), 1), 2);
   }
 
+  /** No repair follows, because the damaged records are deleted. */
+  @Test
+  void producersAreKnownBehindDamageThatOnlyTheReplayMeets() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "deleted"), 2);
+    log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2);
+    log.advanceHighWatermark(Long.MAX_VALUE);
+    log.deleteRecordsBefore(RECORDS + 1);
+    disk.corrupt(segments().get(segments().size() - 1), RecordBatch.MAGIC_AT);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "x".repeat(300)), 2);
+    log.roll();
+    disk.lose(LogFileNames.file(DIRECTORY, RECORDS + 3, LogFileNames.PRODUCER_SNAPSHOT));
+    log.appendAsLeader(TestBatches.of(NOW_MS, "truncated"), 2);
+
+    log.truncateTo(RECORDS + 3);
+
+    assertThat(log.producers()).hasSize(1);
+  }
+
   private void endTransaction(ControlRecordType outcome) {
     log.appendAsLeader(
         TestBatches.validated(

@@ -277,15 +277,16 @@ public final class FollowerReplica implements ReplicaRole {
   }
 
   /**
-   * DeleteRecords can move the leader's log start offset into a batch. A follower whose log ends at
-   * that offset gets the whole batch. All its records are deleted at the leader, so its log begins
-   * again where the batch does, and the batch is fetched once more.
+   * DeleteRecords can move the log start offset into a batch. A follower whose log ends at that
+   * offset gets the whole batch. All its records are deleted, here or at the leader, so its log
+   * begins again where the batch does, and the batch is fetched once more.
    *
    * @return whether the log begins again
    */
   private boolean beginWithWholeBatch(ByteBuffer batches, long leadersLogStartOffset) {
     long logEndOffset = log.view().logEndOffset();
-    if (leadersLogStartOffset >= logEndOffset && RecordBatch.fits(batches, batches.position())) {
+    if (Math.max(leadersLogStartOffset, log.logStartOffset()) >= logEndOffset
+        && RecordBatch.fits(batches, batches.position())) {
       long baseOffset = RecordBatch.at(batches, batches.position()).baseOffset();
       if (baseOffset < logEndOffset) {
         truncate(() -> log.truncateFullyAndStartAt(baseOffset));

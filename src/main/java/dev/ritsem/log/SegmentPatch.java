@@ -83,7 +83,7 @@ public final class SegmentPatch {
    *     partition, or exceed the size of a segment
    */
   public boolean add(ByteBuffer batches) {
-    long intactBytes = segment.sizeInBytes() - (damage.endPosition() - damage.position());
+    long intactBytes = (long) segment.sizeInBytes() - (damage.endPosition() - damage.position());
     if (intactBytes + bytes + batches.remaining() > Integer.MAX_VALUE) {
       return false;
     }

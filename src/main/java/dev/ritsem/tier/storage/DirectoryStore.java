@@ -70,7 +70,7 @@ final class DirectoryStore implements ObjectStore {
   private DiskFile create(Path file) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        disk.createDirectories(file.getParent());
+        disk.createDirectories(Objects.requireNonNull(file.getParent()));
         return disk.open(file);
       } catch (NoSuchFileException e) {
         if (attempt == ATTEMPTS) {

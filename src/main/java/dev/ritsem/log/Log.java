@@ -127,6 +127,7 @@ public final class Log implements Checkpointed {
     this.highWatermark = Math.min(Math.max(state.highWatermark(), logStartOffset), logEndOffset);
     this.changedSinceOpen = !state.cleanShutdown();
     this.endAtIdleCheck = -1;
+    producers.logStartsAt(logStartOffset);
     producers.highWatermarkMoved(highWatermark);
     this.view = newView();
   }
@@ -368,6 +369,7 @@ public final class Log implements Checkpointed {
     changedSinceOpen = true;
     source.readAheads().truncated();
     integrity.released(0);
+    producers.logStartsAt(logStartOffset);
     producers.highWatermarkMoved(highWatermark);
     publish();
     integrity.endsAt(endOffset);
@@ -392,6 +394,7 @@ public final class Log implements Checkpointed {
       writeEpochs(epochs.epochs().startingAt(offset));
       logStartOffset = offset;
       changedSinceOpen = true;
+      producers.logStartsAt(offset);
       publish();
     }
   }

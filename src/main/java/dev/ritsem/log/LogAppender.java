@@ -58,8 +58,7 @@ final class LogAppender {
   }
 
   private void checkIsNotAmongDamaged(RecordBatch batch) {
-    if (producers.mayRepeatDamaged(batch, log.logStartOffset(), openedMs)
-        && log.nowMs() - openedMs < RETRY_MS_MAX) {
+    if (producers.mayRepeatDamaged(batch, openedMs) && log.nowMs() - openedMs < RETRY_MS_MAX) {
       throw new WireException(
           ErrorCode.KAFKA_STORAGE_ERROR,
           "Partition %s has damaged records, of which this batch may be a duplicate; send it again after the repair"

@@ -69,8 +69,8 @@ final class LogLoader {
 
   LoadedLog load() throws IOException {
     PartitionFiles files = PartitionFiles.sweep(disk, directory);
-    findSegments(files);
     loadEpochs();
+    findSegments(files);
     long rebuiltFrom = Math.min(recover(files), forgetStateAcrossDamage(files));
     if (logEndOffset < state.logStartOffset() && !segments.isEmpty()) {
       LOG.warn(
@@ -89,6 +89,7 @@ final class LogLoader {
     ProducerStates producers = new ProducerStates(partition);
     long replayFrom =
         new ProducerReplay(disk, directory, producers, segments, rebuiltFrom)
+            .trustingFrom(state.cleanShutdown() ? Long.MAX_VALUE : state.recoveryPoint())
             .upTo(logEndOffset, files.snapshots());
     forceTransactionsFrom(rebuiltFrom);
     transactionChecksums.noteUnknown(segments, rebuiltFrom);
@@ -196,8 +197,15 @@ final class LogLoader {
               files.has(baseOffset, LogFileNames.TRANSACTION_INDEX));
       found.add(segment);
     }
-    segments.addAll(ManifestCheck.of(disk, directory, state.manifest(), found));
+    segments.addAll(ManifestCheck.of(disk, directory, state.manifest(), found, startByEpochs()));
     segments.forEach(segment -> segment.setCreatedMs(nowMs));
+  }
+
+  /** The first leader epoch begins at the log start offset, also in Apache Kafka's logs. */
+  private long startByEpochs() {
+    return config.isTiered() || written.entries().isEmpty()
+        ? Long.MAX_VALUE
+        : Math.max(state.logStartOffset(), written.entries().get(0).startOffset());
   }
 
   /**

@@ -47,8 +47,11 @@ final class ManifestCheck {
    * Returns the segments of the log, oldest first. Blocks.
    *
    * @param found those that have a file
+   * @param expectedStart where the log begins if the manifest has no records; {@code
+   *     Long.MAX_VALUE} if that is unknown
    */
-  static List<Segment> of(Disk disk, Path directory, LogManifest manifest, List<Segment> found)
+  static List<Segment> of(
+      Disk disk, Path directory, LogManifest manifest, List<Segment> found, long expectedStart)
       throws IOException {
     if (found.isEmpty()) {
       return found;
@@ -59,6 +62,11 @@ final class ManifestCheck {
     }
     ManifestCheck check = new ManifestCheck(disk, directory, manifest, found);
     check.addMissing();
+    if (manifest.flushedOffset() <= manifest.localStartOffset()
+        && expectedStart < found.get(0).baseOffset()
+        && found.get(0).sizeInBytes() > 0) {
+      check.addIfMissing(expectedStart, UNKNOWN_BYTES);
+    }
     for (Segment closed : check.segments.headMap(check.segments.lastKey()).values()) {
       check.compare(closed, check.segments.higherKey(closed.baseOffset()));
     }

@@ -40,6 +40,8 @@ final class ProducerReplay {
 
   private long endOffset;
 
+  private long uncheckedBefore = Long.MAX_VALUE;
+
   /** After that, each open transaction has a batch in the log, and so keeps its marker. */
   private boolean hasPassedGap;
 
@@ -59,6 +61,12 @@ final class ProducerReplay {
     this.producers = producers;
     this.segments = segments;
     this.indexTransactionsFrom = indexTransactionsFrom;
+  }
+
+  /** The recovery has just verified the checksums of the batches from this offset on. */
+  ProducerReplay trustingFrom(long offset) {
+    uncheckedBefore = offset;
+    return this;
   }
 
   /**
@@ -123,10 +131,11 @@ final class ProducerReplay {
         if (batch.baseOffset() > nextOffset && isDamagedBefore(segment, batch.baseOffset())) {
           passedDamage(segment);
         }
-        if (batch.isControl() && !batches.wholeBatch().hasValidCrc()) {
+        if (batch.baseOffset() < uncheckedBefore && !batches.hasValidChecksum()) {
           passedDamage(segment);
           continue;
         }
+        batch = batches.batch();
         // Kafka may keep the batch of a marker that it has removed.
         boolean isRemoved = batch.isControl() && batch.isEmpty();
         reach(isRemoved ? batch.nextOffset() : batch.baseOffset());

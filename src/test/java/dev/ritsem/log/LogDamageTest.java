@@ -100,6 +100,18 @@ class LogDamageTest extends LogFixture {
   }
 
   @Test
+  void aMissingFirstSegmentIsNoticedWithoutAManifest() {
+    long endOffset = log.published().endOffsetOf(0);
+    log.close();
+    disk.lose(segments().get(0));
+
+    log = open(new OpenState(true, RECORDS, 0, RECORDS));
+
+    assertThat(log.view().logStartOffset()).isZero();
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, endOffset));
+  }
+
+  @Test
   void aSegmentThatDisappearsWhileTheLogIsOpenIsNotOutOfRange() {
     disk.lose(segments().get(1));
 
@@ -417,6 +429,34 @@ class LogDamageTest extends LogFixture {
     log.truncateTo(RECORDS + 3);
 
     assertThat(log.producers()).hasSize(1);
+  }
+
+  @Test
+  void aProducerContinuesWhenItsDamagedBatchIsDeleted() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2);
+    int second = log.published().activeBytes();
+    log.appendAsLeader(TestBatches.idempotent(7, 0, 1, NOW_MS, 1), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
+    crashWithFlippedBit(second);
+
+    log.deleteRecordsBefore(RECORDS + 2);
+
+    assertThat(log.producers()).as("an unknown producer may begin with any sequence").isEmpty();
+  }
+
+  @Test
+  void aDamagedSequenceOfAFlushedBatchDoesNotBecomeTheProducersState() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.idempotent(7, 0, 0, NOW_MS, 1), 2);
+    log.flush();
+    disk.killProcess();
+    disk.corrupt(segments().get(segments().size() - 1), RecordBatch.BASE_SEQUENCE_AT + 3);
+
+    log = open(new OpenState(false, RECORDS + 1, 0, RECORDS + 1));
+
+    assertThat(log.producers()).isEmpty();
+    assertThat(log.integrity().needsVerification()).isTrue();
   }
 
   private void endTransaction(ControlRecordType outcome) {

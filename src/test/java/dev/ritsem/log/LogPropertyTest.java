@@ -383,15 +383,20 @@ class LogPropertyTest {
               checkpoint.logStartOffset(),
               checkpoint.highWatermark());
       log = open(state);
-      if (!log.integrity().damage().isEmpty()) {
-        truncateAtDamage(how);
-      }
+      truncateAtDamage(how);
       adopt(flushed, !orderly && (how.equals("crash") || how.equals("corrupt")));
     }
 
     /** There is no other replica to repair the log from. */
     private void truncateAtDamage(String how) {
-      List<OffsetRange> damage = log.integrity().damage();
+      List<OffsetRange> damage =
+          log.published().segments().stream()
+              .flatMap(segment -> segment.health().damage().stream())
+              .map(Damage::offsets)
+              .toList();
+      if (damage.isEmpty()) {
+        return;
+      }
       if (!how.equals("corrupt")) {
         assertThat(how).isEqualTo("crash");
         assertThat(damage).allMatch(range -> range.to() <= checkpoint.highWatermark());

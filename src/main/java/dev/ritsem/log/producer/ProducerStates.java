@@ -87,8 +87,7 @@ public final class ProducerStates {
     open.clear();
     endedAboveHighWatermark.clear();
     unknownProducers.clear();
-    damagedFrom = -1;
-    undecidedFrom = Long.MAX_VALUE;
+    forgetDamage();
   }
 
   /** A replay cannot read the batches from an offset on, so this state lacks them. */
@@ -99,16 +98,28 @@ public final class ProducerStates {
     }
   }
 
+  /** Damaged batches that are deleted are never repaired, so their producers become unknown. */
+  public void logStartsAt(long logStartOffset) {
+    if (damagedFrom >= 0 && damagedFrom < logStartOffset) {
+      producers
+          .values()
+          .removeIf(one -> one.lastOffset() < damagedFrom && !one.hasOpenTransaction());
+      forgetDamage();
+    }
+  }
+
+  private void forgetDamage() {
+    damagedFrom = -1;
+    undecidedFrom = Long.MAX_VALUE;
+  }
+
   /**
    * Whether a batch may repeat one that a replay could not read.
    *
    * @param replayedMs when the log was opened; batches that were created later are new
    */
-  public boolean mayRepeatDamaged(RecordBatch batch, long logStartOffset, long replayedMs) {
-    if (damagedFrom < logStartOffset
-        || !batch.hasProducerId()
-        || batch.isControl()
-        || !hasSequence(batch)) {
+  public boolean mayRepeatDamaged(RecordBatch batch, long replayedMs) {
+    if (damagedFrom < 0 || !batch.hasProducerId() || batch.isControl() || !hasSequence(batch)) {
       return false;
     }
     ProducerState known = producers.get(batch.producerId());
@@ -281,10 +292,7 @@ public final class ProducerStates {
   /** The offset up to which consumers of committed records can read. */
   public long lastStableOffset(long logStartOffset, long highWatermark) {
     long unstable = firstUnstableOffset();
-    long end =
-        Math.min(
-            unstable < 0 ? Long.MAX_VALUE : unstable,
-            damagedFrom >= logStartOffset ? undecidedFrom : Long.MAX_VALUE);
+    long end = Math.min(unstable < 0 ? Long.MAX_VALUE : unstable, undecidedFrom);
     return Math.min(highWatermark, Math.max(end, logStartOffset));
   }
 

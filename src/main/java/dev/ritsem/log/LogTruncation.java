@@ -61,9 +61,16 @@ final class LogTruncation {
     }
   }
 
-  /** Removes everything; the next record gets the given offset. */
+  /** Removes all records and their leader epochs; the next record gets the given offset. */
   void restartAt(long offset, boolean setsAside) {
-    truncate(log.logStartOffset(), offset, () -> empty(offset, setsAside));
+    truncate(
+        log.logStartOffset(),
+        offset,
+        () -> {
+          long endOffset = empty(offset, setsAside);
+          epochs.remember(LeaderEpochs.NONE);
+          return endOffset;
+        });
   }
 
   /** See {@link Log#truncateFullyAndStartAt(RemoteStart)}. */

@@ -264,6 +264,14 @@ class LogDamageTest extends LogFixture {
     assertThat(log.integrity().requiredEnd()).isEqualTo(RECORDS);
   }
 
+  /** The follower would fetch with that epoch, and be told to truncate to its end again. */
+  @Test
+  void aLogThatStartsOverHasNoEpochOfItsRemovedRecords() {
+    log.truncateFullyAndStartAt(1_000);
+
+    assertThat(log.view().latestEpoch()).isEqualTo(-1);
+  }
+
   /** A leader that has lost its newest records begins its epoch again, too early. */
   @Test
   void oneFetchOfTwoEpochsCorrectsTheStartOfTheSecond() throws IOException {

@@ -5,6 +5,7 @@ import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -116,16 +117,19 @@ final class FaultBudget {
 
   /**
    * Batches that are not committed yet may still be, and nothing protects their other copies. So
-   * they are only lost from the end of the newest segment, and not while its process runs.
+   * they are only cut off the newest segment, and not while its process runs.
    */
   private boolean sparesUncommitted(
       ObservedPartition partition, BrokerId victim, SimulatedDisk after) {
-    List<StoredBatch> kept = partition.scanner(victim).scan(after).uncommitted();
+    ScannedReplica damaged = partition.scanner(victim).scan(after);
+    List<StoredBatch> kept = damaged.uncommitted();
+    boolean leavesGarbage = !damaged.garbage().equals(partition.files(victim).garbage());
     boolean anyLost = false;
     for (StoredBatch batch : partition.files(victim).uncommitted()) {
       anyLost |= !kept.contains(batch);
       if (anyLost
           && (cluster.machine(victim).isAlive()
+              || leavesGarbage
               || batch.baseOffset() < partition.scanner(victim).activeBaseOffset(after)
               || kept.stream().anyMatch(other -> other.crc() == batch.crc()))) {
         return false;

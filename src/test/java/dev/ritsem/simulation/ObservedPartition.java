@@ -162,7 +162,7 @@ final class ObservedPartition {
   }
 
   /**
-   * Gives up the committed records after the end of a replica's files, once per accepted loss;
+   * Gives up the committed records after those in a replica's files, once per accepted loss;
    * returns whether one was accepted.
    */
   boolean loseAllAfterEndOf(BrokerId elected) {
@@ -171,7 +171,12 @@ final class ObservedPartition {
     }
     lossAccepted = false;
     abandonedBytes = tierBytes();
-    log.truncate(scanner(elected).endOffset(disk(elected)));
+    long divergesAt =
+        files(elected).uncommitted().stream()
+            .mapToLong(StoredBatch::baseOffset)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    log.truncate(Math.min(divergesAt, scanner(elected).endOffset(disk(elected))));
     scanners.values().forEach(SegmentScanner::forget);
     tierScanner.forget();
     return true;

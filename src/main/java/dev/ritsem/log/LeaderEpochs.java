@@ -74,7 +74,10 @@ final class LeaderEpochs {
    */
   LeaderEpochs followedBy(int epoch, long endOffset) {
     boolean impossible = epoch < latest() && last().startOffset() >= endOffset;
-    return epoch > latest() || impossible ? with(epoch, endOffset) : this;
+    if (impossible) {
+      return truncatedTo(endOffset).with(epoch, endOffset);
+    }
+    return epoch > latest() ? with(epoch, endOffset) : this;
   }
 
   /** With the epochs under which batches were appended that are newer than those known. */

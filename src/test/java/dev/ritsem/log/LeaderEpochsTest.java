@@ -80,4 +80,14 @@ class LeaderEpochsTest {
     disk.put(file, text.getBytes(StandardCharsets.UTF_8));
     return LeaderEpochFile.read(disk, file);
   }
+
+  /**
+   * A leader of epoch 4 has appended nothing, has lost records of epoch 3, and fetches them again.
+   */
+  @Test
+  void anEpochKeepsItsStartWhenALaterOneWithoutRecordsIsDropped() {
+    LeaderEpochs epochs = LeaderEpochs.NONE.with(2, 0).with(3, 13).with(4, 189);
+
+    assertThat(epochs.followedBy(3, 189)).isEqualTo(LeaderEpochs.NONE.with(2, 0).with(3, 13));
+  }
 }

@@ -330,11 +330,14 @@ public final class FollowerReplica implements ReplicaRole {
           start.offset());
       truncate(() -> log.truncateFullyAndStartAt(start.offset()));
     } else if (repair instanceof Repair.TruncateTo truncate) {
-      truncateTo(truncate.offset(), before);
+      truncateTo(truncate.offset(), before, response.endOffset());
     }
   }
 
-  private void truncateTo(long offset, LogView before) {
+  /**
+   * @param leadersNextEpoch where the leader's first epoch after the common one begins
+   */
+  private void truncateTo(long offset, LogView before, long leadersNextEpoch) {
     if (offset >= before.highWatermark() || before.highWatermark() == before.logStartOffset()) {
       if (offset < before.logEndOffset()) {
         logger.info(
@@ -348,6 +351,15 @@ public final class FollowerReplica implements ReplicaRole {
       return;
     }
     OffsetRange committed = new OffsetRange(offset, before.highWatermark());
+    if (config.compacts() && leadersNextEpoch >= committed.to()) {
+      // A leader that has copied a compacted log knows no epoch whose records were all removed.
+      logger.info(
+          "{}: the leader has compacted the epochs of offsets {} away; setting them aside and replicating from there",
+          log.id().topicPartition(),
+          committed);
+      truncate(() -> log.setAsideFrom(offset));
+      return;
+    }
     if (mayLose(committed, before)) {
       logger.error(
           "{}: the leader of epoch {} lacks the committed offsets {} after an unclean election; moving them to a directory whose name ends in -stray",

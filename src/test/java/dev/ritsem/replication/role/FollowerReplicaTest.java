@@ -188,6 +188,21 @@ class FollowerReplicaTest {
   }
 
   @Test
+  void anEpochThatTheLeaderHasCompactedAwayIsNoLoss() {
+    following.reconfigure(follower.config().with(TopicSettings.CLEANUP_POLICY, List.of("compact")));
+    follower.appendAsLeader(Batches.of("x"), 0);
+    follower.appendAsLeader(Batches.of("y"), 1);
+    follower.advanceHighWatermark(2);
+    link.take();
+
+    following.responded(new FollowerFetchResponse.Diverging(ID.topicId(), 0, 3, 0, 5));
+    truncate();
+
+    assertThat(follower.view().logEndOffset()).isOne();
+    assertThat(follower.integrity().diverged()).isNull();
+  }
+
+  @Test
   void aBatchWithAnImpossibleLeaderEpochIsFetchedAgainAndVerified() {
     lead(EPOCH.value() + 64, "a");
 

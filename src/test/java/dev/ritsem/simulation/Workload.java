@@ -62,7 +62,7 @@ final class Workload {
     }
     if (cluster.scenario().groups()) {
       producers.add(
-          new OffsetCommitter(client(partition, 4), "group-" + byPartition.size(), observer));
+          new CommittingConsumer(client(partition, 4), "group-" + byPartition.size(), observer));
     }
     Clients clients = new Clients(producers, new PollingConsumer(client(partition, 3), observer));
     clients.producers().forEach(SimulatedProducer::start);

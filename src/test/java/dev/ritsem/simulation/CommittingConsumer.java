@@ -5,7 +5,7 @@ import dev.ritsem.simulation.BrokerService.AtOffset;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /** The only client of a group. It commits rising offsets of one partition, and reads them back. */
-final class OffsetCommitter implements SimulatedProducer {
+final class CommittingConsumer implements SimulatedProducer {
   private static final int PAUSE_MS = 100;
 
   private final Client coordinator;
@@ -18,7 +18,7 @@ final class OffsetCommitter implements SimulatedProducer {
   private boolean done;
   private ErrorCode lastError = ErrorCode.NONE;
 
-  OffsetCommitter(Client client, String group, ClusterObserver observer) {
+  CommittingConsumer(Client client, String group, ClusterObserver observer) {
     this.coordinator = client.ofCoordinator(CoordinatorType.GROUP, group);
     this.group = group;
     this.observer = observer;

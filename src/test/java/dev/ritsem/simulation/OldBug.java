@@ -45,7 +45,9 @@ enum OldBug {
       scenario -> has(scenario, Fault.LOST_SEGMENT),
       "LogStartMovesForAReason|ConsumersMissNothing|offset \\d+ is missing",
       new SourceEdit(
-          "log.LogLoader", "ManifestCheck.of(disk, directory, state.manifest(), found)", "found")),
+          "log.LogLoader",
+          "ManifestCheck.of(disk, directory, state.manifest(), found, startByEpochs())",
+          "found")),
 
   /**
    * A damaged batch of the tier's metadata is skipped, and a segment is taken for deleted or

@@ -64,12 +64,26 @@ public final class LeaderResponse {
         return diverging(request, end.leaderEpoch(), end.offset());
       }
     }
+    if (hasUnverifiableRecords(view, request)) {
+      return diverging(request, UNKNOWN_EPOCH, Math.max(0, request.seenHighWatermark()));
+    }
     if (request.fetchOffset() < view.logStartOffset()) {
       return diverging(request, UNKNOWN_EPOCH, view.logStartOffset());
     }
     return request.fetchOffset() > view.logEndOffset()
         ? diverging(request, UNKNOWN_EPOCH, view.logEndOffset())
         : null;
+  }
+
+  /**
+   * Whether the follower's log ends with uncommitted records of an epoch that the leader has
+   * deleted. They may be of an abandoned history, and so may the producer state that they led to.
+   */
+  private static boolean hasUnverifiableRecords(LogView view, FollowerFetchRequest request) {
+    return request.fetchOffset() == view.logStartOffset()
+        && request.seenHighWatermark() < request.fetchOffset()
+        && request.lastFetchedEpoch() != FollowerFetchRequest.NO_EPOCH
+        && request.lastFetchedEpoch() < view.epochAt(view.logStartOffset());
   }
 
   private static FollowerFetchResponse.Diverging diverging(

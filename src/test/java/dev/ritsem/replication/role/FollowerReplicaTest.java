@@ -61,6 +61,27 @@ class FollowerReplicaTest {
   }
 
   @Test
+  void uncommittedRecordsThatTheLeaderCannotCompareAreRemoved() {
+    follower.appendAsLeader(Batches.of("abandoned"), 0);
+    follower.appendAsLeader(Batches.of("abandoned"), 0);
+    lead(3, "a");
+    lead(3, "b");
+    lead(3, "c");
+    leader.advanceHighWatermark(3);
+    leader.deleteRecordsBefore(2);
+    following.connectionChanged(true);
+
+    fetchOnce(follower, following, link, leader);
+    truncate();
+    fetchOnce(follower, following, link, leader);
+    truncate();
+    fetchOnce(follower, following, link, leader);
+
+    assertThat(content(follower)).isEqualTo(content(leader));
+    assertThat(follower.view().sizeInBytes()).isEqualTo(content(leader).get(0).remaining());
+  }
+
+  @Test
   void itFollowsTheHighWatermarkAndTheStartOfTheLeadersLog() {
     lead(3, "a", "b");
     lead(3, "c");
@@ -101,7 +122,7 @@ class FollowerReplicaTest {
     fetchOnce(follower, following, link, leader);
     SimulatedDisk disk = new SimulatedDisk();
     Path snapshot = Path.of("/snapshot");
-    disk.createDirectories(snapshot.getParent());
+    disk.createDirectories(Path.of("/"));
     ProducerSnapshotFile.write(disk, snapshot, List.of());
     ByteBuffer state =
         ByteBuffer.allocate(100).putInt(1).putInt(3).putLong(0).put(disk.content(snapshot)).flip();

@@ -143,7 +143,7 @@ final class LogDirectoryPlacement {
    */
   List<PartitionDirectory> strays(ReplicaDirectory directory, ClusterImage image) {
     return isOf(image)
-        ? directory.found().stream().filter(found -> isStray(found, image)).toList()
+        ? directory.found().stream().filter(found -> found.topicId().isPresent() && !hasReplica(found, image)).toList()
         : List.of();
   }
 
@@ -156,23 +156,19 @@ final class LogDirectoryPlacement {
         && directories.stream().allMatch(one -> one.clusterId().equals(image.clusterId()));
   }
 
-  /** Whether an image has a replica on this broker for all files that have a topic id. */
+  /** Whether an image has a replica on this broker for all files. */
   boolean isCoveredBy(ClusterImage image) {
     return directories.stream()
         .flatMap(directory -> directory.found().stream())
-        .noneMatch(found -> isStray(found, image));
+        .allMatch(found -> hasReplica(found, image));
   }
 
-  private boolean isStray(PartitionDirectory found, ClusterImage image) {
-    if (found.topicId().isEmpty()) {
-      return false;
-    }
-    TopicImage topic =
-        found.isUnconfirmed()
+  private boolean hasReplica(PartitionDirectory found, ClusterImage image) {
+    TopicImage topic = found.topicId().isEmpty() || found.isUnconfirmed()
             ? TopicsImage.of(image).find(found.partition().topic())
             : TopicsImage.of(image).find(found.topicId().get().id());
     PartitionRegistration registration =
         topic == null ? null : topic.partition(found.partition().partition());
-    return registration == null || !registration.hasReplica(self);
+    return registration != null && registration.hasReplica(self);
   }
 }

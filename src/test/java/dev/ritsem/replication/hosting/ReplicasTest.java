@@ -535,6 +535,16 @@ class ReplicasTest {
     assertThat(cleanMark).exists();
   }
 
+  @Test
+  void aStopOnAnOldImageIsNotOrderlyForALogWithoutATopicId() throws IOException {
+    appendAndStop(FORMATTED.apply(topicCreated(FIRST_ID, 1)));
+    Files.delete(home.resolve("data/topic-0/partition.metadata"));
+
+    startUnregistered(FORMATTED).close();
+
+    assertThat(home.resolve("data/.kafka_cleanshutdown")).doesNotExist();
+  }
+
   private void appendAndStop(ClusterImage image) {
     try (ReplicationTestNode node = ReplicationTestNode.start(image, home)) {
       node.leader("topic", 0).append(Batches.allReplicas("a"), answers);

@@ -111,10 +111,11 @@ class DamageToolsTest {
   @Test
   void verifyIncludesTheRemoteStorage() throws Exception {
     fill("tiered", Map.of("remote.storage.enable", "true", "local.retention.bytes", "1"));
-    int leader = cluster.leader("tiered", 0);
-    Patience.await(
-        "all closed segments are only in the remote storage",
-        () -> segments(leader, "tiered").size() == 1);
+    for (int node : List.of(1, 2, 3)) {
+      Patience.await(
+          "all closed segments are only in the remote storage",
+          () -> segments(node, "tiered").size() == 1);
+    }
     flip(objects(), "tiered", 1);
 
     ToolRun run = run("verify tiered --repair-wait 0");

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * copy of each committed record must remain on some replica or in the tier. Which one has it, and
  * whether any broker knows that, does not matter.
  *
- * <p>The budget is smaller in three cases, in which the promise of docs/guarantees.md ends:
+ * <p>The budget is smaller in four cases, in which the promise of docs/guarantees.md ends:
  *
  * <ul>
  *   <li>Copies behind missing or zeroed bytes above a replica's checkpoints do not count. After a
@@ -31,6 +31,8 @@ import java.util.stream.Stream;
  *       from a checkpoint. An election does not wait for a stopped replica that was out of sync.
  *   <li>Copies on replicas that a reassignment adds or removes do not count. A broker deletes such
  *       a replica on request, and cannot know of damage elsewhere that is still undetected now.
+ *   <li>One replica of a compacted log must keep all records, because ranges from replicas that are
+ *       compacted differently cannot be combined.
  * </ul>
  */
 final class FaultBudget {
@@ -150,11 +152,19 @@ final class FaultBudget {
       remaining.or(own);
     }
     lost.andNot(own);
+    if (!lost.isEmpty() && partition.log().isCompacted() && !hasWholeCopy(partition, others)) {
+      return false;
+    }
     lost.andNot(remaining);
     return lost.nextSetBit((int) partition.deletedBefore()) < 0
         && ((!hadEnd && !knowsEnd(partition, victim))
             || partition.scanner(victim).knowsEnd(after)
             || isEndAwaitedWithout(partition, victim));
+  }
+
+  private boolean hasWholeCopy(ObservedPartition partition, List<BrokerId> brokers) {
+    return brokers.stream()
+        .anyMatch(broker -> partition.log().firstMissingIn(copies(partition, List.of(broker))) < 0);
   }
 
   /**

@@ -109,8 +109,9 @@ final class Simulation {
   }
 
   Summary run() {
+    Baton baton = cluster.baton();
     try (ProductLog log = new ProductLog(cluster);
-        Baton unused = cluster.baton()) {
+        baton) {
       return runToTheEnd(log);
     } catch (AssertionError | RuntimeException failure) {
       failure.addSuppressed(

@@ -65,6 +65,10 @@ public final class CommittedLog {
     return partition;
   }
 
+  public boolean isCompacted() {
+    return cleanup.compacts();
+  }
+
   public long endOffset() {
     return byOffset.size();
   }

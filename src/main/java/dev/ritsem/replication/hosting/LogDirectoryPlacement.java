@@ -143,7 +143,9 @@ final class LogDirectoryPlacement {
    */
   List<PartitionDirectory> strays(ReplicaDirectory directory, ClusterImage image) {
     return isOf(image)
-        ? directory.found().stream().filter(found -> found.topicId().isPresent() && !hasReplica(found, image)).toList()
+        ? directory.found().stream()
+            .filter(found -> found.topicId().isPresent() && !hasReplica(found, image))
+            .toList()
         : List.of();
   }
 
@@ -164,7 +166,8 @@ final class LogDirectoryPlacement {
   }
 
   private boolean hasReplica(PartitionDirectory found, ClusterImage image) {
-    TopicImage topic = found.topicId().isEmpty() || found.isUnconfirmed()
+    TopicImage topic =
+        found.topicId().isEmpty() || found.isUnconfirmed()
             ? TopicsImage.of(image).find(found.partition().topic())
             : TopicsImage.of(image).find(found.topicId().get().id());
     PartitionRegistration registration =

@@ -69,6 +69,7 @@ class FollowerReplicaTest {
     lead(3, "c");
     leader.advanceHighWatermark(3);
     leader.deleteRecordsBefore(2);
+    assertThat(link.take()).isNotNull();
     following.connectionChanged(true);
 
     fetchOnce(follower, following, link, leader);

@@ -3,6 +3,7 @@ package dev.ritsem.metadata.controller;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -11,6 +12,7 @@ import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.SnapshotFailed;
 import akka.persistence.typed.javadsl.CommandHandlerWithReply;
+import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehaviorWithEnforcedReplies;
 import akka.persistence.typed.javadsl.ReplyEffect;
@@ -55,7 +57,8 @@ public final class ControllerActor
   /** Short, so that the controller starts soon after a majority of voters is back. */
   private static final Duration RESTART_DELAY_MAX = Duration.ofSeconds(1);
 
-  private static final double RESTART_DELAY_JITTER = 0.2;
+  /** The election of the journal's writer has its own random delays. */
+  private static final double RESTART_DELAY_JITTER = 0;
 
   /** The actor's protocol. {@link Ask} and {@link NewerImage} can come from other nodes. */
   public sealed interface Command extends ControllerMessage {}
@@ -65,6 +68,9 @@ public final class ControllerActor
 
   /** Continues a decision with several writes; sent by the actor to itself. */
   private record ContinueWriting() implements Command {}
+
+  /** The journal no longer accepts the writes of this node. */
+  private record WriterStopped() implements Command {}
 
   /** A periodic decision is due. */
   private record Due(SubjectControl.Periodic periodic) implements Command {}
@@ -122,12 +128,22 @@ public final class ControllerActor
                     Behaviors.withTimers(
                         timers -> {
                           startTimers(timers, core.periodic());
+                          watchWriter(context);
                           return new ControllerActor(context, deployment, settings, core, commits);
                         })))
         .onFailure(
             EventRejectedException.class,
             SupervisorStrategy.restartWithBackoff(
                 RESTART_DELAY_MIN, RESTART_DELAY_MAX, RESTART_DELAY_JITTER));
+  }
+
+  private static void watchWriter(ActorContext<Command> context) {
+    ActorRef<QuorumNode.WriterStopped> adapter =
+        context.messageAdapter(QuorumNode.WriterStopped.class, event -> new WriterStopped());
+    context
+        .getSystem()
+        .eventStream()
+        .tell(new EventStream.Subscribe<>(QuorumNode.WriterStopped.class, adapter));
   }
 
   private static void startTimers(
@@ -209,6 +225,7 @@ public final class ControllerActor
         .onCommand(Ask.class, this::onAsk)
         .onCommand(Judged.class, this::onJudged)
         .onCommand(NewerImage.class, this::onNewerImage)
+        .onCommand(WriterStopped.class, this::onWriterStopped)
         .onCommand(ContinueWriting.class, this::onContinueWriting)
         .onCommand(Due.class, this::onDue)
         .build();
@@ -256,15 +273,22 @@ public final class ControllerActor
             image.version());
   }
 
-  /**
-   * A replaced controller notices that only when it writes. So it tries to start a new controller
-   * epoch: the journal rejects that write, and the actor recovers with the events of the other
-   * controller.
-   */
   private ReplyEffect<MetadataEvent, ClusterImage> onNewerImage(
       ClusterImage image, NewerImage command) {
-    boolean superseded = elected && remaining == null && command.version() > image.version();
-    return superseded ? onStart(image, new Start()) : Effect().noReply();
+    return command.version() > image.version() ? checkJournal(image) : Effect().noReply();
+  }
+
+  private ReplyEffect<MetadataEvent, ClusterImage> onWriterStopped(
+      ClusterImage image, WriterStopped command) {
+    return checkJournal(image);
+  }
+
+  /**
+   * A controller that may have been replaced tries to start a new controller epoch: the journal
+   * rejects that write, and the actor recovers with the events of the other controller.
+   */
+  private ReplyEffect<MetadataEvent, ClusterImage> checkJournal(ClusterImage image) {
+    return elected && remaining == null ? onStart(image, new Start()) : Effect().noReply();
   }
 
   @SuppressWarnings("unchecked") // commands are told apart by their raw type

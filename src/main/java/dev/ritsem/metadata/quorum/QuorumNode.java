@@ -1,7 +1,6 @@
 package dev.ritsem.metadata.quorum;
 
 import akka.Done;
-import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -51,6 +50,12 @@ public final class QuorumNode implements Extension {
 
   /** The persistent actors that have started recovery and have not stopped. */
   private final Set<akka.actor.ActorRef> users = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Published on the event stream when this node is no longer the writer of the epoch in which it
+   * wrote. Its persistent actors may be out of date.
+   */
+  public record WriterStopped() {}
 
   private static final class Id extends ExtensionId<QuorumNode> {
     @Override
@@ -267,7 +272,9 @@ public final class QuorumNode implements Extension {
         Voter known = addresses.get(node);
         Voter to = known == null ? others.apply(node) : known;
         if (to != null) {
-          selection(to, toVoter ? VOTER : WRITER).tell(message, akka.actor.ActorRef.noSender());
+          setup
+              .remoting()
+              .send(system, to, toVoter ? "/system/" + VOTER : "/system/" + WRITER, message);
         }
       } else if (message instanceof ToVoter own) {
         tell(localVoter, own);
@@ -280,12 +287,6 @@ public final class QuorumNode implements Extension {
       if (actor != null) {
         actor.tell(message);
       }
-    }
-
-    private ActorSelection selection(Voter to, String name) {
-      return Adapter.toClassic(system)
-          .actorSelection(
-              "akka://%s@%s:%d/system/%s".formatted(system.name(), to.host(), to.port(), name));
     }
   }
 }

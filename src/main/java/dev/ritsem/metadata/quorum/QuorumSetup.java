@@ -17,6 +17,7 @@ import java.util.random.RandomGenerator;
 public final class QuorumSetup extends Setup {
   private final BrokerId self;
   private final List<Voter> voters;
+  private final QuorumRemoting remoting;
   private final Disk disk;
   private final Path directory;
   private final Clock clock;
@@ -32,6 +33,7 @@ public final class QuorumSetup extends Setup {
   public QuorumSetup(
       BrokerId self,
       List<Voter> voters,
+      QuorumRemoting remoting,
       Disk disk,
       Path directory,
       Clock clock,
@@ -39,6 +41,7 @@ public final class QuorumSetup extends Setup {
       RandomGenerator random) {
     this.self = self;
     this.voters = List.copyOf(voters);
+    this.remoting = remoting;
     this.disk = disk;
     this.directory = directory;
     this.clock = clock;
@@ -67,6 +70,10 @@ public final class QuorumSetup extends Setup {
 
   List<BrokerId> voterIds() {
     return voters.stream().map(Voter::id).sorted().toList();
+  }
+
+  QuorumRemoting remoting() {
+    return remoting;
   }
 
   Disk disk() {

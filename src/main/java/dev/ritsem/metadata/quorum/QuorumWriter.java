@@ -2,6 +2,7 @@ package dev.ritsem.metadata.quorum;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
+import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -52,7 +53,7 @@ final class QuorumWriter extends AbstractBehavior<WriterCommand> {
   private final Clock clock;
   private final TimerScheduler<WriterCommand> timers;
   private @Nullable Duration interval;
-  private int loggedEpoch;
+  private int reportedEpoch;
 
   static Behavior<WriterCommand> create(WriterCore core, Clock clock) {
     return Behaviors.withTimers(
@@ -124,13 +125,19 @@ final class QuorumWriter extends AbstractBehavior<WriterCommand> {
     adjustTimer();
     WriterEpoch writerEpoch = core.writerEpoch();
     int epoch = writerEpoch == null ? 0 : writerEpoch.epoch();
-    if (epoch != loggedEpoch) {
+    if (epoch != reportedEpoch) {
       if (epoch == 0) {
-        getContext().getLog().info("Metadata journal: stopped writing in epoch {}", loggedEpoch);
+        getContext().getLog().info("Metadata journal: stopped writing in epoch {}", reportedEpoch);
       } else {
         getContext().getLog().info("Metadata journal: started writing in epoch {}", epoch);
       }
-      loggedEpoch = epoch;
+      if (reportedEpoch != 0) {
+        getContext()
+            .getSystem()
+            .eventStream()
+            .tell(new EventStream.Publish<>(new QuorumNode.WriterStopped()));
+      }
+      reportedEpoch = epoch;
     }
     return this;
   }

@@ -9,6 +9,7 @@ import com.typesafe.config.Config;
 import dev.ritsem.config.Settings;
 import dev.ritsem.liveness.membership.MembershipTimings;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.metadata.quorum.QuorumRemoting;
 import dev.ritsem.metadata.quorum.QuorumSetup;
 import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.model.BrokerId;
@@ -152,6 +153,7 @@ public final class NodeActorSystem {
           new QuorumSetup(
               parts.nodeId(),
               voters(parts, cluster),
+              QuorumRemoting.AKKA,
               parts.disk(),
               metadataOf(firstDirectory),
               parts.sources().clock(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Props;
+import akka.actor.typed.eventstream.EventStream;
 import akka.persistence.testkit.PersistenceTestKitPlugin;
 import akka.persistence.testkit.PersistenceTestKitSnapshotPlugin;
 import akka.persistence.testkit.javadsl.PersistenceTestKit;
@@ -30,6 +31,7 @@ import dev.ritsem.metadata.producer.ProducerIdControl;
 import dev.ritsem.metadata.producer.ProducerIdRequest.ConfirmVersion;
 import dev.ritsem.metadata.producer.ProducerIdRequest.ReserveProducerIds;
 import dev.ritsem.metadata.producer.ProducerIdsReserved;
+import dev.ritsem.metadata.quorum.QuorumNode;
 import dev.ritsem.metadata.quota.MutationQuotas;
 import dev.ritsem.metadata.topic.NewPartitions;
 import dev.ritsem.metadata.topic.NewTopic;
@@ -145,6 +147,16 @@ class ControllerActorTest {
     actor.tell(new ControllerActor.NewerImage(publisher.current().version() + 1));
     answer(create(controller, "b"));
     assertThat(publisher.current().controllerEpoch()).isEqualTo(epoch + 1);
+  }
+
+  @Test
+  void startsANewEpochWhenItsWriterHasStopped() throws Exception {
+    registerNode(controller(1_000));
+    int epoch = publisher.current().controllerEpoch();
+
+    actors.system().eventStream().tell(new EventStream.Publish<>(new QuorumNode.WriterStopped()));
+
+    Patience.await("a new epoch", () -> publisher.current().controllerEpoch() == epoch + 1);
   }
 
   @Test

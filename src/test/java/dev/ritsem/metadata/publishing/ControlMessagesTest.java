@@ -75,7 +75,8 @@ class ControlMessagesTest {
                   true));
 
   /** Messages that an actor sends to itself, which are never encoded. */
-  private static final Set<String> LOCAL = Set.of("Start", "ContinueWriting", "Due", "Judged");
+  private static final Set<String> LOCAL =
+      Set.of("Start", "ContinueWriting", "Due", "Judged", "WriterStopped");
 
   @TestFactory
   Stream<DynamicTest> every_control_message_arrives_as_it_was_sent() {

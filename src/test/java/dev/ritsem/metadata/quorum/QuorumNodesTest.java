@@ -20,6 +20,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -74,6 +75,21 @@ class QuorumNodesTest {
     node(1).resign();
     Confirmed third = await(node(0).confirm());
     assertThat(highest(node(0), third)).isEqualTo(2);
+  }
+
+  @Test
+  void aReplacedWriterPublishesThatWithoutAWrite() throws Exception {
+    TestKit subscriber = nodes.get(0).probe();
+    nodes
+        .get(0)
+        .system()
+        .getEventStream()
+        .subscribe(subscriber.getRef(), QuorumNode.WriterStopped.class);
+    await(node(0).confirm());
+
+    await(node(1).confirm());
+
+    subscriber.expectMsgClass(Duration.ofMillis(TIMEOUT_MS), QuorumNode.WriterStopped.class);
   }
 
   @Test

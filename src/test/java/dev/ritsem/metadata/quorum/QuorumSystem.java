@@ -80,6 +80,7 @@ final class QuorumSystem implements PersistentSystem {
                 new QuorumSetup(
                     self.id(),
                     voters,
+                    QuorumRemoting.AKKA,
                     disk,
                     directory,
                     SystemClock.INSTANCE,

@@ -1,10 +1,11 @@
 package dev.ritsem.metadata.controller;
 
+import akka.actor.Cancellable;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Scheduler;
 import akka.actor.typed.javadsl.AskPattern;
 import dev.ritsem.metadata.controller.ControllerActor.Command;
+import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImageArrivals;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.ErrorCode;
@@ -27,7 +28,7 @@ public final class ControllerProxy implements Controller {
   private static final Duration IMAGE_LIMIT = Duration.ofSeconds(5);
 
   private final ActorRef<Command> controller;
-  private final Scheduler scheduler;
+  private final ActorSystem<?> system;
   private final ImageArrivals arrivals;
   private final AtomicInteger inFlight;
   private final @Nullable String client;
@@ -38,17 +39,17 @@ public final class ControllerProxy implements Controller {
    */
   public ControllerProxy(
       ActorRef<Command> controller, ActorSystem<?> system, ImagePublisher images) {
-    this(controller, system.scheduler(), new ImageArrivals(images), new AtomicInteger(), null);
+    this(controller, system, new ImageArrivals(images), new AtomicInteger(), null);
   }
 
   private ControllerProxy(
       ActorRef<Command> controller,
-      Scheduler scheduler,
+      ActorSystem<?> system,
       ImageArrivals arrivals,
       AtomicInteger inFlight,
       @Nullable String client) {
     this.controller = controller;
-    this.scheduler = scheduler;
+    this.system = system;
     this.arrivals = arrivals;
     this.inFlight = inFlight;
     this.client = client;
@@ -56,7 +57,7 @@ public final class ControllerProxy implements Controller {
 
   @Override
   public Controller onBehalfOf(String named) {
-    return new ControllerProxy(controller, scheduler, arrivals, inFlight, named);
+    return new ControllerProxy(controller, system, arrivals, inFlight, named);
   }
 
   @Override
@@ -95,12 +96,13 @@ public final class ControllerProxy implements Controller {
             controller,
             replyTo -> new ControllerActor.Ask<>(request, replyTo, client),
             timeout,
-            scheduler)
-        .whenComplete(
+            system.scheduler())
+        .whenCompleteAsync(
             (reply, failure) -> {
               inFlight.decrementAndGet();
               complete(answered, reply, timeout);
-            });
+            },
+            system.executionContext());
     return answered;
   }
 
@@ -121,8 +123,18 @@ public final class ControllerProxy implements Controller {
       return;
     }
     // The change is committed, so a late image only delays the response.
-    arrivals
-        .reached(reply.imageVersion(), IMAGE_LIMIT)
-        .whenComplete((image, late) -> answered.complete(value));
+    awaitImage(reply.imageVersion()).whenComplete((image, late) -> answered.complete(value));
+  }
+
+  private CompletionStage<ClusterImage> awaitImage(long version) {
+    CompletableFuture<ClusterImage> arrival = arrivals.reached(version).toCompletableFuture();
+    if (arrival.isDone()) {
+      return arrival;
+    }
+    Cancellable limit =
+        system
+            .scheduler()
+            .scheduleOnce(IMAGE_LIMIT, () -> arrival.cancel(false), system.executionContext());
+    return arrival.whenComplete((image, late) -> limit.cancel());
   }
 }

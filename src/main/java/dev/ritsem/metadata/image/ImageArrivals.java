@@ -1,12 +1,10 @@
 package dev.ritsem.metadata.image;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Waits for this node's image to reach a version. Thread-safe. Stages complete on the publishing
@@ -39,13 +37,6 @@ public final class ImageArrivals {
     // The version may already have been reached.
     arrived(images.current());
     return stage;
-  }
-
-  /** As {@link #reached(long)}, but fails with a TimeoutException after the limit. */
-  public CompletionStage<ClusterImage> reached(long version, Duration limit) {
-    return reached(version)
-        .toCompletableFuture()
-        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void arrived(ClusterImage image) {

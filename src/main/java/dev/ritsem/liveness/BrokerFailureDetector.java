@@ -7,13 +7,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
-import akka.cluster.ClusterEvent;
-import akka.cluster.ClusterEvent.MemberEvent;
-import akka.cluster.ClusterEvent.ReachabilityEvent;
-import akka.cluster.Member;
-import akka.cluster.MemberStatus;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Subscribe;
 import dev.ritsem.liveness.BrokerFailureDetectorCore.Fence;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokerRequest.BrokerHeartbeat;
@@ -54,12 +47,9 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
   /** The controller has committed another image. */
   record ImageChanged(ClusterImage image) implements Command {}
 
-  private record MemberChanged(MemberEvent event) implements Command {}
+  private record MemberChanged(ClusterMembers.Node node) implements Command {}
 
-  private record ReachabilityChanged(ReachabilityEvent event) implements Command {}
-
-  /** This node leaves the cluster, so further events about other members do not count. */
-  private record ShuttingDown() implements Command {}
+  private record MemberRemoved(long uid) implements Command {}
 
   /** The controller's decision about a heartbeat; null after the time limit. */
   private record Decided(
@@ -73,9 +63,8 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
   private final ActorRef<ControllerActor.Command> controller;
   private final Consumer<BrokerFailureDetectorCore.Brokers> brokers;
   private final Clock clock;
-  private final Cluster cluster;
+
   private ClusterImage image = ClusterImage.EMPTY;
-  private boolean shuttingDown;
 
   /**
    * @param heartbeats of this node
@@ -84,6 +73,7 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
    */
   static Behavior<Command> create(
       ClusterTimings timings,
+      ClusterMembers members,
       HeartbeatReceiver heartbeats,
       long number,
       ActorRef<ControllerActor.Command> controller,
@@ -97,13 +87,14 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
                       new Check(),
                       Duration.ofNanos(BrokerFailureDetectorCore.checkInterval(timings)));
                   return new BrokerFailureDetector(
-                      context, timings, heartbeats, number, controller, brokers, clock);
+                      context, timings, members, heartbeats, number, controller, brokers, clock);
                 }));
   }
 
   private BrokerFailureDetector(
       ActorContext<Command> context,
       ClusterTimings timings,
+      ClusterMembers members,
       HeartbeatReceiver heartbeats,
       long number,
       ActorRef<ControllerActor.Command> controller,
@@ -116,27 +107,21 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
     this.controller = controller;
     this.brokers = brokers;
     this.clock = clock;
-    this.cluster = Cluster.get(context.getSystem());
-    ClusterEvent.CurrentClusterState state = cluster.state();
-    state.getMembers().forEach(member -> seen(member, !state.getUnreachable().contains(member)));
-    cluster
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(MemberEvent.class, MemberChanged::new), MemberEvent.class));
-    cluster
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(
-                    ClusterEvent.ClusterShuttingDown$.class, event -> new ShuttingDown()),
-                ClusterEvent.ClusterShuttingDown$.class));
-    cluster
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(ReachabilityEvent.class, ReachabilityChanged::new),
-                ReachabilityEvent.class));
+    members.all().forEach(this::seen);
+    ActorRef<Command> self = context.getSelf();
+    members.watch(
+        context,
+        new ClusterMembers.Listener() {
+          @Override
+          public void changed(ClusterMembers.Node node) {
+            self.tell(new MemberChanged(node));
+          }
+
+          @Override
+          public void removed(long uid) {
+            self.tell(new MemberRemoved(uid));
+          }
+        });
   }
 
   @Override
@@ -146,8 +131,7 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
         .onMessage(BrokerCrashed.class, this::onBrokerCrashed)
         .onMessage(ImageChanged.class, this::onImageChanged)
         .onMessage(MemberChanged.class, this::onMemberChanged)
-        .onMessage(ReachabilityChanged.class, this::onReachabilityChanged)
-        .onMessage(ShuttingDown.class, this::onShuttingDown)
+        .onMessage(MemberRemoved.class, this::onMemberRemoved)
         .onMessage(Decided.class, this::onDecided)
         .onMessage(Check.class, this::onCheck)
         .build();
@@ -168,17 +152,23 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
             Objects.requireNonNull(BrokersImage.of(image).find(heartbeat.broker()));
         respond(command, ErrorCode.NONE, null, broker.fenced(), false);
       }
-      case DECIDE ->
-          getContext()
-              .pipeToSelf(
-                  AskPattern.<ControllerActor.Command, ControllerReply<HeartbeatReply>>ask(
-                      controller,
-                      replyTo -> new ControllerActor.Ask<>(forController(heartbeat), replyTo),
-                      DECISION_LIMIT,
-                      getContext().getSystem().scheduler()),
-                  (reply, late) -> new Decided(command, reply));
+      case DECIDE -> askController(command);
     }
     return this;
+  }
+
+  private void askController(HeartbeatReceived received) {
+    // Before the broker is unfenced: from then on no other process may register with its id.
+    brokers.accept(core.brokers(clock.nanoTime()));
+    ActorRef<Command> self = getContext().getSelf();
+    AskPattern.<ControllerActor.Command, ControllerReply<HeartbeatReply>>ask(
+            controller,
+            replyTo -> new ControllerActor.Ask<>(forController(received.heartbeat()), replyTo),
+            DECISION_LIMIT,
+            getContext().getSystem().scheduler())
+        .whenCompleteAsync(
+            (reply, late) -> self.tell(new Decided(received, reply)),
+            getContext().getExecutionContext());
   }
 
   private Behavior<Command> onBrokerCrashed(BrokerCrashed command) {
@@ -193,28 +183,13 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
   }
 
   private Behavior<Command> onMemberChanged(MemberChanged command) {
-    Member member = command.event().member();
-    if (shuttingDown || isGone(cluster.selfMember().status())) {
-      // A member that leaves receives such events about all others.
-      return this;
-    }
-    if (isGone(member.status())) {
-      core.memberRemoved(member.uniqueAddress().longUid());
-      return onCheck(new Check());
-    }
-    seen(member, !cluster.state().getUnreachable().contains(member));
+    seen(command.node());
     return this;
   }
 
-  private Behavior<Command> onShuttingDown(ShuttingDown command) {
-    shuttingDown = true;
-    return this;
-  }
-
-  private Behavior<Command> onReachabilityChanged(ReachabilityChanged command) {
-    Member member = command.event().member();
-    seen(member, command.event() instanceof ClusterEvent.ReachableMember);
-    return this;
+  private Behavior<Command> onMemberRemoved(MemberRemoved command) {
+    core.memberRemoved(command.uid());
+    return onCheck(new Check());
   }
 
   private Behavior<Command> onDecided(Decided command) {
@@ -267,15 +242,8 @@ final class BrokerFailureDetector extends AbstractBehavior<BrokerFailureDetector
     received.responses().accept(heartbeats.response(received.heartbeat(), controllerPart));
   }
 
-  private void seen(Member member, boolean reachable) {
-    if (!isGone(member.status())) {
-      ClusterRoles.broker(member.getRoles())
-          .ifPresent(broker -> core.member(member.uniqueAddress().longUid(), broker, reachable));
-    }
-  }
-
-  private static boolean isGone(MemberStatus status) {
-    return status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed());
+  private void seen(ClusterMembers.Node node) {
+    core.member(node.uid(), node.id(), node.reachable());
   }
 
   private static BrokerHeartbeat forController(SessionHeartbeat heartbeat) {

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
@@ -58,12 +57,14 @@ public final class BrokerSession implements LeadershipLease {
    *
    * @param controller from {@link ControllerSingleton#start}
    * @param voters those in this node's settings, which decide until others are named
+   * @param memberUid of this node in the Akka cluster
    * @param follower of this node; fetches the images that voters name
    */
   public record Parts(
       BrokerId self,
       ActorRef<ControllerMessage> controller,
       List<BrokerId> voters,
+      long memberUid,
       HeartbeatClients heartbeats,
       ClusterTimings timings,
       ImagePublisher images,
@@ -133,9 +134,8 @@ public final class BrokerSession implements LeadershipLease {
    * @return always completes normally, at the latest after the limit
    */
   public CompletionStage<Done> leave(Duration limit) {
-    actor.tell(new BrokerSessionActor.Leave());
-    return left.copy()
-        .completeOnTimeout(Done.getInstance(), limit.toMillis(), TimeUnit.MILLISECONDS);
+    actor.tell(new BrokerSessionActor.Leave(limit));
+    return left.copy();
   }
 
   /**

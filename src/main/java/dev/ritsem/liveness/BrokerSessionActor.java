@@ -9,7 +9,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akka.cluster.typed.Cluster;
 import dev.ritsem.liveness.BrokerSessionCore.State;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokerRequest.FenceBroker;
@@ -48,7 +47,9 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
   record Ready(LongFunction<CompletionStage<Done>> following) implements Command {}
 
   /** The broker stops in order. */
-  record Leave() implements Command {}
+  record Leave(Duration limit) implements Command {}
+
+  private record LeaveTimedOut() implements Command {}
 
   /** The process of a broker, perhaps a voter, has ended. */
   record BrokerCrashed(BrokerId broker) implements Command {}
@@ -82,7 +83,7 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
   private final ImagePublisher.Subscription images;
   private final ActorRef<ControllerReply<BrokerRegistration>> registrations;
   private final ActorRef<ControllerReply<BrokerRegistration>> fencings;
-  private final long memberUid;
+
   private final Deque<Sent> sent = new ArrayDeque<>();
 
   /** The send time of the heartbeat whose response the next heartbeat confirms. */
@@ -127,7 +128,7 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
     this.registrations =
         context.spawn(forwarding(context.getSelf(), Registered::new), "registrations");
     this.fencings = context.spawn(forwarding(context.getSelf(), Fenced::new), "fencings");
-    this.memberUid = Cluster.get(context.getSystem()).selfMember().uniqueAddress().longUid();
+
     this.images =
         parts.images().subscribe(image -> context.getSelf().tell(new ImageArrived(image)));
   }
@@ -153,6 +154,7 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
         .onMessage(Registered.class, this::onRegistered)
         .onMessage(Ready.class, this::onReady)
         .onMessage(Leave.class, this::onLeave)
+        .onMessage(LeaveTimedOut.class, this::onLeaveTimedOut)
         .onMessage(Fenced.class, this::onFenced)
         .onSignal(PostStop.class, this::onPostStop)
         .build();
@@ -232,8 +234,16 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
   }
 
   private Behavior<Command> onLeave(Leave command) {
+    if (!core.isLeaving()) {
+      timers.startSingleTimer(new LeaveTimedOut(), command.limit());
+    }
     core.leave(clock.nanoTime());
     return act();
+  }
+
+  private Behavior<Command> onLeaveTimedOut(LeaveTimedOut command) {
+    session.left();
+    return this;
   }
 
   private Behavior<Command> onFenced(Fenced command) {
@@ -255,6 +265,7 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
   private Behavior<Command> onPostStop(PostStop stopped) {
     images.cancel();
     session.heldUntil(clock.nanoTime());
+    session.left();
     return this;
   }
 
@@ -375,7 +386,7 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
             new SessionHeartbeat(
                 parts.self(),
                 core.brokerEpoch(),
-                memberUid,
+                parts.memberUid(),
                 core.number(),
                 parts.images().current().version(),
                 core.isReady(),

@@ -23,7 +23,6 @@ import dev.ritsem.metadata.controller.ControllerDeployment;
 import dev.ritsem.metadata.controller.ControllerMessage;
 import dev.ritsem.metadata.controller.ControllerSettings;
 import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.publishing.ImageFeed;
 import dev.ritsem.metadata.publishing.ImageFetchRequest;
@@ -35,6 +34,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * The one controller of a cluster: the cluster's oldest voter runs it, and when that is gone the
@@ -58,7 +58,6 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
    *
    * @param voters those in this node's settings
    * @param core created each time that the controller starts on this node
-   * @param images of this node
    * @param lostVoterAfter how long a voter may be down until it is replaced; zero for ever
    * @param heartbeats of this node
    * @param ids for the number that identifies this controller in its responses
@@ -70,7 +69,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
       Function<BrokerLiveness, ControllerCore> core,
       ClusterTimings timings,
       Duration lostVoterAfter,
-      ImagePublisher images,
+      ClusterMembers members,
       HeartbeatReceiver heartbeats,
       Clock clock,
       IdSource ids) {}
@@ -85,16 +84,23 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
   public static ActorRef<ControllerMessage> start(ActorSystem<?> system, Parts parts) {
     return ClusterSingleton.get(system)
         .init(
-            SingletonActor.of(create(parts), NAME)
+            SingletonActor.of(create(parts, UnaryOperator.identity()), NAME)
                 .withSettings(
                     ClusterSingletonSettings.create(system).withRole(ClusterRoles.VOTER)));
   }
 
-  static Behavior<ControllerMessage> create(Parts parts) {
-    return Behaviors.setup(context -> new ControllerSingleton(context, parts));
+  /**
+   * The actor itself, for a caller that decides where it runs.
+   *
+   * @param commits wraps the listener that passes commits on to the brokers
+   */
+  public static Behavior<ControllerMessage> create(
+      Parts parts, UnaryOperator<CommitListener> commits) {
+    return Behaviors.setup(context -> new ControllerSingleton(context, parts, commits));
   }
 
-  private ControllerSingleton(ActorContext<ControllerMessage> context, Parts parts) {
+  private ControllerSingleton(
+      ActorContext<ControllerMessage> context, Parts parts, UnaryOperator<CommitListener> commits) {
     super(context);
     context.setLoggerName(ControllerSingleton.class);
     BrokerStates brokers = new BrokerStates();
@@ -105,6 +111,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
         context.spawn(
             BrokerFailureDetector.create(
                 parts.timings(),
+                parts.members(),
                 parts.heartbeats(),
                 parts.ids().nextUuid().getMostSignificantBits(),
                 context.getSelf().narrow(),
@@ -118,6 +125,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
                 new VoterChanges.Parts(
                     context.getSelf().narrow(),
                     parts.voters(),
+                    parts.members(),
                     brokers::followed,
                     parts.timings(),
                     parts.lostVoterAfter(),
@@ -129,7 +137,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
                 parts.deployment(),
                 parts.settings(),
                 parts.core().apply(brokers),
-                new Listener(feed, detector, voters)),
+                commits.apply(new Listener(feed, detector, voters))),
             "core");
     context.watch(controller);
     this.heartbeats = parts.heartbeats();

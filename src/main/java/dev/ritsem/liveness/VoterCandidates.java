@@ -1,42 +1,28 @@
 package dev.ritsem.liveness;
 
-import akka.actor.Address;
-import akka.actor.typed.ActorSystem;
-import akka.cluster.ClusterEvent.CurrentClusterState;
-import akka.cluster.Member;
-import akka.cluster.MemberStatus;
-import akka.cluster.typed.Cluster;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.broker.RegisteredLogDir;
 import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.model.BrokerId;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The members of the cluster that can be voters: nodes that have a journal of the metadata. */
 public final class VoterCandidates {
-  private final Cluster cluster;
+  private final ClusterMembers members;
 
-  public VoterCandidates(ActorSystem<?> system) {
-    this.cluster = Cluster.get(system);
+  public VoterCandidates(ClusterMembers members) {
+    this.members = members;
   }
 
   /** Those that can become voters now: they run, and are neither about to stop nor emptied. */
   List<BrokerId> ready(BrokersImage brokers) {
-    CurrentClusterState state = cluster.state();
-    List<BrokerId> ready = new ArrayList<>();
-    for (Member member : state.getMembers()) {
-      if (member.status().equals(MemberStatus.up())
-          && member.hasRole(ClusterRoles.VOTER)
-          && !state.getUnreachable().contains(member)) {
-        ClusterRoles.broker(member.getRoles())
-            .filter(id -> isReady(brokers.find(id)))
-            .ifPresent(ready::add);
-      }
-    }
-    return ready;
+    return members.all().stream()
+        .filter(node -> node.up() && node.reachable() && node.voter() != null)
+        .map(ClusterMembers.Node::id)
+        .filter(id -> isReady(brokers.find(id)))
+        .toList();
   }
 
   /**
@@ -51,11 +37,9 @@ public final class VoterCandidates {
 
   /** A candidate with its address; null if the cluster has no such member. */
   public @Nullable Voter find(BrokerId id) {
-    String role = ClusterRoles.broker(id);
-    for (Member member : cluster.state().getMembers()) {
-      if (member.hasRole(role) && member.hasRole(ClusterRoles.VOTER)) {
-        Address address = member.address();
-        return new Voter(id, address.host().get(), (Integer) address.port().get());
+    for (ClusterMembers.Node node : members.all()) {
+      if (node.id().equals(id) && node.voter() != null) {
+        return node.voter();
       }
     }
     return null;

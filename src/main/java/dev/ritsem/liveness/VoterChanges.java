@@ -94,6 +94,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
   record Parts(
       ActorRef<ControllerActor.Command> controller,
       List<Voter> configured,
+      ClusterMembers members,
       LongSupplier followed,
       ClusterTimings timings,
       Duration lostVoterAfter,
@@ -134,7 +135,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
     context.setLoggerName(VoterChanges.class);
     this.timers = timers;
     this.parts = parts;
-    this.candidates = new VoterCandidates(context.getSystem());
+    this.candidates = new VoterCandidates(parts.members());
     this.named = context.spawn(forwarding(context.getSelf()), "named");
     this.changedAt = parts.clock().nanoTime();
     this.workingSince = changedAt;

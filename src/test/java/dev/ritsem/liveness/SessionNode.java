@@ -166,6 +166,7 @@ final class SessionNode {
   /** Forms or joins the cluster, and starts all parts. */
   void join(SessionNode first) {
     voters.putIfAbsent(id, this);
+    ClusterMembers members = new AkkaClusterMembers(system);
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(Join.create(Cluster.get(first.system).selfMember().address()));
     controllerRef =
@@ -189,7 +190,7 @@ final class SessionNode {
                         new Sources(SystemClock.INSTANCE, ids, random)),
                 TIMINGS,
                 Duration.ZERO,
-                images,
+                members,
                 receiver,
                 SystemClock.INSTANCE,
                 ids));
@@ -213,6 +214,7 @@ final class SessionNode {
                 id,
                 controllerRef,
                 List.of(new BrokerId(1), new BrokerId(2), new BrokerId(3)),
+                members.selfUid(),
                 this::send,
                 sessionTimings,
                 images,

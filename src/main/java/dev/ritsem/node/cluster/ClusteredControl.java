@@ -8,7 +8,9 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.group.GroupTypes;
+import dev.ritsem.liveness.AkkaClusterMembers;
 import dev.ritsem.liveness.BrokerSession;
+import dev.ritsem.liveness.ClusterMembers;
 import dev.ritsem.liveness.ClusterTimings;
 import dev.ritsem.liveness.ControllerSingleton;
 import dev.ritsem.liveness.VoterCandidates;
@@ -202,12 +204,13 @@ public final class ClusteredControl implements NodeControl {
     DowningByMajority.countVoters(
         system, () -> Set.copyOf(VotersImage.idsIn(parts.images().current(), voters)));
     LastToLeave.watchWhenLeaving(system);
+    ClusterMembers members = new AkkaClusterMembers(system);
     Consumer<List<Voter>> journal = unused -> {};
     CompletionStage<Done> usable = CompletableFuture.completedFuture(Done.getInstance());
     if (cluster.controls()) {
       RemovalNotice.sendToDownedMembers(system);
       QuorumNode quorum = QuorumNode.start(system);
-      quorum.findOthersBy(new VoterCandidates(system)::find);
+      quorum.findOthersBy(new VoterCandidates(members)::find);
       journal = quorum::votersAre;
       usable = quorum.opened().exceptionally(ClusteredControl::unusableJournal);
     }
@@ -216,7 +219,7 @@ public final class ClusteredControl implements NodeControl {
         new NamedVoters(
             parts.images(), journal, new KnownVoters(parts.disk(), parts.settings()), blockingIo);
     ActorRef<ControllerMessage> singleton =
-        ControllerSingleton.start(system, controllerParts(timings));
+        ControllerSingleton.start(system, controllerParts(timings, members));
     this.controller = new ControllerProxy(singleton.narrow(), system, parts.images());
     ImageFollower follower = ImageFollower.start(system, followerParts(singleton, timings));
     this.session =
@@ -226,6 +229,7 @@ public final class ClusteredControl implements NodeControl {
                 parts.nodeId(),
                 singleton,
                 voters,
+                members.selfUid(),
                 heartbeats.clients(),
                 timings,
                 parts.images(),
@@ -273,7 +277,8 @@ public final class ClusteredControl implements NodeControl {
     return PeerAddresses.registered(parts.images(), interBrokerListener().name());
   }
 
-  private ControllerSingleton.Parts controllerParts(ClusterTimings timings) {
+  private ControllerSingleton.Parts controllerParts(
+      ClusterTimings timings, ClusterMembers members) {
     ControllerSettings settings = ControllerSettings.of(parts.settings());
     String clusterId =
         parts
@@ -303,7 +308,7 @@ public final class ClusteredControl implements NodeControl {
                 .withPolicies(parts.policies()),
         timings,
         ClusterTimings.lostVoterAfter(parts.settings()),
-        parts.images(),
+        members,
         heartbeats.receiver(),
         parts.clock(),
         parts.sources().ids());

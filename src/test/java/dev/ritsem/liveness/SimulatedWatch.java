@@ -7,16 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The controller's failure watch without its actor, for the simulation. */
 public final class SimulatedWatch {
-  public static final ClusterTimings TIMINGS = ClusterTimings.of(ClusterTimings.Profile.FAST);
-
-  /** The interval at which {@link #due} is called. */
-  public static final long LOOK_MS = lookMs(TIMINGS);
 
   private final BrokerFailureDetectorCore core;
-
-  public SimulatedWatch(long now, long life) {
-    this(TIMINGS, now, life);
-  }
 
   public SimulatedWatch(ClusterTimings timings, long now, long life) {
     this.core = new BrokerFailureDetectorCore(timings, life, now);
@@ -25,14 +17,6 @@ public final class SimulatedWatch {
   /** The interval at which {@link #due} is called with these timings. */
   public static long lookMs(ClusterTimings timings) {
     return BrokerFailureDetectorCore.checkInterval(timings) / 1_000_000L;
-  }
-
-  /** What a heartbeat calls for. */
-  public enum Verdict {
-    RESPOND,
-    DECIDE,
-    IGNORE,
-    SUPERSEDED
   }
 
   /** The brokers to fence. */
@@ -46,17 +30,8 @@ public final class SimulatedWatch {
     core.imageChanged(image, now);
   }
 
-  public Verdict heard(Beat beat, long now) {
-    return switch (core.received(beat.message(), now)) {
-      case RESPOND -> Verdict.RESPOND;
-      case DECIDE -> Verdict.DECIDE;
-      case IGNORE -> Verdict.IGNORE;
-      case SUPERSEDED -> Verdict.SUPERSEDED;
-    };
-  }
-
-  public void crashed(BrokerId broker, long brokerEpoch, long now) {
-    core.crashed(broker, brokerEpoch, now);
+  public void heard(Beat beat, long now) {
+    core.received(beat.message(), now);
   }
 
   public HeartbeatReplyToken token(long now) {

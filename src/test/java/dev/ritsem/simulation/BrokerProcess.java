@@ -1,68 +1,148 @@
 package dev.ritsem.simulation;
 
 import akka.Done;
-import dev.ritsem.metadata.broker.BrokerRegistration;
-import dev.ritsem.metadata.broker.BrokersImage;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
+import dev.ritsem.log.directory.LogDirectoryException;
+import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.image.ImagePublisher;
+import dev.ritsem.metadata.image.ImageArrivals;
 import dev.ritsem.metadata.quorum.QuorumMessage;
-import dev.ritsem.metadata.quorum.QuorumParticipant;
-import dev.ritsem.model.BrokerId;
+import dev.ritsem.metadata.quorum.QuorumSetup;
+import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.replication.Replicas;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's process from its start to its end: its voter, its controller, its session and its
- * broker.
+ * A node's process from its start to its end: an actor system with the {@link ControlPlane} and,
+ * from the first image on, the {@link SimulatedBroker}. The order is that of {@code NodeAssembly}.
  */
 final class BrokerProcess {
+  private static final Path METADATA = Path.of("/metadata");
+  private static final Duration LEAVE_LIMIT = Duration.ofSeconds(2);
+  private static final int RESTART_MS = 500;
+
   private final Cluster cluster;
   private final Machine machine;
-  private final SessionDriver session;
-  private final ControllerHost controller;
-  private final QuorumParticipant quorum;
-  private final ImagePublisher images = new ImagePublisher();
-  private boolean ticking;
-  private boolean stopping;
+  private final SimulatedThreads threads;
+  private final ActorSystem<Void> system;
+  private final ControlPlane control;
+
+  /** Checks that wait for the end of the action, because an actor would catch a violation. */
+  private final Deque<Runnable> checks = new ArrayDeque<>();
 
   /** Null until the process has opened its log directories. */
   private @Nullable SimulatedBroker broker;
 
-  BrokerProcess(Cluster cluster, Machine machine) {
+  private boolean registered;
+  private boolean stopping;
+
+  /**
+   * @param outdated the first image that the broker receives; null for the controller's
+   */
+  BrokerProcess(Cluster cluster, Machine machine, @Nullable ClusterImage outdated) {
     this.cluster = cluster;
     this.machine = machine;
-    this.quorum =
-        new QuorumParticipant(
-            machine.id(),
-            cluster.brokers(),
-            cluster.sabotage().votersDisk(machine),
-            cluster.ids(),
-            cluster.random(),
-            this::sendToPeer);
-    this.session = new SessionDriver(machine, cluster, this);
-    this.controller = new ControllerHost(this);
+    this.threads = new SimulatedThreads(machine, cluster.random());
+    this.system =
+        SimulatedActorSystem.start(
+            machine,
+            threads,
+            SimulatedBroker.FIRST_DIRECTORY.resolve("ritsem-decisions"),
+            new QuorumSetup(
+                machine.id(),
+                cluster.voters(),
+                (from, to, path, message) -> sendToQuorum(to, path, message),
+                cluster.sabotage().votersDisk(machine),
+                METADATA,
+                machine.clock(),
+                cluster.ids(),
+                cluster.random()));
+    this.control = new ControlPlane(this, outdated);
+    new ImageArrivals(control.images())
+        .reached(1)
+        .thenRun(() -> machine.afterMs(0, this::startBroker));
   }
 
-  void start(@Nullable ClusterImage first) {
-    SimulatedBroker started = new SimulatedBroker(this, images);
+  private void sendToQuorum(Voter to, String path, QuorumMessage message) {
+    cluster
+        .network()
+        .send(
+            machine.id().value(),
+            to.id().value(),
+            () ->
+                cluster.inProcess(
+                    to.id(),
+                    there ->
+                        Adapter.toClassic(there.system)
+                            .actorSelection(path)
+                            .tell(
+                                cluster.sabotage().delivered(there, message),
+                                akka.actor.ActorRef.noSender())));
+  }
+
+  private void startBroker() {
+    if (stopping) {
+      return;
+    }
+    SimulatedBroker started;
+    try {
+      started = new SimulatedBroker(this);
+    } catch (LogDirectoryException | LogIoException failure) {
+      exit(failure);
+      return;
+    }
     broker = started;
-    session.start(started.registration(), first);
+    control
+        .session()
+        .register(started.registration())
+        .thenRun(() -> registered = true)
+        .thenCompose(done -> started.replicas().ready())
+        .thenCompose(open -> control.session().ready(started::following))
+        .whenComplete(
+            (ready, failure) -> {
+              if (failure != null && !stopping) {
+                exit(failure);
+              }
+            });
+  }
+
+  /** A node whose start fails ends, and its supervisor starts it again. */
+  private void exit(Throwable failure) {
+    cluster.trace().note("broker %s cannot start: %s".formatted(machine.id(), failure));
+    int life = machine.life();
+    cluster
+        .scheduler()
+        .afterMs(
+            0,
+            () -> {
+              if (machine.life() == life) {
+                cluster.kill(machine.id());
+                cluster.scheduler().afterMs(RESTART_MS, () -> cluster.start(machine.id()));
+              }
+            });
   }
 
   /**
    * Stops in order, as after SIGTERM. Then the process must be ended, also if the stop has failed.
    */
   void stop(Runnable stopped) {
-    if (!stopping) {
-      stopping = true;
-      session
-          .leave()
-          .thenCompose(left -> broker().frontEnd().stop())
-          .thenCompose(unbound -> replicas().close())
-          .whenComplete((closed, failure) -> machine.afterMs(0, stopped));
+    if (stopping) {
+      return;
     }
+    stopping = true;
+    CompletionStage<Done> done = CompletableFuture.completedStage(Done.getInstance());
+    SimulatedBroker started = broker;
+    (registered ? control.session().leave(LEAVE_LIMIT) : done)
+        .thenCompose(left -> started == null ? done : started.stop())
+        .whenComplete((closed, failure) -> machine.afterMs(0, stopped));
   }
 
   boolean isStopping() {
@@ -77,12 +157,20 @@ final class BrokerProcess {
     return machine;
   }
 
-  ControllerHost controller() {
-    return controller;
+  SimulatedThreads threads() {
+    return threads;
   }
 
-  SessionDriver session() {
-    return session;
+  ActorSystem<Void> system() {
+    return system;
+  }
+
+  ControlPlane control() {
+    return control;
+  }
+
+  boolean hasBroker() {
+    return broker != null;
   }
 
   SimulatedBroker broker() {
@@ -93,15 +181,16 @@ final class BrokerProcess {
     return broker().replicas();
   }
 
-  void imageChanged(ClusterImage image) {
-    if (!cluster.sabotage().ignores(image, images.current(), machine.id())) {
-      images.publish(image);
-    }
+  void checkAfterAction(Runnable check) {
+    checks.add(check);
   }
 
-  /** Completes when the replicas have applied all that they get to see of an image. */
-  CompletionStage<Done> following(ClusterImage image) {
-    return replicas().following(Math.min(image.version(), images.current().version()));
+  /** Fails the simulation at the end of the action. */
+  void fail(String what) {
+    checkAfterAction(
+        () -> {
+          throw new AssertionError("broker %s %s".formatted(machine.id(), what));
+        });
   }
 
   /** Shows the observer what the last action has changed. */
@@ -109,58 +198,8 @@ final class BrokerProcess {
     if (broker != null) {
       broker.afterAction();
     }
-  }
-
-  /** Another broker's process has ended, and this one has detected it by its connections. */
-  void brokerEnded(BrokerId other) {
-    session.lease().voterCrashed(other);
-    BrokerRegistration known = BrokersImage.of(image()).find(other);
-    if (known != null && !known.fenced()) {
-      controller.brokerEnded(other, known.epoch());
-    }
-  }
-
-  ClusterImage image() {
-    return session.image();
-  }
-
-  // The quorum.
-
-  QuorumParticipant quorum() {
-    return quorum;
-  }
-
-  /** A time that never goes back, in milliseconds. */
-  long nowMs() {
-    return machine.clock().nanoTime() / 1_000_000L;
-  }
-
-  private void sendToPeer(BrokerId to, QuorumMessage message) {
-    Runnable delivery = () -> cluster.inProcess(to, there -> there.receive(message));
-    if (to.equals(machine.id())) {
-      cluster.scheduler().afterMs(0, delivery);
-    } else {
-      cluster.network().send(machine.id().value(), to.value(), delivery);
-    }
-  }
-
-  private void receive(QuorumMessage message) {
-    cluster.sabotage().quorumReceives(this, message);
-  }
-
-  /** The writer is active and needs ticks. */
-  void keepTicking() {
-    if (!ticking) {
-      ticking = true;
-      tick();
-    }
-  }
-
-  private void tick() {
-    quorum.tick(nowMs());
-    ticking = !quorum.isIdle();
-    if (ticking) {
-      machine.afterMs(QuorumParticipant.TICK_MS, this::tick);
+    while (!checks.isEmpty()) {
+      checks.removeFirst().run();
     }
   }
 }

@@ -284,14 +284,14 @@ final class BrokerService {
   private void offered(TopicIdPartition partition, AtOffset start) {
     if (start.succeeded() && start.leaderEpoch() != NOT_LEADING) {
       served(partition, start.leaderEpoch());
-      frontEnd.checkAfterAction(
+      process.checkAfterAction(
           () -> observer.offered(partition, start.leaderEpoch(), start.offset()));
     }
   }
 
   private void served(TopicIdPartition partition, int leaderEpoch) {
     Machine machine = process.machine();
-    frontEnd.checkAfterAction(
+    process.checkAfterAction(
         () ->
             observer.served(
                 partition,

@@ -147,7 +147,7 @@ final class Client {
               // Requests come over a connection, which may lose the last ones and doubles none.
               if (!arrived[0]) {
                 arrived[0] = true;
-                cluster.inProcess(
+                cluster.inBroker(
                     broker,
                     process ->
                         request.accept(

@@ -45,7 +45,7 @@ final class ClientLink {
           }
           Pending mine = new Pending();
           pending.add(mine);
-          cluster.inProcess(
+          cluster.inBroker(
               broker,
               process ->
                   request.accept(

@@ -1,15 +1,12 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.metadata.broker.BrokersImage;
-import dev.ritsem.metadata.controller.ControllerDecisions;
 import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.image.MetadataEvent;
+import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.simulation.invariant.Invariant;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,10 +37,7 @@ final class Cluster {
   private final Map<BrokerId, Machine> machines = new TreeMap<>();
   private final Map<BrokerId, BrokerProcess> processes = new TreeMap<>();
 
-  /** Every event that was ever written, committed or not. */
-  private final List<MetadataEvent> events = new ArrayList<>();
-
-  private final Singleton singleton;
+  private final SimulatedMembership membership;
 
   Cluster(
       Random random,
@@ -63,7 +57,7 @@ final class Cluster {
     }
     this.tier = new SimulatedTier(random, scheduler);
     this.observer = new ClusterObserver(invariants, scenario, scheduler, machines, tier);
-    this.singleton = new Singleton(this, random);
+    this.membership = new SimulatedMembership(this, random);
   }
 
   Scheduler scheduler() {
@@ -120,26 +114,23 @@ final class Cluster {
     return machines.values().stream().filter(Machine::isExecuting).findFirst().orElse(null);
   }
 
-  Singleton singleton() {
-    return singleton;
+  SimulatedMembership membership() {
+    return membership;
   }
 
-  ControllerDecisions newDecisions() {
-    return new ControllerDecisions(random);
+  List<Voter> voters() {
+    return brokers.stream().map(id -> new Voter(id, "localhost", 0)).toList();
+  }
+
+  /** The brokers whose processes run a controller. */
+  List<BrokerId> controllers() {
+    return processes.keySet().stream()
+        .filter(id -> process(id).control().singleton().isRunning())
+        .toList();
   }
 
   IdSource ids() {
     return ids;
-  }
-
-  /** The representation of an event in the journal. */
-  ByteBuffer bytes(MetadataEvent event) {
-    events.add(event);
-    return ByteBuffer.allocate(Integer.BYTES).putInt(0, events.size() - 1);
-  }
-
-  MetadataEvent event(ByteBuffer bytes) {
-    return events.get(bytes.getInt(bytes.position()));
   }
 
   // Processes.
@@ -150,17 +141,21 @@ final class Cluster {
   }
 
   /**
-   * @param first the broker's first image; null for the one in its file
+   * @param first the broker's first image; null for the controller's
    */
   void start(BrokerId id, @Nullable ClusterImage first) {
     Machine machine = machine(id);
     if (!machine.isAlive()) {
       trace.fault("broker %s starts".formatted(id));
       int life = machine.started();
-      BrokerProcess process = new BrokerProcess(this, machine);
-      processes.put(id, process);
-      machine.afterAction(process::afterAction);
-      machine.execute(life, () -> process.start(first));
+      membership.started(machine);
+      machine.execute(
+          life,
+          () -> {
+            BrokerProcess process = new BrokerProcess(this, machine, first);
+            processes.put(id, process);
+            machine.afterAction(process::afterAction);
+          });
     }
   }
 
@@ -188,10 +183,10 @@ final class Cluster {
     return Objects.requireNonNull(processes.get(id));
   }
 
-  /** Whether a broker has a process that is not about to end. */
+  /** Whether a broker has started and is not about to end. */
   boolean isRunning(BrokerId id) {
     BrokerProcess process = processes.get(id);
-    return process != null && !process.isStopping();
+    return process != null && process.hasBroker() && !process.isStopping();
   }
 
   /** Kill -9. */
@@ -204,6 +199,7 @@ final class Cluster {
       trace.fault("broker %s %s".formatted(id, how));
       processes.remove(id);
       machine(id).killed();
+      membership.ended(machine(id));
       network.processDied(id.value());
       brokers.forEach(other -> tellOfEnd(id, other));
     }
@@ -217,7 +213,7 @@ final class Cluster {
           other.value(),
           () -> {
             if (!machine(dead).isAlive()) {
-              inProcess(other, process -> process.brokerEnded(dead));
+              inProcess(other, process -> process.control().brokerEnded(dead));
             }
           });
     }
@@ -228,34 +224,13 @@ final class Cluster {
     processes.remove(id);
 
     machine(id).lostPower(random);
+    membership.ended(machine(id));
     network.powerLost(id.value());
-  }
-
-  /** The members of Akka's cluster, by the uid of each process. */
-  Map<Long, BrokerId> members() {
-    Map<Long, BrokerId> members = new TreeMap<>();
-    machines.forEach(
-        (id, machine) -> {
-          if (machine.isAlive()) {
-            members.put(uid(machine), id);
-          }
-        });
-    return members;
-  }
-
-  static long uid(Machine machine) {
-    return (long) machine.id().value() << 32 | machine.life();
   }
 
   /** How everything stands, for people. */
   String describe() {
-    StringBuilder text =
-        new StringBuilder(
-            "at "
-                + scheduler.nowMs()
-                + " ms, controller "
-                + singleton.believedBy(brokers.get(0))
-                + ", brokers");
+    StringBuilder text = new StringBuilder("at " + scheduler.nowMs() + " ms, brokers");
     for (BrokerId id : brokers) {
       Machine machine = machine(id);
       text.append(' ')
@@ -264,12 +239,7 @@ final class Cluster {
     }
     processes.forEach(
         (id, process) ->
-            text.append(", ")
-                .append(id)
-                .append(": ")
-                .append(process.controller().describe())
-                .append("; ")
-                .append(process.quorum().describe()));
+            text.append(", ").append(id).append(": ").append(process.control().describe()));
     BrokersImage.of(observer.image())
         .byId()
         .values()
@@ -303,14 +273,15 @@ final class Cluster {
     network.send(self, asked.value(), () -> inProcess(asked, there -> request.accept(there, back)));
   }
 
-  /** Sends a request to the presumed controller. */
-  <T> void askController(
-      Machine asking, BiConsumer<ControllerHost, Consumer<T>> request, Consumer<T> answered) {
-    ask(
-        asking,
-        singleton.believedBy(asking.id()),
-        (there, answer) -> request.accept(there.controller(), answer),
-        answered);
+  /** Does something in a broker's process, if it has opened its log directories. */
+  void inBroker(BrokerId id, Consumer<BrokerProcess> action) {
+    inProcess(
+        id,
+        process -> {
+          if (process.hasBroker()) {
+            action.accept(process);
+          }
+        });
   }
 
   /** Does something in a broker's process, if there is one. */

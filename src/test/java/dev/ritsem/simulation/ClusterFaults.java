@@ -64,7 +64,7 @@ final class ClusterFaults {
 
   void start() {
     cluster.network().reliability(random.nextInt(30), random.nextInt(30));
-    cluster.singleton().err();
+    cluster.membership().err();
     later();
   }
 
@@ -400,6 +400,6 @@ final class ClusterFaults {
       free(broker);
       cluster.start(broker);
     }
-    cluster.singleton().heal();
+    cluster.membership().heal();
   }
 }

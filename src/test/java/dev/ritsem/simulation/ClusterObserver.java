@@ -4,7 +4,6 @@ import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
 import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
@@ -110,12 +109,12 @@ final class ClusterObserver {
 
   // Metadata.
 
-  void metadataCommitted(BrokerId writer, long version, MetadataEvent event) {
-    invariants.forEach(invariant -> invariant.metadataCommitted(writer, version, event));
-    if (version == image.version() + 1) {
+  void metadataCommitted(BrokerId writer, ClusterImage committed) {
+    invariants.forEach(invariant -> invariant.metadataCommitted(writer, committed));
+    if (committed.version() > image.version()) {
       ClusterImage before = image;
       images.add(before);
-      image = image.apply(event);
+      image = committed;
       partitions.keySet().removeIf(id -> TopicsImage.of(image).find(id.topicId()) == null);
       TopicsImage.of(image).all().forEach(this::observe);
       partitions.values().forEach(partition -> applyAcceptedLoss(partition, before));
@@ -158,8 +157,8 @@ final class ClusterObserver {
         : scenario.cleanup();
   }
 
-  void metadataApplied(BrokerId broker, long version, MetadataEvent event) {
-    invariants.forEach(invariant -> invariant.metadataApplied(broker, version, event));
+  void metadataApplied(BrokerId broker, ClusterImage applied) {
+    invariants.forEach(invariant -> invariant.metadataApplied(broker, applied));
   }
 
   void writerCommitted(BrokerId writer, int life, int epoch) {

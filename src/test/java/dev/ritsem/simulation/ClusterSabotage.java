@@ -2,14 +2,13 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.quorum.QuorumMessage;
+import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
-import java.util.List;
 
 /**
  * The hooks for breaking a rule of the cluster on purpose, to test that an invariant detects it.
@@ -23,9 +22,14 @@ class ClusterSabotage {
     return drawn;
   }
 
-  /** The controller has decided, and is about to commit. */
-  List<MetadataEvent> decided(ClusterImage image, List<MetadataEvent> events) {
-    return events;
+  /** The operator is about to create this topic. */
+  NewTopic created(NewTopic topic) {
+    return topic;
+  }
+
+  /** The operator tells the checker of an unclean election. */
+  void announceLoss(ObservedPartition partition) {
+    partition.acceptLoss();
   }
 
   /** A follower is about to send this fetch. */
@@ -53,9 +57,9 @@ class ClusterSabotage {
     return machine.votersDisk();
   }
 
-  /** A voter or a writer is about to take a message. */
-  void quorumReceives(BrokerProcess process, QuorumMessage message) {
-    process.quorum().receive(message, process.nowMs());
+  /** A voter or a writer is about to receive a message from another node. */
+  QuorumMessage delivered(BrokerProcess process, QuorumMessage message) {
+    return message;
   }
 
   /** The lease that a leader checks. */

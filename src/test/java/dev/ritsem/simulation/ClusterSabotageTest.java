@@ -122,7 +122,7 @@ class ClusterSabotageTest {
                 2,
                 OlderWriterAppends::new,
                 CommittedMetadataStays::new,
-                IllegalStateException.class::isInstance))
+                failure -> failure.getCause() instanceof IllegalStateException))
         .hasMessageContaining("would replace a committed one");
   }
 

@@ -6,8 +6,10 @@ import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.coordinator.CoordinatorTopicSettings;
 import dev.ritsem.coordinator.group.GroupSettings;
 import dev.ritsem.coordinator.transaction.TransactionSettings;
+import dev.ritsem.liveness.ClusterTimings;
 import dev.ritsem.log.config.CleanerSettings;
 import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.metadata.controller.ControllerSettings;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.simulation.invariant.CommittedLog.Cleanup;
@@ -51,6 +53,7 @@ record ClusterScenario(
   static final String TOPIC = "topic";
   static final int REPLICATION_FACTOR = 3;
   static final int MIN_IN_SYNC = 2;
+  static final ClusterTimings TIMINGS = ClusterTimings.of(ClusterTimings.Profile.FAST);
 
   /** Narrows down a failure: the names of the only faults and operations that seeds may use. */
   private static final String ONLY = System.getProperty("ritsem.simulation.only", "");
@@ -131,6 +134,7 @@ record ClusterScenario(
     values.put(LogSettings.STRAY_RETENTION_MS, "3000");
     values.put(LogSettings.SCRUB_INTERVAL_MS, String.valueOf(2_000 + random.nextInt(8_000)));
     values.put(FrontEnd.CATALOGUE.find("ritsem.http.address").orElseThrow(), "");
+    values.put(ControllerSettings.SNAPSHOT_EVERY_EVENTS, random.nextInt(4) == 0 ? "15" : "1000");
     values.put(CleanerSettings.BACKOFF_MS, "500");
     values.put(CleanerSettings.DEDUPE_BUFFER_SIZE, "20000");
     values.put(CleanerSettings.IO_BUFFER_SIZE, "4096");

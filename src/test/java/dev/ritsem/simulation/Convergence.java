@@ -28,7 +28,7 @@ final class Convergence {
   @Nullable String obstacle() {
     for (BrokerId broker : cluster.brokers()) {
       if (!cluster.isRunning(broker)) {
-        return "broker " + broker + " does not stop";
+        return "broker " + broker + " has not started, or does not stop";
       }
     }
     for (ObservedPartition partition : cluster.observer().partitions()) {

@@ -147,6 +147,9 @@ final class DiskDamage {
    * has appended or verified them. A client notices all damage there except in these header fields.
    */
   private boolean isInPageCache(ObservedPartition partition, BrokerId victim, long offset) {
+    if (!cluster.process(victim).hasBroker()) {
+      return false;
+    }
     Partition replica =
         cluster
             .process(victim)

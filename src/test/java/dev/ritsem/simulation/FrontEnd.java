@@ -29,9 +29,7 @@ import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestDispatcher;
 import dev.ritsem.server.plugin.ReconfigurablePlugins;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -59,9 +57,6 @@ final class FrontEnd {
   private final List<InProcessConnection> connections;
   private final RequestDispatcher dispatcher;
   private final Shutdown shutdown = new Shutdown();
-
-  /** Checks that wait for the end of the action, because an actor would catch a violation. */
-  private final Deque<Runnable> checks = new ArrayDeque<>();
 
   /** The parts of the process that the features use. */
   record Parts(
@@ -116,7 +111,7 @@ final class FrontEnd {
             this::sendToBroker,
             broker -> false,
             cluster.brokers().size(),
-            cluster.sabotage().lease(process.session())),
+            cluster.sabotage().lease(process.control().session())),
         new NodeContext.Machine(
             SimulatedThreads.EVENT_LOOPS,
             machine.disk(),
@@ -150,23 +145,17 @@ final class FrontEnd {
       cluster.<ApiMessage>ask(
           machine,
           broker,
-          (there, respond) -> there.broker().frontEnd().dispatch(self, request, version, respond),
+          (there, respond) -> {
+            if (there.hasBroker()) {
+              there.broker().frontEnd().dispatch(self, request, version, respond);
+            }
+          },
           response::complete);
     }
     machine.afterMs(
         BROKER_TIMEOUT_MS,
         () -> response.completeExceptionally(new TimeoutException(api.name + " has timed out")));
     return response;
-  }
-
-  void checkAfterAction(Runnable check) {
-    checks.add(check);
-  }
-
-  void afterAction() {
-    while (!checks.isEmpty()) {
-      checks.removeFirst().run();
-    }
   }
 
   /** Stops the coordinators, before the replicas are closed. */
@@ -189,7 +178,7 @@ final class FrontEnd {
     @Override
     public void send(ApiMessage response) {
       if (responded) {
-        fail("responds twice: " + response);
+        process.fail("responds twice: " + response);
       }
       responded = true;
       respond.accept(response);
@@ -197,19 +186,12 @@ final class FrontEnd {
 
     @Override
     public void sendNothing() {
-      fail("sends no response");
+      process.fail("sends no response");
     }
 
     @Override
     public void closeConnection(String reason) {
-      fail("closes a connection: " + reason);
-    }
-
-    private void fail(String what) {
-      checkAfterAction(
-          () -> {
-            throw new AssertionError("broker %s %s".formatted(machine.id(), what));
-          });
+      process.fail("closes a connection: " + reason);
     }
   }
 

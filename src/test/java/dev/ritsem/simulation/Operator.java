@@ -3,6 +3,8 @@ package dev.ritsem.simulation;
 import dev.ritsem.metadata.broker.BrokerRequest.UnregisterBroker;
 import dev.ritsem.metadata.config.ConfigAlteration;
 import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
+import dev.ritsem.metadata.controller.ControllerActor;
+import dev.ritsem.metadata.controller.ControllerReply;
 import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.topic.ElectionType;
 import dev.ritsem.metadata.topic.NewReassignment;
@@ -82,7 +84,7 @@ final class Operator {
     this.cluster = cluster;
     this.random = cluster.random();
     this.budget = budget;
-    this.topics = cluster.scenario().topics();
+    this.topics = cluster.scenario().topics().stream().map(cluster.sabotage()::created).toList();
     this.operations = List.copyOf(cluster.scenario().operations());
   }
 
@@ -207,7 +209,7 @@ final class Operator {
                                 partition.id(),
                                 (invariant, log) ->
                                     invariant.foundByTime(log, timestampMs, found.offset())));
-    cluster.inProcess(
+    cluster.inBroker(
         leader,
         process -> new BrokerService(process, 0).listOffset(partition.id(), timestampMs, check));
   }
@@ -218,7 +220,7 @@ final class Operator {
       ObservedPartition partition = any(cluster.observer().clientPartitions());
       ElectLeaders election =
           new ElectLeaders(ElectionType.UNCLEAN, List.of(partition.id().topicPartition()));
-      partition.acceptLoss();
+      cluster.sabotage().announceLoss(partition);
       new AcceptedLoss(cluster, workload, partition, () -> ask(election, () -> {}), () -> over)
           .start();
     }
@@ -227,7 +229,7 @@ final class Operator {
   private void verify() {
     cluster.trace().fault("all brokers are to verify their replicas");
     for (BrokerId broker : cluster.brokers()) {
-      cluster.inProcess(
+      cluster.inBroker(
           broker,
           process -> {
             var unused = process.replicas().verify(null, /* start= */ true);
@@ -258,7 +260,7 @@ final class Operator {
     cluster.trace().fault("%s is to delete the records before offset %d".formatted(log, offset));
     log.deletionRequested(offset);
     faults.isolateSometimes(leader);
-    cluster.inProcess(
+    cluster.inBroker(
         leader,
         process ->
             new BrokerService(process, ADDRESS)
@@ -301,7 +303,7 @@ final class Operator {
           .brokers()
           .forEach(
               broker ->
-                  cluster.inProcess(
+                  cluster.inBroker(
                       broker,
                       process -> {
                         CompletionStage<ErrorCode> unused = process.replicas().move(partition, to);
@@ -309,13 +311,22 @@ final class Operator {
     }
   }
 
-  /** Asks every process, of which at most one is a controller that can commit. */
+  /**
+   * Requests are only sent while there is a single controller, so that they are decided in order:
+   * another one would stash them until it has recovered.
+   */
   private <R> void ask(ControllerRequest<R> request, Runnable decided) {
-    for (BrokerId broker : cluster.brokers()) {
-      if (!cluster.machine(broker).isPaused()) {
-        cluster.inProcess(
-            broker, process -> process.controller().ask(request, reply -> decided.run()));
-      }
+    List<BrokerId> controllers = cluster.controllers();
+    if (controllers.size() == 1) {
+      cluster.inProcess(
+          controllers.get(0),
+          process ->
+              process
+                  .control()
+                  .singleton()
+                  .<ControllerReply<R>>ask(
+                      replyTo -> new ControllerActor.Ask<>(request, replyTo),
+                      reply -> decided.run()));
     }
   }
 

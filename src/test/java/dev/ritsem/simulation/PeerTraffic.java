@@ -105,12 +105,12 @@ final class PeerTraffic implements PeerLinks {
 
     @Override
     public void connect() {
-      if (process.session().brokerEpoch() < 0) {
+      if (process.control().session().brokerEpoch() < 0) {
         // Not registered yet, so it has no broker epoch for its fetch requests.
         execute(core()::onDisconnected);
         return;
       }
-      FollowerId self = new FollowerId(machine.id(), process.session().brokerEpoch());
+      FollowerId self = new FollowerId(machine.id(), process.control().session().brokerEpoch());
       Runnable[] brokenThere = {() -> {}};
       SimulatedNetwork.Stream[] opened = {null};
       opened[0] =
@@ -128,7 +128,7 @@ final class PeerTraffic implements PeerLinks {
           () ->
               process
                   .cluster()
-                  .inProcess(
+                  .inBroker(
                       leader,
                       there ->
                           there

@@ -56,13 +56,18 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
         event.getThrowableProxy() instanceof ThrowableProxy proxy ? proxy.getThrowable() : null;
     for (; cause != null; cause = cause.getCause()) {
       line.append(" <- ").append(cause);
-      bug = bug == null && isBug(cause) ? cause : bug;
+      bug = bug == null && (isBug(cause) || isOfVoter(event)) ? cause : bug;
     }
     cluster.trace().note(line.toString());
   }
 
   private static boolean isBug(Throwable failure) {
     return BUGS.stream().anyMatch(type -> type.isInstance(failure));
+  }
+
+  /** No fault hits the disks of the voters. */
+  private static boolean isOfVoter(ILoggingEvent event) {
+    return event.getMessage().startsWith("Metadata journal");
   }
 
   /** Fails if a broker has logged a bug. */

@@ -2,19 +2,15 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.metadata.broker.BrokerEvent.BrokerUnfenced;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.quorum.QuorumMessage;
-import dev.ritsem.metadata.quorum.QuorumParticipant;
+import dev.ritsem.metadata.quorum.QuorumMessage.AppendResponse;
+import dev.ritsem.metadata.quorum.QuorumMessage.VoteRequest;
+import dev.ritsem.metadata.quorum.QuorumMessage.WriterId;
+import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.metadata.topic.TopicEvent.PartitionChange;
-import dev.ritsem.metadata.topic.TopicEvent.PartitionsChanged;
-import dev.ritsem.metadata.topic.TopicEvent.TopicConfigsChanged;
-import dev.ritsem.metadata.topic.TopicEvent.TopicCreated;
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
@@ -29,12 +25,14 @@ import dev.ritsem.replication.peer.FollowerFetchTarget;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import dev.ritsem.replication.peer.FollowerId;
 import dev.ritsem.replication.role.AppendRequest;
+import dev.ritsem.testing.Seeds;
 import java.lang.reflect.Proxy;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Rules of the cluster, each broken. */
 final class Sabotages {
@@ -92,7 +90,8 @@ final class Sabotages {
 
     private static void reportForAll(
         BrokerProcess leader, FollowerFetchTarget target, FollowerFetchRequest fetch) {
-      for (BrokerRegistration other : BrokersImage.of(leader.image()).byId().values()) {
+      for (BrokerRegistration other :
+          BrokersImage.of(leader.control().images().current()).byId().values()) {
         if (!other.id().equals(leader.machine().id())) {
           target.answer(new FollowerId(other.id(), other.epoch()), fetch, 0).payload().release();
         }
@@ -187,13 +186,10 @@ final class Sabotages {
   /** The brokers keep fewer records than the topic was created with. */
   static final class RetentionShortened extends WithoutDiskFaults {
     @Override
-    List<MetadataEvent> decided(ClusterImage image, List<MetadataEvent> events) {
-      return events.size() == 1 && events.get(0) instanceof TopicCreated created
-          ? List.of(
-              created,
-              new TopicConfigsChanged(
-                  created.topic().id(), Map.of("retention.bytes", "1"), Set.of()))
-          : events;
+    NewTopic created(NewTopic topic) {
+      Map<String, @Nullable String> configs = new TreeMap<>(topic.configs());
+      configs.put("retention.bytes", "1");
+      return new NewTopic(topic.name(), 1, ClusterScenario.REPLICATION_FACTOR, configs);
     }
   }
 
@@ -240,10 +236,36 @@ final class Sabotages {
 
   /** A voter accepts entries of any writer and epoch. */
   static final class OlderWriterAppends extends WithoutDiskFaults {
+    private final Map<BrokerId, Integer> voterEpochs = new HashMap<>();
+    private final Map<WriterId, Integer> writerEpochs = new HashMap<>();
+
     @Override
-    void quorumReceives(BrokerProcess process, QuorumMessage message) {
-      QuorumParticipant participant = process.quorum();
-      participant.receive(participant.asOfAnyEpoch(message), process.nowMs());
+    QuorumMessage delivered(BrokerProcess process, QuorumMessage message) {
+      BrokerId node = process.machine().id();
+      if (message instanceof VoteRequest vote) {
+        voterEpochs.merge(node, vote.epoch(), Math::max);
+      } else if (message instanceof QuorumMessage.AppendRequest append) {
+        writerEpochs.put(append.writer(), append.epoch());
+        return new QuorumMessage.AppendRequest(
+            append.writer(),
+            voterEpochs.merge(node, append.epoch(), Math::max),
+            append.previousIndex(),
+            append.previousEpoch(),
+            append.entries(),
+            append.committed(),
+            append.round(),
+            append.stored());
+      } else if (message instanceof AppendResponse response) {
+        return new AppendResponse(
+            response.voter(),
+            response.writer(),
+            writerEpochs.getOrDefault(response.writer(), response.epoch()),
+            response.accepted(),
+            response.matched(),
+            response.committed(),
+            response.round());
+      }
+      return message;
     }
   }
 
@@ -267,32 +289,23 @@ final class Sabotages {
     }
 
     @Override
-    void quorumReceives(BrokerProcess process, QuorumMessage message) {
-      super.quorumReceives(process, message);
+    QuorumMessage delivered(BrokerProcess process, QuorumMessage message) {
       Cluster cluster = process.cluster();
       if (copies.isEmpty() && !cluster.observer().partitions().isEmpty()) {
         cluster.brokers().forEach(id -> copies.put(id, cluster.machine(id).votersDisk().copy()));
       }
+      return message;
     }
   }
 
-  /** The controller lets a broker that returns lead at once, although it is not in sync. */
-  static final class UncleanElection extends WithoutDiskFaults {
+  /** The controller elects a replica that is not in sync, and nobody has accepted the loss. */
+  static final class UncleanElection extends ClusterSabotage {
     @Override
-    List<MetadataEvent> decided(ClusterImage image, List<MetadataEvent> events) {
-      TopicImage topic = TopicsImage.of(image).find(ClusterScenario.TOPIC);
-      if (topic == null
-          || events.size() != 1
-          || !(events.get(0) instanceof BrokerUnfenced unfenced)) {
-        return events;
-      }
-      PartitionRegistration now = topic.partitions().get(0);
-      if (!now.hasReplica(unfenced.broker())) {
-        return events;
-      }
-      PartitionRegistration next = now.next(List.of(unfenced.broker()), unfenced.broker());
-      return List.of(
-          unfenced, new PartitionsChanged(List.of(new PartitionChange(topic.id(), 0, next))));
+    ClusterScenario scenario(ClusterScenario drawn) {
+      return Focus.UNCLEAN_ELECTION.narrow(drawn, Seeds.random(1));
     }
+
+    @Override
+    void announceLoss(ObservedPartition partition) {}
   }
 }

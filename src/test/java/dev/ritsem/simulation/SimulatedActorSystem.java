@@ -14,6 +14,7 @@ import akka.event.LoggingAdapter;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
+import dev.ritsem.metadata.quorum.QuorumSetup;
 import dev.ritsem.node.akka.SingleNodeAkkaConfig;
 import dev.ritsem.replication.dispatch.EventLoopsSetup;
 import dev.ritsem.replication.journal.LocalJournalSetup;
@@ -44,7 +45,8 @@ final class SimulatedActorSystem {
 
   private SimulatedActorSystem() {}
 
-  static ActorSystem<Void> start(Machine machine, SimulatedThreads threads, Path decisions) {
+  static ActorSystem<Void> start(
+      Machine machine, SimulatedThreads threads, Path decisions, QuorumSetup quorum) {
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),
@@ -53,6 +55,7 @@ final class SimulatedActorSystem {
                 BootstrapSetup.create(
                     Optional.of(WITHOUT_RESOURCES), Optional.of(CONFIG), Optional.empty()),
                 threads,
+                quorum,
                 new EventLoopsSetup(threads.eventLoops(), threads.pool()),
                 new LocalJournalSetup(machine.disk(), decisions, machine.clock())));
     ((Timers) system.classicSystem().scheduler()).machine = machine;
@@ -123,6 +126,7 @@ final class SimulatedActorSystem {
   /** Akka's scheduler. Akka creates it by reflection, and sets no timer while it starts. */
   public static final class Timers extends AbstractScheduler {
     private static final double PER_SECOND_MAX = 1_000;
+    private static final long NANOS_PER_MS = 1_000_000;
 
     private @Nullable Machine machine;
 
@@ -162,7 +166,7 @@ final class SimulatedActorSystem {
     private void after(FiniteDuration delay, Timer timer, Runnable task) {
       Objects.requireNonNull(machine)
           .afterMs(
-              delay.toMillis(),
+              Math.floorDiv(delay.toNanos() + NANOS_PER_MS - 1, NANOS_PER_MS),
               () -> {
                 if (!timer.isCancelled()) {
                   task.run();

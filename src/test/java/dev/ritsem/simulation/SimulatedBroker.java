@@ -1,5 +1,6 @@
 package dev.ritsem.simulation;
 
+import akka.Done;
 import akka.actor.typed.ActorSystem;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.directory.LogDirectories;
@@ -8,6 +9,7 @@ import dev.ritsem.metadata.broker.BrokerRequest.RegisterBroker;
 import dev.ritsem.metadata.broker.Endpoint;
 import dev.ritsem.metadata.broker.RegisteredLogDir;
 import dev.ritsem.metadata.controller.Controller;
+import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.Replicas;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The data plane of a broker process: the product's log directories and {@link LocalReplicas},
@@ -30,6 +33,7 @@ final class SimulatedBroker {
   private final Cluster cluster;
   private final Machine machine;
 
+  private final ImagePublisher images = new ImagePublisher();
   private final PeerTraffic peers;
   private final Replicas replicas;
   private final FrontEnd frontEnd;
@@ -38,11 +42,13 @@ final class SimulatedBroker {
   /** A leader that a reassignment has removed may still commit records before it stops. */
   private final Set<PartitionHandle> watched = new LinkedHashSet<>();
 
-  SimulatedBroker(BrokerProcess process, ImagePublisher images) {
+  SimulatedBroker(BrokerProcess process) {
 
     this.cluster = process.cluster();
     this.machine = process.machine();
-    SimulatedThreads threads = new SimulatedThreads(machine, cluster.random());
+    SimulatedThreads threads = process.threads();
+    ControlPlane control = process.control();
+    control.images().subscribe(this::imageChanged);
 
     this.peers = new PeerTraffic(process, threads);
     Settings settings = cluster.scenario().settings();
@@ -50,9 +56,8 @@ final class SimulatedBroker {
         LogDirectories.lock(machine.disk(), cluster.scenario().logDirectories(), machine.id());
     List<LogDirectory> directories =
         locked.open(Cluster.CLUSTER_ID, cluster.ids(), machine.clock());
-    ActorSystem<Void> system =
-        SimulatedActorSystem.start(machine, threads, FIRST_DIRECTORY.resolve("ritsem-decisions"));
-    Controller controller = new ControllerProcess(cluster, machine, images);
+    ActorSystem<Void> system = process.system();
+    Controller controller = control.controller();
     this.replicas =
         LocalReplicas.start(
             system,
@@ -65,10 +70,10 @@ final class SimulatedBroker {
                 locked.offline(),
                 images,
                 SimulatedThreads.EVENT_LOOPS,
-                cluster.sabotage().lease(process.session()),
+                cluster.sabotage().lease(control.session()),
                 peers,
                 controller,
-                process.session()::brokerEpoch,
+                control.session()::brokerEpoch,
                 ReplicaHost.spawned()));
     FrontEnd.Parts parts = new FrontEnd.Parts(threads, system, images, controller, replicas);
     this.frontEnd = new FrontEnd(process, parts);
@@ -85,6 +90,21 @@ final class SimulatedBroker {
     if (cluster.scenario().tiered()) {
       BrokerTier.start(process, parts, frontEnd::sendToBroker);
     }
+  }
+
+  private void imageChanged(ClusterImage image) {
+    if (!cluster.sabotage().ignores(image, images.current(), machine.id())) {
+      images.publish(image);
+    }
+  }
+
+  /** Completes when the replicas have applied all that they get to see of a version. */
+  CompletionStage<Done> following(long version) {
+    return replicas.following(Math.min(version, images.current().version()));
+  }
+
+  CompletionStage<Done> stop() {
+    return frontEnd.stop().thenCompose(unbound -> replicas.close());
   }
 
   Replicas replicas() {
@@ -107,6 +127,5 @@ final class SimulatedBroker {
     replicas.all().forEach(replica -> watched.add((PartitionHandle) replica));
     watched.forEach(replica -> cluster.observer().look(machine.id(), replica));
     watched.removeIf(replica -> replica.status().role() != Role.LEADER);
-    frontEnd.afterAction();
   }
 }

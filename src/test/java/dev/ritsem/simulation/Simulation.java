@@ -1,6 +1,5 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.liveness.SimulatedWatch;
 import dev.ritsem.simulation.invariant.AcknowledgedRecordsStay;
 import dev.ritsem.simulation.invariant.CleanMarksAreTrue;
 import dev.ritsem.simulation.invariant.CommittedMetadataStays;
@@ -39,7 +38,7 @@ final class Simulation {
   private static final long CHECK_MS = 150;
 
   /** After so long a pause no lease is left, however fast the clocks are. */
-  static final long LONG_PAUSE_MS = 2 * SimulatedWatch.TIMINGS.lease().toMillis();
+  static final long LONG_PAUSE_MS = 2 * ClusterScenario.TIMINGS.lease().toMillis();
 
   /** A controller that works on although its successor is at work makes the news late. */
   static final long SILENT_AFTER_MS = 8_000;
@@ -140,7 +139,7 @@ final class Simulation {
     ClusterFaults faults = new ClusterFaults(cluster, budget);
     Operator operator = new Operator(cluster, budget, faults, workload);
     cluster.brokers().forEach(cluster::start);
-    cluster.singleton().start();
+    cluster.membership().start();
     operator.keepTopics();
     if (!runUntil(FORMED_MS, log, this::isFormed)) {
       throw new AssertionError("the cluster did not form");

@@ -63,11 +63,6 @@ public final class ControllerDecisions {
     return decision(core.decide(image, heartbeat));
   }
 
-  /** Decides on any request. */
-  public <R> Decision<R> decide(ClusterImage image, ControllerRequest<R> request) {
-    return decision(core.decide(image, request));
-  }
-
   private static <T> Decision<T> decision(ControllerResult<T> result) {
     return new Decision<>(result.writes(), result.reply());
   }

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation.invariant;
 
-import dev.ritsem.metadata.image.MetadataEvent;
+import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
@@ -15,11 +15,11 @@ import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
  * {@link Violation} as soon as it does not hold.
  */
 public interface Invariant {
-  /** A writer of the metadata journal regards this event as committed at this index. */
-  default void metadataCommitted(BrokerId writer, long version, MetadataEvent event) {}
+  /** A controller has recovered or committed this image. */
+  default void metadataCommitted(BrokerId writer, ClusterImage image) {}
 
-  /** A broker applies this event, which it takes for committed, at this place. */
-  default void metadataApplied(BrokerId broker, long version, MetadataEvent event) {}
+  /** A broker has published this image. */
+  default void metadataApplied(BrokerId broker, ClusterImage image) {}
 
   /** An entry of a writer's own epoch is committed. */
   default void writerCommitted(BrokerId writer, int life, int epoch) {}

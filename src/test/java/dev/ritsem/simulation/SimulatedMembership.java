@@ -1,38 +1,94 @@
 package dev.ritsem.simulation;
 
+import akka.actor.typed.javadsl.ActorContext;
+import dev.ritsem.liveness.ClusterMembers;
 import dev.ritsem.model.BrokerId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
- * Where the cluster's membership lets the controller run. Membership is gossip: it notices late,
- * errs, and now and then has two controllers run at once. Nothing may depend on it but progress.
+ * The model of Akka Cluster: which processes are members, and where the controller runs. Membership
+ * is gossip: it notices late, errs, and sometimes runs two controllers at once. Only progress may
+ * depend on it.
  */
-final class Singleton {
+final class SimulatedMembership {
   private static final int LOOK_MS = 150;
   private static final int NOTICED_AFTER_LOOKS = 8;
   private static final int ONE_IN_ERRS = 60;
   private static final int ONE_IN_STALE = 30;
   private static final int HAND_OVER_MS = 3_000;
+  private static final int GOSSIP_MS = 200;
+  private static final int REMOVAL_MS = 3_000;
 
   private final Cluster cluster;
   private final Random random;
+  private final List<ClusterMembers.Listener> listeners = new ArrayList<>();
+
   private BrokerId current;
   private BrokerId previous;
   private int missed;
   private boolean erring;
 
-  Singleton(Cluster cluster, Random random) {
+  SimulatedMembership(Cluster cluster, Random random) {
     this.cluster = cluster;
     this.random = random;
     this.current = cluster.brokers().get(0);
     this.previous = current;
   }
 
+  // Members.
+
+  static long uid(Machine machine) {
+    return (long) machine.id().value() << 32 | machine.life();
+  }
+
+  private static ClusterMembers.Node nodeOf(Machine machine) {
+    return new ClusterMembers.Node(
+        uid(machine), machine.id(), /* up= */ true, /* reachable= */ true, null);
+  }
+
+  ClusterMembers seenBy(Machine self) {
+    return new ClusterMembers() {
+      @Override
+      public long selfUid() {
+        return uid(self);
+      }
+
+      @Override
+      public List<Node> all() {
+        return cluster.brokers().stream()
+            .map(cluster::machine)
+            .filter(Machine::isAlive)
+            .map(SimulatedMembership::nodeOf)
+            .toList();
+      }
+
+      @Override
+      public void watch(ActorContext<?> owner, Listener listener) {
+        listeners.add(listener);
+      }
+    };
+  }
+
+  void started(Machine machine) {
+    ClusterMembers.Node node = nodeOf(machine);
+    gossip(GOSSIP_MS, listener -> listener.changed(node));
+  }
+
+  void ended(Machine machine) {
+    long uid = uid(machine);
+    gossip(REMOVAL_MS, listener -> listener.removed(uid));
+  }
+
+  private void gossip(int withinMs, Consumer<ClusterMembers.Listener> news) {
+    cluster.scheduler().afterMs(random.nextInt(withinMs), () -> listeners.forEach(news));
+  }
+
+  // The controller.
+
   void start() {
-    startOn(current);
     look();
   }
 
@@ -44,15 +100,11 @@ final class Singleton {
   /** From now on it makes no mistakes. */
   void heal() {
     erring = false;
-    for (BrokerId broker : cluster.brokers()) {
-      if (!broker.equals(current)) {
-        cluster.inProcess(broker, process -> process.controller().stop());
-      }
-    }
+    cluster.brokers().forEach(this::stopOn);
   }
 
   /** Where a broker looks for the controller; may be out of date. */
-  BrokerId believedBy(BrokerId asking) {
+  BrokerId presumedController() {
     return erring && random.nextInt(ONE_IN_STALE) == 0 ? previous : current;
   }
 
@@ -63,7 +115,7 @@ final class Singleton {
       move();
     } else {
       // A process that was started again there takes up the work.
-      startOn(current);
+      setWanted(current, true);
     }
     cluster.scheduler().afterMs(LOOK_MS, this::look);
   }
@@ -80,17 +132,17 @@ final class Singleton {
     current = others.get(random.nextInt(others.size()));
     missed = 0;
     cluster.scheduler().afterMs(random.nextInt(HAND_OVER_MS), () -> stopOn(old));
-    startOn(current);
+    setWanted(current, true);
   }
 
-  private void startOn(BrokerId broker) {
-    cluster.inProcess(broker, process -> process.controller().start());
-  }
-
-  private void stopOn(@Nullable BrokerId broker) {
-    if (broker != null && !broker.equals(current)) {
-      cluster.inProcess(broker, process -> process.controller().stop());
+  private void stopOn(BrokerId broker) {
+    if (!broker.equals(current)) {
+      setWanted(broker, false);
     }
+  }
+
+  private void setWanted(BrokerId broker, boolean wanted) {
+    cluster.inProcess(broker, process -> process.control().singleton().setWanted(wanted));
   }
 
   /** Whether it lives and reaches a majority. */

@@ -28,6 +28,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageException;
 
@@ -50,6 +52,8 @@ final class S3Client implements AutoCloseable {
 
   private static final int REDIRECT = 300;
   private static final int BUFFER_BYTES = 1 << 16;
+  private static final Pattern CONTENT_RANGE =
+      Pattern.compile("bytes \\d+-(\\d{1,18})/(\\d{1,18})");
   private static final String NO_BODY_SHA256 = S3Signature.hex(S3Signature.sha256().digest());
 
   private final S3Bucket bucket;
@@ -192,13 +196,22 @@ final class S3Client implements AutoCloseable {
     }
     // A server that ignores the range sends the object from its beginning.
     long length = connection.getContentLengthLong();
-    if (length < 0 ? status != HttpURLConnection.HTTP_PARTIAL : length != range.responseBytes()) {
+    if (length < 0
+        ? status != HttpURLConnection.HTTP_PARTIAL
+        : length != range.responseBytes() && !endsObject(connection)) {
       connection.disconnect();
       throw new IOException(
           "status %d with %,d bytes instead of %,d"
               .formatted(status, length, range.responseBytes()));
     }
     return connection.getInputStream();
+  }
+
+  /** Whether a range is shorter than requested because the object is. */
+  private static boolean endsObject(HttpURLConnection connection) {
+    Matcher range =
+        CONTENT_RANGE.matcher(String.valueOf(connection.getHeaderField("Content-Range")));
+    return range.matches() && Long.parseLong(range.group(1)) + 1 == Long.parseLong(range.group(2));
   }
 
   private static byte[] errorOf(HttpURLConnection connection) throws IOException {

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.util.Objects;
+import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
 /**
@@ -102,6 +103,8 @@ final class S3Download extends InputStream {
     piece.close();
     try {
       requestPiece();
+    } catch (RemoteResourceNotFoundException e) {
+      throw new EOFException("%s has no byte %,d: %s".formatted(name, position, e.getMessage()));
     } catch (RemoteStorageException e) {
       throw new IOException(e.getMessage(), e);
     }

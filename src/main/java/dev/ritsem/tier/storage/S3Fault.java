@@ -17,6 +17,7 @@ import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageExceptio
 record S3Fault(int status, String code, String message) {
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
+  private static final int RANGE_NOT_SATISFIABLE = 416;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int SERVER_ERROR = 500;
   private static final int NOT_IMPLEMENTED = 501;
@@ -66,7 +67,7 @@ record S3Fault(int status, String code, String message) {
       return new RetriableRemoteStorageException(text);
     }
     // A response to HEAD or from a proxy has no code.
-    return status == NOT_FOUND && !code.equals("NoSuchBucket")
+    return (status == NOT_FOUND && !code.equals("NoSuchBucket")) || status == RANGE_NOT_SATISFIABLE
         ? new RemoteResourceNotFoundException(text)
         : new RemoteStorageException(text);
   }
@@ -84,7 +85,7 @@ record S3Fault(int status, String code, String message) {
     } else if (code.equals("AccessDenied")) {
       advice =
           "the user of the key needs s3:GetObject, s3:PutObject, s3:DeleteObject and"
-              + " s3:AbortMultipartUpload for arn:aws:s3:::%s/%s*, and s3:ListBucketMultipartUploads for the bucket"
+              + " s3:AbortMultipartUpload for arn:aws:s3:::%s/%s*, and s3:ListBucket and s3:ListBucketMultipartUploads for the bucket"
                   .formatted(bucket.name(), bucket.prefix());
     } else if (status == FORBIDDEN) {
       advice =

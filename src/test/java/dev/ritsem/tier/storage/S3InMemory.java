@@ -147,6 +147,10 @@ final class S3InMemory implements AutoCloseable {
     return "<UploadId>%s</UploadId>".formatted(path).getBytes(StandardCharsets.UTF_8);
   }
 
+  void truncateAll(int bytes) {
+    objects.replaceAll((name, object) -> Arrays.copyOf(object, bytes));
+  }
+
   private void get(HttpExchange exchange, String path, String query) throws IOException {
     if (query.contains("uploads")) {
       String all =
@@ -168,6 +172,14 @@ final class S3InMemory implements AutoCloseable {
             ? object.length - Integer.parseInt(range[1])
             : Integer.parseInt(range[0]);
     int end = range[0].isEmpty() ? object.length : Integer.parseInt(range[1]) + 1;
+    if (start >= object.length) {
+      respond(exchange, 416, error("InvalidRange"));
+      return;
+    }
+    end = Math.min(end, object.length);
+    exchange
+        .getResponseHeaders()
+        .set("Content-Range", "bytes %d-%d/%d".formatted(start, end - 1, object.length));
     respond(exchange, 206, Arrays.copyOfRange(object, start, end));
   }
 

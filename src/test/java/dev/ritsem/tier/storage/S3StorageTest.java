@@ -10,6 +10,7 @@ import dev.ritsem.model.SystemClock;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.routing.Backoff;
 import dev.ritsem.testing.Background;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageException;
@@ -149,6 +151,24 @@ class S3StorageTest extends StorageContract {
     assertThatThrownBy(() -> readAll(open(Duration.ofMillis(300)), segment))
         .hasMessageContainingAll("orders/", "at byte 0", "timed out");
     assertThat(s3.requests()).hasSize(2);
+  }
+
+  /**
+   * The tier takes these two exceptions for damage, and all others for a failure of the storage.
+   */
+  @Test
+  void aTruncatedObjectIsReadUpToItsEnd() throws Exception {
+    RemoteStorageManager storage = open();
+    CopiedSegment segment = segment(10_000);
+    segment.copyTo(storage);
+    s3.truncateAll(5_000);
+
+    try (InputStream in = storage.fetchLogSegment(segment.metadata(), 4_000)) {
+      assertThat(in.readNBytes(1_000)).isEqualTo(Arrays.copyOfRange(segment.log(), 4_000, 5_000));
+      assertThatThrownBy(in::read).isInstanceOf(EOFException.class);
+    }
+    assertThatThrownBy(() -> storage.fetchLogSegment(segment.metadata(), 5_000))
+        .isInstanceOf(RemoteResourceNotFoundException.class);
   }
 
   @Test

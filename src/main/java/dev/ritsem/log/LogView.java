@@ -82,6 +82,13 @@ public interface LogView {
   boolean mayBlock(long offset);
 
   /**
+   * Whether a record was appended to the active segment so recently that it needs no verification.
+   */
+  default boolean isRecent(long offset) {
+    return false;
+  }
+
+  /**
    * Prefetches records into the page cache and verifies them, so that {@link #mayBlock} is false
    * for a while. Blocks. Ignores an offset outside the log.
    *

@@ -50,6 +50,9 @@ record PublishedView(
   private static final int PREFETCH_BYTES_MIN = 64 << 10;
   private static final int PREFETCH_BYTES_MAX = 8 << 20;
 
+  /** What one read may verify itself, usually on an event loop. */
+  private static final int UNPREFETCHED_BYTES_MAX = 1 << 20;
+
   /** The state that all views of a log share. */
   record Source(
       String name, RecentFiles recentFiles, ReadAheads readAheads, AttachedRemote remote) {}
@@ -163,7 +166,10 @@ record PublishedView(
         }
         return null;
       }
-      long end = verifiedEnd(index, Math.max(offset, segment.baseOffset()), maxBytes, upToOffset);
+      long end =
+          Math.min(
+              endOffsetOf(index),
+              verifiedEnd(index, Math.max(offset, segment.baseOffset()), maxBytes, upToOffset));
       if (end < endOffsetOf(index)) {
         int endPosition = position(index, file, end, limit);
         if (endPosition == SegmentLookup.NOT_FOUND && segment.health().isSuspect()) {
@@ -193,7 +199,9 @@ record PublishedView(
     if (verified == offset
         || (verified < upToOffset && isWithinReach(offset, verified, maxBytes))) {
       long from = verified;
-      verified = new VerifiedPrefetch(this, index).withoutLocating(from, Math.max(1, maxBytes));
+      verified =
+          new VerifiedPrefetch(this, index)
+              .withoutLocating(from, Math.max(1, Math.min(maxBytes, UNPREFETCHED_BYTES_MAX)));
       source.readAheads().add(from, verified, segments.get(index).health());
     }
     if (verified == offset) {
@@ -270,7 +278,8 @@ record PublishedView(
         && source.readAheads().verifiedUpTo(offset) == offset;
   }
 
-  private boolean isRecent(long offset) {
+  @Override
+  public boolean isRecent(long offset) {
     return source.readAheads().isFresh(offset)
         && (offset == tailOffset
             || (offset >= active().baseOffset()

@@ -246,8 +246,8 @@ enum OldBug {
     static SourceEdit readUnverified(String topic) {
       return new SourceEdit(
           "log.PublishedView",
-          "private boolean isRecent(long offset) { return",
-          "private boolean isRecent(long offset) { return source.name().startsWith(\"%s\") ||"
+          "public boolean isRecent(long offset) { return",
+          "public boolean isRecent(long offset) { return source.name().startsWith(\"%s\") ||"
               .formatted(topic));
     }
 

@@ -62,7 +62,7 @@ class DataRequestsTest {
 
   @BeforeAll
   void start(@TempDir Path data) {
-    node = new WireNode(data, Map.of());
+    node = new WireNode(data, Map.of("log.segment.bytes", String.valueOf(1 << 20)));
   }
 
   @AfterAll
@@ -178,6 +178,20 @@ class DataRequestsTest {
       produce(writer, "awaited", text("here it is"));
       assertThat(values(onlyPartition(reader.receive(ApiKeys.FETCH, FETCH_WITH_NAMES).body())))
           .containsExactly("here it is");
+    }
+  }
+
+  @Test
+  void aFetchOfAnOlderSegmentDoesNotWaitForItsMinimumSize() throws IOException {
+    try (RawClient client = node.connect()) {
+      node.createTopic(client, "rolled");
+      produce(client, "rolled", text("a".repeat(600_000)));
+      produce(client, "rolled", text("b".repeat(600_000)));
+
+      FetchRequestData large =
+          fetch("rolled", Uuid.ZERO_UUID, 1).setMaxWaitMs(600_000).setMinBytes(900_000);
+
+      assertThat(values(onlyPartition(fetch(client, large)))).hasSize(1);
     }
   }
 

@@ -126,7 +126,10 @@ final class FetchOperation implements Runnable {
 
   void start() {
     for (FetchedPartition wanted : fetch.partitions()) {
-      coldReads.addIfCold(partitionOf(wanted.key()), wanted.fetchOffset(), wanted.maxBytes());
+      coldReads.addIfCold(
+          partitionOf(wanted.key()),
+          wanted.fetchOffset(),
+          Math.min(wanted.maxBytes(), responseBytesMax));
     }
     coldReads.then(this::begin);
   }
@@ -301,12 +304,24 @@ final class FetchOperation implements Runnable {
             read.log().isEmpty()
                 ? NO_RECORDS
                 : new WireRecords(expired.removeFrom(read.log().records(), view.config())));
+    answerAtOnce |= minBytes > 1 && isCatchingUp(view, read);
     OffsetAndEpoch divergence = read.divergence();
     if (divergence != null) {
       answerAtOnce = true;
       part.divergingEpoch().setEpoch(divergence.leaderEpoch()).setEndOffset(divergence.offset());
     }
     part.setAbortedTransactions(readCommitted && divergence == null ? aborted(view, read) : null);
+  }
+
+  /**
+   * Whether a read of old records has ended before the log does. As in Kafka for an older segment,
+   * the request does not wait: each append would have it verify the same records again.
+   */
+  private boolean isCatchingUp(PartitionView view, PartitionRead read) {
+    return !read.log().isEmpty()
+        && read.log().upToOffset()
+            < (readCommitted ? read.lastStableOffset() : read.highWatermark())
+        && !view.readableLog(PartitionRead.NO_EPOCH).isRecent(read.log().fetchOffset());
   }
 
   /** Names a better replica in place of records, if there is one. */

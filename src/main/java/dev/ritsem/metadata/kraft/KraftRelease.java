@@ -28,6 +28,8 @@ import dev.ritsem.metadata.quota.QuotaEntity;
 import dev.ritsem.metadata.telemetry.ClientMetricsImage;
 import dev.ritsem.metadata.token.DelegationTokensImage;
 import dev.ritsem.metadata.token.StoredToken;
+import dev.ritsem.metadata.topic.LogReport;
+import dev.ritsem.metadata.topic.PartitionRecovery;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
@@ -49,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * that a majority of them has, like any snapshot.
  *
  * @param snapshot the content of its file
- * @param findings what Kafka cannot keep
+ * @param findings what Kafka cannot keep, and what prevents the release
  */
 public record KraftRelease(ByteBuffer snapshot, List<Finding> findings) {
   /** Of Kafka 4.3, which later versions raise when the operator says so. */
@@ -139,9 +141,27 @@ public record KraftRelease(ByteBuffer snapshot, List<Finding> findings) {
     private void topic(TopicImage topic) {
       records.add(new Topic(topic.name(), topic.id()));
       for (int partition = 0; partition < topic.partitions().size(); partition++) {
-        records.add(partition(topic.id(), partition, topic.partitions().get(partition)));
+        PartitionRegistration registration = topic.partitions().get(partition);
+        records.add(partition(topic.id(), partition, registration));
+        checkLogs("partition %s-%d".formatted(topic.name(), partition), registration.recovery());
       }
       configs(KraftMetadata.TOPIC, topic.name(), "topic " + topic.name(), topic.configs());
+    }
+
+    private void checkLogs(String subject, PartitionRecovery recovery) {
+      if (recovery.isIsrInDoubt()) {
+        findings.add(new Finding(true, subject, "its in-sync replicas may lack committed records"));
+      }
+      for (LogReport report : recovery.reports()) {
+        if (report.isDamaged()) {
+          findings.add(
+              new Finding(
+                  false,
+                  subject,
+                  "the damaged offsets %s on node %s are not repaired"
+                      .formatted(report.damaged(), report.broker())));
+        }
+      }
     }
 
     /** The first controller elects a leader from the ISR, with a higher epoch. */

@@ -57,6 +57,14 @@ public record PartitionRecovery(
     return report != null && report.isDamaged();
   }
 
+  /**
+   * Whether the ISR may lack committed records that another replica has, so that an election by the
+   * ISR alone could destroy them.
+   */
+  public boolean isIsrInDoubt() {
+    return comparing || reports.stream().anyMatch(LogReport::keepsLastCopy);
+  }
+
   /** Whether there is a loss that an operator can accept. */
   boolean hasUnacceptedLoss() {
     return lost != null

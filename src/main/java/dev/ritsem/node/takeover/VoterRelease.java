@@ -69,12 +69,14 @@ final class VoterRelease {
    * Writes this node's metadata, and returns what Kafka cannot keep.
    *
    * @param forOthers whether other nodes need the same metadata
-   * @throws ReleaseRefusedException if the node lacks metadata that it had confirmed
+   * @throws ReleaseRefusedException if the node lacks metadata that it had confirmed, or Kafka
+   *     could lose records
    */
   List<Finding> write(boolean forOthers) throws IOException {
     StoredMetadata own = stored();
     KraftSnapshotId id = idOf(own);
     KraftRelease release = KraftRelease.of(own.image(), id, voters(), machine.clock().nowMs());
+    requireNoObstacle(release.findings());
     ReleasedMetadata metadata =
         new ReleasedMetadata(own.image().clusterId(), id, release.snapshot());
     install(metadata);
@@ -82,6 +84,16 @@ final class VoterRelease {
       metadata.write(disk, firstDirectory);
     }
     return release.findings();
+  }
+
+  private static void requireNoObstacle(List<Finding> findings) {
+    List<Finding> obstacles = findings.stream().filter(Finding::prevents).toList();
+    if (!obstacles.isEmpty()) {
+      throw new ReleaseRefusedException(
+          ("%s: %s (%d such in total). Kafka would truncate the other replicas. Start Ritsem, follow"
+                  + " 'ritsem health' until the partitions have recovered, stop it, and run this again")
+              .formatted(obstacles.get(0).subject(), obstacles.get(0).text(), obstacles.size()));
+    }
   }
 
   /**

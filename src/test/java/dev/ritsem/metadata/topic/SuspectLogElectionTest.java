@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.metadata.broker.RecordLoss;
 import dev.ritsem.metadata.controller.ClusterFixture;
+import dev.ritsem.metadata.kraft.KraftRelease;
+import dev.ritsem.metadata.kraft.KraftSnapshotId;
+import dev.ritsem.metadata.kraft.KraftTakeover.Finding;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;
@@ -49,6 +52,22 @@ class SuspectLogElectionTest {
     assertThat(partition().leader()).isEqualTo(new BrokerId(longest));
     assertThat(partition().recovery().reports()).isEmpty();
     assertThat(partition().recovery().uncleanEpoch()).isZero();
+  }
+
+  @Test
+  void aComparisonPreventsTheReleaseToKafka() {
+    crashAll();
+    assertThat(releaseFindings())
+        .filteredOn(Finding::prevents)
+        .extracting(Finding::subject)
+        .containsExactly("partition a-0");
+
+    cluster.reportEnds("a", 100, 100, 100);
+    assertThat(releaseFindings()).isEmpty();
+  }
+
+  private List<Finding> releaseFindings() {
+    return KraftRelease.of(cluster.image, new KraftSnapshotId(1, 1), List.of(), 0).findings();
   }
 
   @Test

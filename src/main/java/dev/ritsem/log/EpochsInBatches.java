@@ -72,19 +72,32 @@ final class EpochsInBatches {
     }
   }
 
-  /** Adds the epochs in the headers to those of the manifest. */
-  LeaderEpochs read(LeaderEpochs known) throws IOException {
+  /**
+   * Adds the epochs in the headers to those of the manifest. A header has no checksum, so an epoch
+   * is ignored if it cannot exist, or if it has a single batch and an older epoch continues.
+   *
+   * @param epochMax the newest epoch that this replica has known
+   */
+  LeaderEpochs read(LeaderEpochs known, int epochMax) throws IOException {
     LeaderEpochs found = known;
+    LeaderEpochs beforeLastBatch = known;
     ByteBuffer buffer = ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES);
     for (Segment segment : segments) {
       DiskFile file = segment.file().acquire();
       try {
         BatchScanner batches = segment.scanner(file, 0, segment.sizeInBytes(), buffer);
         while (batches.next()) {
-          if (batches.batch().baseOffset() >= fromOffset
-              && batches.batch().partitionLeaderEpoch() > found.latest()) {
-            found =
-                found.with(batches.batch().partitionLeaderEpoch(), batches.batch().baseOffset());
+          RecordBatch batch = batches.batch();
+          int epoch = batch.partitionLeaderEpoch();
+          if (batch.baseOffset() < fromOffset || epoch > epochMax) {
+            continue;
+          }
+          if (epoch < found.latest() && epoch >= beforeLastBatch.latest()) {
+            found = beforeLastBatch;
+          }
+          beforeLastBatch = found;
+          if (epoch > found.latest()) {
+            found = found.with(epoch, batch.baseOffset());
           }
         }
       } finally {

@@ -140,7 +140,9 @@ final class LogLoader {
         && !(epochs.cover(Math.max(logStartOffset, segments.get(0).baseOffset()))
             && inBatches.confirm(epochs))) {
       // The checkpoint is missing, damaged, or beyond the log end.
-      epochs = inBatches.read(epochs.truncatedTo(journaled));
+      epochs =
+          inBatches.read(
+              epochs.truncatedTo(journaled), Math.max(state.leaderEpochMax(), epochs.latest()));
     }
     LeaderEpochs known = epochs.startingAt(logStartOffset);
     if (!known.equals(written)) {

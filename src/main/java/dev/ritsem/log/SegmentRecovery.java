@@ -224,12 +224,11 @@ final class SegmentRecovery {
     RecordBatch batch = batches.batch();
     int epoch = batch.partitionLeaderEpoch();
     segment.index(batch, batches.position(), batch.sizeInBytes(), indexIntervalBytes);
-    if (crash != null
-        && batch.baseOffset() >= crash.state().manifest().flushedOffset()
-        && epoch > epochs.latest()) {
-      epochs = epochs.with(epoch, batch.baseOffset());
-    }
+    // The epochs of flushed batches are in their file, and contradict a damaged header.
     if (crash != null && batch.baseOffset() >= crash.state().flushedOffset()) {
+      if (epoch > epochs.latest()) {
+        epochs = epochs.with(epoch, batch.baseOffset());
+      }
       positionOfNewEpoch = epoch > lastEpoch ? batches.position() : NO_POSITION;
       lastEpoch = Math.max(lastEpoch, epoch);
     }

@@ -17,6 +17,9 @@ import java.util.List;
 final class SegmentVerifier {
   private static final int NO_POSITION = -1;
 
+  /** The limit of the checksums that searches compute in vain, in sizes of the segment. */
+  private static final long SEARCHED_SIZES_MAX = 4;
+
   private final Segment segment;
   private final Bounds bounds;
   private final List<Damage> damage = new ArrayList<>();
@@ -29,6 +32,9 @@ final class SegmentVerifier {
   private int positionAfterGap = NO_POSITION;
 
   private long offsetBeforeGap;
+
+  /** Record values can be full of forged headers, each of which claims the rest of the segment. */
+  private long searchedBytes;
 
   /**
    * What is known about a segment's batches.
@@ -159,13 +165,15 @@ final class SegmentVerifier {
   }
 
   private boolean isIntact(BatchScanner batches, long baseOffsetMin) throws IOException {
-    RecordBatch batch = batches.batch();
+    return isPlausible(batches.batch(), baseOffsetMin) && batches.hasValidChecksum();
+  }
+
+  private boolean isPlausible(RecordBatch batch, long baseOffsetMin) {
     return batch.baseOffset() >= baseOffsetMin
         && batch.lastOffset() - segment.baseOffset() <= Integer.MAX_VALUE
         && batch.lastOffset() >= batch.baseOffset()
         && batch.lastOffset() < bounds.endOffset()
-        && (batch.baseOffset() >= bounds.epochsEnd() || bounds.epochs().agreeWith(batch))
-        && batches.hasValidChecksum();
+        && (batch.baseOffset() >= bounds.epochsEnd() || bounds.epochs().agreeWith(batch));
   }
 
   /** Continues at the next intact batch, or at the end of the segment. */
@@ -184,9 +192,17 @@ final class SegmentVerifier {
     }
     BatchScanner search = new BatchScanner(file, position, end, buffer);
     DamagedBatch first = new DamagedBatch(file, position, nextOffset);
-    for (int at = position + 1; at <= end - RecordBatch.HEADER_BYTES; at++) {
-      if (search.movedTo(at).next() && first.mayEndAt(at) && resumeAt(search.movedTo(at))) {
-        return;
+    long searchedMax = SEARCHED_SIZES_MAX * bounds.sizeInBytes();
+    for (int at = position + 1;
+        at <= end - RecordBatch.HEADER_BYTES && searchedBytes <= searchedMax;
+        at++) {
+      if (search.movedTo(at).next()
+          && isPlausible(search.batch(), nextOffset + 1)
+          && first.mayEndAt(at)) {
+        if (resumeAt(search.movedTo(at))) {
+          return;
+        }
+        searchedBytes += search.endPosition() - at;
       }
     }
     skipTo(bounds.sizeInBytes(), bounds.endOffset());

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * damage. Blocks.
  */
 final class ObjectScan {
+  /** The limit of the checksums that searches compute in vain, in sizes of the object. */
+  private static final long SEARCHED_SIZES_MAX = 4;
+
   private final RemoteLogSegmentMetadata segment;
   private final ObjectWindow object;
   private final List<Piece> pieces = new ArrayList<>();
@@ -27,6 +30,9 @@ final class ObjectScan {
   private int position;
 
   private long offset;
+
+  /** Record values can be full of forged headers, each of which claims the rest of the object. */
+  private long searchedBytes;
 
   private record Found(int position, int bytes, long baseOffset, long nextOffset) {
     int end() {
@@ -136,11 +142,16 @@ final class ObjectScan {
   }
 
   private @Nullable Found search(int from) throws IOException, RemoteStorageException {
-    for (int at = nextHeader(from); at >= 0; at = nextHeader(at + 1)) {
+    long searchedMax = SEARCHED_SIZES_MAX * segment.segmentSizeInBytes();
+    for (int at = nextHeader(from);
+        at >= 0 && searchedBytes <= searchedMax;
+        at = nextHeader(at + 1)) {
+      int claimedBytes = RecordBatch.at(object.at(at), 0).sizeInBytes();
       Found batch = intactAt(at);
       if (batch != null && !isEmbedded(batch)) {
         return batch;
       }
+      searchedBytes += claimedBytes;
     }
     return null;
   }

@@ -9,10 +9,12 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordsSlice;
+import dev.ritsem.testing.ForgedHeaders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -172,6 +174,27 @@ class LogDamageTest extends LogFixture {
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 1));
   }
 
+  /** The batches are flushed, but no manifest has their epochs yet. */
+  @ParameterizedTest
+  @ValueSource(ints = {14, 15, RECORDS - 2, RECORDS - 1})
+  void aDamagedEpochInAHeaderDoesNotBecomeAnEpochOfTheLog(int offset) throws IOException {
+    PublishedView view = log.published();
+    Segment segment = view.segments().get(view.floor(offset));
+    byte[] bytes = disk.content(segment.file().path());
+    for (RecordBatch batch : BatchIterator.over(ByteBuffer.wrap(bytes))) {
+      if (batch.baseOffset() == offset) {
+        batch.assign(offset, batch.partitionLeaderEpoch() | 2048);
+      }
+    }
+    disk.killProcess();
+    disk.put(segment.file().path(), bytes);
+
+    log = open(new OpenState(false, RECORDS, 0, RECORDS).with(LogManifest.EMPTY, 2));
+
+    assertThat(log.view().latestEpoch()).isEqualTo(2);
+    assertThat(readUntilError()).isEqualTo(offset);
+  }
+
   @Test
   void aCrashDoesNotCutUnflushedRecordsOffAfterAFlippedBit() throws IOException {
     disk.killProcess();
@@ -235,6 +258,18 @@ class LogDamageTest extends LogFixture {
 
     assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
     assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @Test
+  void theSearchForAnIntactBatchGivesUpAmongForgedHeaders() throws IOException {
+    Path segment = segments().get(0);
+    disk.put(segment, ForgedHeaders.over(disk.content(segment), 500, 1));
+
+    run(log.integrity().verification(/* suspectOnly= */ false));
+
+    assertThat(log.integrity().damage())
+        .containsExactly(new OffsetRange(0, log.published().endOffsetOf(0)));
+    repair();
   }
 
   /** Apache Kafka's compaction leaves such segments. */

@@ -7,9 +7,11 @@ import dev.ritsem.log.Log;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.RecordBatch;
+import dev.ritsem.testing.ForgedHeaders;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -123,6 +125,15 @@ class DamagedObjectTest extends TieredPartitionInMemory {
         });
 
     assertThat(unreadable(false)).containsExactly(6L, 7L);
+  }
+
+  @Test
+  void theSearchForAnIntactBatchGivesUpAmongForgedHeaders() throws Exception {
+    remote.damageRecords(
+        second, records -> ForgedHeaders.over(records, 2 * batchBytes, second.startOffset() + 1));
+
+    assertThat(ObjectScan.of(remote.storage, second).damaged())
+        .containsExactly(new OffsetRange(second.startOffset(), second.endOffset() + 1));
   }
 
   @Test

@@ -199,8 +199,24 @@ final class LogLoader {
               files.has(baseOffset, LogFileNames.TRANSACTION_INDEX));
       found.add(segment);
     }
-    segments.addAll(ManifestCheck.of(disk, directory, state.manifest(), found, startByEpochs()));
+    segments.addAll(ManifestCheck.of(disk, directory, state.manifest(), found, expected(found)));
     segments.forEach(segment -> segment.setCreatedMs(nowMs));
+  }
+
+  private ManifestCheck.Expected expected(List<Segment> found) throws IOException {
+    long flushed = state.cleanShutdown() ? Long.MAX_VALUE : state.flushedOffset();
+    return new ManifestCheck.Expected(
+        startByEpochs(), found.size() > 1 && hasNoGapsOfKafka() ? flushed : 0);
+  }
+
+  /**
+   * Apache Kafka's compaction can end a segment before the next one begins. Such segments are
+   * sealed in the first manifest.
+   */
+  private boolean hasNoGapsOfKafka() throws IOException {
+    return state.manifest().flushedOffset() > 0
+        || (!config.compacts()
+            && StoredTopicId.read(disk, directory).filter(id -> !id.isKafkas()).isPresent());
   }
 
   /** The first leader epoch begins at the log start offset, also in Apache Kafka's logs. */

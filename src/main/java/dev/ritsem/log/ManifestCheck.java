@@ -34,6 +34,15 @@ final class ManifestCheck {
   private final NavigableMap<Long, Segment> segments = new TreeMap<>();
   private final Set<Long> doubtful = new TreeSet<>();
 
+  /**
+   * What is known about a log beyond its manifest.
+   *
+   * @param startOffset where it begins if the manifest has no records; {@code Long.MAX_VALUE} if
+   *     that is unknown
+   * @param contiguousUpTo below this offset each segment ends where the next one begins
+   */
+  record Expected(long startOffset, long contiguousUpTo) {}
+
   private ManifestCheck(Disk disk, Path directory, LogManifest manifest, List<Segment> found) {
     this.disk = disk;
     this.directory = directory;
@@ -47,11 +56,9 @@ final class ManifestCheck {
    * Returns the segments of the log, oldest first. Blocks.
    *
    * @param found those that have a file
-   * @param expectedStart where the log begins if the manifest has no records; {@code
-   *     Long.MAX_VALUE} if that is unknown
    */
   static List<Segment> of(
-      Disk disk, Path directory, LogManifest manifest, List<Segment> found, long expectedStart)
+      Disk disk, Path directory, LogManifest manifest, List<Segment> found, Expected expected)
       throws IOException {
     if (found.isEmpty()) {
       return found;
@@ -63,10 +70,11 @@ final class ManifestCheck {
     ManifestCheck check = new ManifestCheck(disk, directory, manifest, found);
     check.addMissing();
     if (manifest.flushedOffset() <= manifest.localStartOffset()
-        && expectedStart < found.get(0).baseOffset()
+        && expected.startOffset() < found.get(0).baseOffset()
         && found.get(0).sizeInBytes() > 0) {
-      check.addIfMissing(expectedStart, UNKNOWN_BYTES);
+      check.addIfMissing(expected.startOffset(), UNKNOWN_BYTES);
     }
+    check.fillUnsealedGaps(expected.contiguousUpTo());
     for (Segment closed : check.segments.headMap(check.segments.lastKey()).values()) {
       check.compare(closed, check.segments.higherKey(closed.baseOffset()));
     }
@@ -100,13 +108,47 @@ final class ManifestCheck {
     if (baseOffset < segments.lastKey()
         && !segments.containsKey(baseOffset)
         && !isInEarlierFile(baseOffset)) {
-      disk.open(LogFileNames.file(directory, baseOffset, LogFileNames.LOG)).close();
-      Segment missing = Segment.existing(disk, directory, baseOffset, sizeInBytes, false);
-      segments.put(baseOffset, missing);
-      doubtful.add(baseOffset);
-      if (!sealed.containsKey(baseOffset)) {
-        missing.sizeIsUnknown();
+      addEmpty(baseOffset, sizeInBytes);
+    }
+  }
+
+  private void addEmpty(long baseOffset, int sizeInBytes) throws IOException {
+    disk.open(LogFileNames.file(directory, baseOffset, LogFileNames.LOG)).close();
+    Segment missing = Segment.existing(disk, directory, baseOffset, sizeInBytes, false);
+    segments.put(baseOffset, missing);
+    doubtful.add(baseOffset);
+    if (!sealed.containsKey(baseOffset)) {
+      missing.sizeIsUnknown();
+    }
+  }
+
+  /**
+   * Finds the segments that are missing among those that a lost or older manifest does not list.
+   */
+  private void fillUnsealedGaps(long contiguousUpTo) throws IOException {
+    for (Segment segment : List.copyOf(segments.headMap(segments.lastKey()).values())) {
+      long baseOffset = segment.baseOffset();
+      long nextBase = segments.higherKey(baseOffset);
+      if (nextBase <= contiguousUpTo
+          && nextBase > Math.max(manifest.localStartOffset(), manifest.flushedOffset())
+          && !sealed.containsKey(baseOffset)
+          && !doubtful.contains(baseOffset)
+          && !contains(segment, nextBase - 1)) {
+        long endOffset = endOfBatches(segment);
+        if (endOffset >= baseOffset) {
+          addEmpty(endOffset, UNKNOWN_BYTES);
+        }
       }
+    }
+  }
+
+  private static boolean contains(Segment segment, long offset) throws IOException {
+    DiskFile file = segment.file().acquire();
+    try {
+      return SegmentLookup.positionOf(segment, file, offset, segment.sizeInBytes())
+          != SegmentLookup.NOT_FOUND;
+    } finally {
+      segment.file().release();
     }
   }
 

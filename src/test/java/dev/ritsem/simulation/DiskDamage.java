@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -177,7 +178,8 @@ final class DiskDamage {
     Map<String, List<Path>> byKind = new TreeMap<>();
     for (Path file : disk.files()) {
       String kind = file.toString().replaceAll("\\d+", "");
-      if (!kind.matches(".*/(topic|__\\w+)-.*\\.log.*|.*meta\\.properties|.*/snapshots/.*")) {
+      if (!kind.matches(".*/(topic|__\\w+)-.*\\.log.*|.*meta\\.properties|.*/snapshots/.*")
+          && !(kind.contains("/journal/") && needsJournal())) {
         byKind.computeIfAbsent(kind, unused -> new ArrayList<>()).add(file);
       }
     }
@@ -191,6 +193,14 @@ final class DiskDamage {
       case 1 -> flip(file, bytes, random.nextInt(bytes.length));
       default -> cut(file, bytes, random.nextInt(bytes.length));
     };
+  }
+
+  /** Without its manifest a compacted log cannot tell missing segments from Apache Kafka's gaps. */
+  private boolean needsJournal() {
+    Set<Fault> faults = cluster.scenario().faults();
+    return (faults.contains(Fault.LOST_SEGMENT) || faults.contains(Fault.CUT_SEGMENT))
+        && cluster.observer().partitions().stream()
+            .anyMatch(partition -> partition.log().isCompacted());
   }
 
   private Damage flip(Path file, byte[] bytes, int position) {

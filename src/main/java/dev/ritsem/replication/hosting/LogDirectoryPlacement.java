@@ -96,7 +96,11 @@ final class LogDirectoryPlacement {
       return (naming.isEmpty() ? holders : naming).get(0);
     }
     for (ReplicaDirectory directory : directories) {
-      if (directory.holdsUnconfirmed(id.topicPartition())) {
+      // Opening the replica there sets the files of a deleted topic aside.
+      if (directory.holdsUnconfirmed(id.topicPartition())
+          || (directory.mayHoldOtherTopic(id)
+              && !directory.hasFailed()
+              && !isCordoned(directory))) {
         return directory;
       }
     }

@@ -201,6 +201,16 @@ class ReplicaDirectoryTest {
   }
 
   @Test
+  void aRecreatedTopicTakesThePlaceOfTheOldFiles() {
+    before(OLD);
+    ReplicaDirectory old = home();
+    LogDirectoryPlacement placement =
+        new LogDirectoryPlacement(SELF, List.of(home("/other"), old), path -> false);
+
+    assertThat(placement.place(new TopicIdPartition(NEW, NAME))).isSameAs(old);
+  }
+
+  @Test
   void aFailedDirectoryGetsNoNewReplicas() {
     ReplicaDirectory failed = home("/a");
     ReplicaDirectory sound = home("/b");

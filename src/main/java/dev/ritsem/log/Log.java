@@ -541,24 +541,26 @@ public final class Log implements Checkpointed {
   /**
    * Closes the log in order: everything is flushed and the producers' state written down, so the
    * next start has nothing to scan. The name of the partition's directory is left to {@link
-   * LogDirectory}. Blocks, unless nothing has changed. A broken log is only let go of.
+   * LogDirectory}. Blocks, unless nothing has changed.
+   *
+   * @throws BrokenLogException if the log is broken; it is closed as by a crash
    */
   public void close() {
     if (closed) {
       return;
     }
-    if (broken == null && changedSinceOpen) {
-      try {
+    try {
+      checkUsable();
+      if (changedSinceOpen) {
         chain.writeActiveIndexes();
         snapshots.write(logEndOffset, producers.all());
         flusher.close(directory, view, producers.isEmpty() ? null : snapshots.at(logEndOffset));
-      } catch (IOException e) {
-        BrokenLogException failure = breakDown("it could not be closed in order", e);
-        letGo();
-        throw failure;
       }
+    } catch (IOException e) {
+      throw breakDown("it could not be closed in order", e);
+    } finally {
+      letGo();
     }
-    letGo();
   }
 
   /** Lets go of all files without writing anything, as a crash would. */

@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.model.ErrorCode;
@@ -111,6 +112,25 @@ class LogDamageTest extends LogFixture {
 
     assertThat(log.view().logStartOffset()).isZero();
     assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, endOffset));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLaterSegmentIsMissedWithoutAManifest(boolean keepsEmptyFile) {
+    OffsetRange second =
+        new OffsetRange(log.published().endOffsetOf(0), log.published().endOffsetOf(1));
+    Path segment = segments().get(1);
+    log.close();
+    disk.lose(segment);
+    if (keepsEmptyFile) {
+      disk.put(segment, new byte[0]);
+    }
+
+    log = open(new OpenState(true, RECORDS, 0, RECORDS));
+
+    assertThat(log.integrity().damage()).containsExactly(second);
+    repair();
+    assertThat(readUntilError()).isEqualTo(RECORDS);
   }
 
   @Test
@@ -278,6 +298,7 @@ class LogDamageTest extends LogFixture {
     long endOffset = log.published().endOffsetOf(0);
     log.close();
     disk.put(segments().get(0), new byte[0]);
+    disk.lose(DIRECTORY.resolve(LogFileNames.PARTITION_METADATA));
     log = open(new OpenState(true, RECORDS, 0, RECORDS));
 
     log.view().readAhead(0, 300);
@@ -634,6 +655,17 @@ class LogDamageTest extends LogFixture {
                 .sum())
         .isEqualTo(bytes - log.view().sizeInBytes());
     assertThat(values(0)).isEqualTo(written.subList(0, 5));
+  }
+
+  @Test
+  void aBrokenLogIsNotClosedInOrder() {
+    log.appendAsLeader(TestBatches.of(NOW_MS, "unflushed"), 2);
+    disk.refuseForce(true);
+    assertThatThrownBy(log::flush).isInstanceOf(BrokenLogException.class);
+    disk.refuseForce(false);
+
+    assertThatThrownBy(log::close).isInstanceOf(BrokenLogException.class);
+    assertThat(log.isOpen()).isFalse();
   }
 
   private List<Path> segments() {

@@ -46,6 +46,7 @@ final class RemoteSegments {
   private final List<RemoteLogSegmentMetadata> all;
   private final Map<RemoteLogSegmentId, Long> abandonedFrom = new HashMap<>();
   private final List<OffsetRange> gaps;
+  private final List<OffsetRange> skipped;
   private final List<OffsetRange> damaged;
   private final long endOffset;
   private final int endEpoch;
@@ -70,6 +71,10 @@ final class RemoteSegments {
       }
     }
     this.gaps = known.absent(notLocal.from(), notLocal.to());
+    this.skipped =
+        usable.isEmpty()
+            ? List.of()
+            : known.absent(notLocal.from(), usable.get(usable.size() - 1).endOffset());
     this.damaged = withoutIntactCopy();
     this.endOffset = endOfCopies(notLocal.to());
     this.endEpoch = find(endOffset - 1).map(last -> epochAt(last, endOffset - 1)).orElse(-1);
@@ -223,6 +228,11 @@ final class RemoteSegments {
   /** The offsets of the log that are neither local nor in a known segment. */
   List<OffsetRange> gaps() {
     return gaps;
+  }
+
+  /** The offsets without a segment that have a later one, although leaders upload in order. */
+  List<OffsetRange> skipped() {
+    return skipped;
   }
 
   /** The {@link #gaps}, and the offsets that only damaged objects have. */

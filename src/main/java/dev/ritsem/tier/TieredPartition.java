@@ -219,13 +219,15 @@ final class TieredPartition {
   }
 
   /**
-   * A follower uploads only records whose object it has found damaged, or that it must discard and
-   * that have no object. The leader may have deleted them already.
+   * A follower uploads only records whose object it has found damaged, and those without an object
+   * that it must discard or that the leader has skipped. The leader may not have them any more.
    */
   private Optional<ClosedSegment> replacement(LogTiering tiering, LogView now) {
     OffsetRange discarded = log.deletionCheck().wanted();
     List<OffsetRange> needed = new ArrayList<>(damaged());
     needed.add(discarded);
+    RemoteSegments segments = log.segments();
+    needed.addAll(segments == null ? List.of() : segments.skipped());
     for (OffsetRange range : needed) {
       long from = Math.max(range.from(), now.localLogStartOffset());
       CopiesOfRange copies =

@@ -145,6 +145,18 @@ class DeletionCheckTest extends TieredPartitionInMemory {
     assertThat(log.view().remote().verifiedUpTo(all)).isEqualTo(all.to());
   }
 
+  /** As after a leader that has lost its first segment together with its journal. */
+  @Test
+  void aFollowerUploadsRecordsThatTheLeaderHasSkipped() throws Exception {
+    Log replica = open("follower", RECORDS);
+    assertThat(log.applyRetention()).isEqualTo(copied.size());
+    remote.hide(segment -> segment.remoteLogSegmentId().equals(copied.get(0).remoteLogSegmentId()));
+
+    uploadOnce(followOnAnotherNode(replica));
+
+    assertAllAreReadable();
+  }
+
   @Test
   void aFollowerReplacesAnObjectWhoseRecordsTheLeaderHasDeleted() throws Exception {
     Log replica = open("follower", RECORDS);

@@ -137,6 +137,11 @@ final class ManifestCheck {
         long endOffset = endOfBatches(segment);
         if (endOffset >= baseOffset) {
           addEmpty(endOffset, UNKNOWN_BYTES);
+        } else {
+          // Damage hides its end, so it may have to take the missing batches itself.
+          segment.setSizeInBytes(segment.sizeInBytes() + UNKNOWN_BYTES);
+          segment.sizeIsUnknown();
+          doubtful.add(baseOffset);
         }
       }
     }

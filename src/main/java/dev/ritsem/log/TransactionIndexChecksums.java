@@ -33,6 +33,9 @@ final class TransactionIndexChecksums {
   /** By the base offset of the segment. */
   private final Map<Long, Long> checksums;
 
+  /** Whether the file is unreadable, so that even a missing index may have existed. */
+  private boolean corrupt;
+
   private TransactionIndexChecksums(Disk disk, Path file, Map<Long, Long> checksums) {
     this.disk = disk;
     this.file = file;
@@ -50,12 +53,18 @@ final class TransactionIndexChecksums {
     } catch (CorruptFileException e) {
       // It is not forced, so a machine that crashed may leave anything.
       LOG.info("{}; rebuilding the transaction indexes", e.getMessage());
+      TransactionIndexChecksums unknown = new TransactionIndexChecksums(disk, file, checksums);
+      unknown.corrupt = true;
+      return unknown;
     }
     return new TransactionIndexChecksums(disk, file, checksums);
   }
 
   /** Whether the index of a cleanly closed segment is unchanged. */
   boolean confirm(Segment segment) throws IOException {
+    if (corrupt) {
+      return false;
+    }
     Long known = checksums.get(segment.baseOffset());
     TransactionIndex index = segment.transactionIndex();
     if (known == null || !index.isPresent()) {
@@ -79,7 +88,7 @@ final class TransactionIndexChecksums {
         unknown.add(segment);
       }
     }
-    if (!unknown.isEmpty()) {
+    if (corrupt || !unknown.isEmpty()) {
       note(unknown, all);
     }
   }
@@ -99,8 +108,9 @@ final class TransactionIndexChecksums {
         checksums.remove(segment.baseOffset());
       }
     }
-    if (!checksums.equals(before)) {
+    if (corrupt || !checksums.equals(before)) {
       AtomicFile.replace(disk, file, CheckpointFile.ofChecksums(checksums));
+      corrupt = false;
     }
   }
 }

@@ -134,6 +134,35 @@ class LogDamageTest extends LogFixture {
   }
 
   @Test
+  void aSegmentBehindADamagedOneIsMissedWithoutAManifest() throws IOException {
+    log.close();
+    disk.corrupt(segments().get(0), RecordBatch.MAGIC_AT);
+    disk.lose(segments().get(1));
+
+    log = open(new OpenState(true, RECORDS, 0, RECORDS));
+
+    assertThat(log.integrity().damage()).hasSize(2);
+    repair();
+    assertThat(readUntilError()).isEqualTo(RECORDS);
+  }
+
+  @Test
+  void aLostTransactionIndexIsRebuiltAlthoughItsChecksumIsUnreadable() throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.transactional(7, 0, 0, NOW_MS, 1), 2);
+    endTransaction(ControlRecordType.ABORT);
+    log.roll();
+
+    restart(
+        () -> {
+          disk.lose(LogFileNames.file(DIRECTORY, RECORDS, LogFileNames.TRANSACTION_INDEX));
+          disk.put(DIRECTORY.resolve(TransactionIndexChecksums.FILE_NAME), new byte[3]);
+        });
+
+    assertThat(log.view().abortedTransactions(RECORDS, RECORDS + 2)).hasSize(1);
+  }
+
+  @Test
   void aSegmentThatDisappearsWhileTheLogIsOpenIsNotOutOfRange() {
     disk.lose(segments().get(1));
 

@@ -255,6 +255,9 @@ final class LeaderElection {
       throw new WireException(
           ErrorCode.ELECTION_NOT_NEEDED, "Leader election not needed for topic partition.");
     }
+    if (!preferred && before.leader() != null) {
+      requireAllCopiesSearched(before, BrokersImage.of(image));
+    }
     Optional<PartitionRegistration> after =
         preferred
             ? preferred(image, topic, before)
@@ -263,6 +266,23 @@ final class LeaderElection {
         .filter(next -> preferred ? next.isLedBy(next.preferredLeader()) : next.leader() != null)
         .map(next -> new PartitionChange(topic.id(), wanted.partition(), next))
         .orElseThrow(() -> notAvailable(preferred));
+  }
+
+  /** A replica that returned with the records later would differ from the others for good. */
+  private static void requireAllCopiesSearched(
+      PartitionRegistration partition, BrokersImage brokers) {
+    if (partition.replicas().stream().noneMatch(partition.recovery()::isDamaged)) {
+      return;
+    }
+    for (BrokerId replica : partition.replicas()) {
+      if (brokers.find(replica) != null && !partition.isOnline(replica, brokers)) {
+        throw new WireException(
+            ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
+            ("The replica on node %s is offline and may have an intact copy. Start the node, with an"
+                    + " empty disk if its data is lost, or unregister it.")
+                .formatted(replica));
+      }
+    }
   }
 
   private Optional<PartitionRegistration> preferred(

@@ -238,6 +238,17 @@ class SuspectLogElectionTest {
   }
 
   @Test
+  void damagedRecordsAreNotGivenUpWhileAReplicaIsDown() {
+    cluster.fence(2);
+    report(0, 900, 0, List.of(DAMAGE));
+    report(1, 900, 0, List.of(DAMAGE));
+
+    acceptLoss();
+
+    assertThat(partition().recovery().reports()).noneMatch(LogReport::lossAccepted).hasSize(2);
+  }
+
+  @Test
   void anAcceptedLossDoesNotCoverLaterDamage() {
     report(0, 900, 0, List.of(DAMAGE));
     acceptLoss();

@@ -29,7 +29,7 @@ final class DamageProblems {
         Status.FAILING,
         "unreadable-partitions",
         "with damaged offsets of which no available replica has an intact copy: consumers stop there",
-        "Start the replicas that are down, or restore the files from a backup. As a last resort, "
+        "Start any replica that is down. Otherwise stop one node, although can-restart advises against it, restore its segment file from a backup and start it. As a last resort, "
             + ACCEPT
             + " gives these records up"),
     COMPARING(
@@ -186,7 +186,7 @@ final class DamageProblems {
               "Node %d has repaired damaged records in the last %d hours"
                   .formatted(directory.broker(), RepairMetrics.RECENT.toHours()),
               repairs,
-              "Check its disks, because one has returned wrong bytes. 'ritsem verify' looks for more damage"));
+              "Check its disks, because one has lost a file or returned wrong bytes. 'ritsem verify' looks for more damage"));
     }
   }
 }

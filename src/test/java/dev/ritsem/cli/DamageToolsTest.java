@@ -106,6 +106,8 @@ class DamageToolsTest {
             assertThat(run("why lost").out())
                 .isEqualTo("All replicas of topic lost are in sync.\n"));
     assertThat(run("verify lost").exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(run("elect lost-0 --accept-data-loss").out())
+        .isEqualTo("There is no loss to accept.\n");
   }
 
   @Test

@@ -111,7 +111,9 @@ public final class ElectCommand extends InsightCommand {
       print(result);
       return;
     }
-    if (result.accepted().isEmpty() || !result.elected().isEmpty()) {
+    if (lossAccepted && result.equals(new Result(List.of(), Map.of(), Map.of()))) {
+      out().println("There is no loss to accept.");
+    } else if (!lossAccepted || !result.elected().isEmpty()) {
       out().printf("%d partitions have a new leader.%n", result.elected().size());
     }
     result

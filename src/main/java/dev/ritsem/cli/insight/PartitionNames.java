@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
-/** Partitions on a command line: {@code rides} for a whole topic, or {@code rides:0,2}. */
+/**
+ * Partitions on a command line: {@code rides} for a whole topic, {@code rides:0,2}, or {@code
+ * rides-0} as in all output.
+ */
 final class PartitionNames {
   private PartitionNames() {}
 
@@ -22,16 +25,26 @@ final class PartitionNames {
   static Set<TopicPartition> find(ClusterState state, List<String> names) {
     Set<TopicPartition> found = new LinkedHashSet<>();
     for (String name : names) {
-      int colon = name.indexOf(':');
-      Topic topic = state.topics().get(colon < 0 ? name : name.substring(0, colon));
-      if (topic == null) {
-        throw new ToolException(ExitCode.FAILED, "there is no topic of '%s'".formatted(name));
+      int separator = name.indexOf(':');
+      int dash = name.lastIndexOf('-');
+      if (separator < 0
+          && !state.topics().containsKey(name)
+          && name.matches(".+-\\d+")
+          && state.topics().containsKey(name.substring(0, dash))) {
+        separator = dash;
       }
-      if (colon < 0) {
+      Topic topic = state.topics().get(separator < 0 ? name : name.substring(0, separator));
+      if (topic == null) {
+        throw new ToolException(
+            ExitCode.FAILED,
+            "there is no topic named '%s', or you may not see it"
+                .formatted(separator < 0 ? name : name.substring(0, separator)));
+      }
+      if (separator < 0) {
         topic.partitions().forEach(one -> found.add(new TopicPartition(topic.name(), one.index())));
         continue;
       }
-      for (String number : name.substring(colon + 1).split(",", -1)) {
+      for (String number : name.substring(separator + 1).split(",", -1)) {
         found.add(new TopicPartition(topic.name(), index(topic, name, number)));
       }
     }

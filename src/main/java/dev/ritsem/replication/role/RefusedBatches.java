@@ -80,7 +80,10 @@ public final class RefusedBatches {
           ? last.error
           : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     }
-    return hadOtherLeaders ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
+    boolean sentAway = last != null && last.error == ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    return hadOtherLeaders || sentAway
+        ? ErrorCode.NOT_ENOUGH_REPLICAS
+        : ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
   }
 
   /** Removes the entries that already existed at the last call. */

@@ -23,6 +23,13 @@ class RefusedBatchesTest {
   }
 
   @Test
+  void aProducerThatWasSentAwayMayHaveABatchRefusedElsewhere() {
+    refused.add(batch(PRODUCER, 9), ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    assertThat(answer(10, 12)).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertThat(answer(10, 12)).isEqualTo(OUT_OF_ORDER);
+  }
+
+  @Test
   void aPipelineMayComeAgainManyTimes() {
     for (int round = 0; round < 3; round++) {
       refused.add(batch(PRODUCER, 10), ErrorCode.NOT_ENOUGH_REPLICAS);

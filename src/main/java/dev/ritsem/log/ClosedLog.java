@@ -127,7 +127,8 @@ public record ClosedLog(
   }
 
   public LogPosition position() {
-    return new LogPosition(logStartOffset, logEndOffset, epochs.startsBefore(logEndOffset));
+    return new LogPosition(
+        logStartOffset, logEndOffset, logEndOffset, epochs.startsBefore(logEndOffset));
   }
 
   /** The leader epoch of the last record; -1 if there is none. */

@@ -104,6 +104,7 @@ public final class LogIntegrity {
     PublishedView view = log.published();
     return new LogPosition(
         view.logStartOffset(),
+        view.highWatermark(),
         view.logEndOffset(),
         view.epochs().startsBefore(view.logEndOffset()));
   }

@@ -8,4 +8,5 @@ import java.util.List;
  *
  * @param epochs each leader epoch that has records, with its first offset, oldest first
  */
-public record LogPosition(long startOffset, long endOffset, List<OffsetAndEpoch> epochs) {}
+public record LogPosition(
+    long startOffset, long highWatermark, long endOffset, List<OffsetAndEpoch> epochs) {}

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param brokerEpoch the broker's registration that made the report
  * @param leaderEpoch the partition's leader epoch when the log was in this state
  * @param startOffset the log start offset
+ * @param highWatermark as far as the replica knows it
  * @param endOffset the log end offset
  * @param epochs the newest leader epochs that have records, each with its first offset, oldest
  *     first
@@ -30,6 +31,7 @@ public record LogReport(
     @Stored("i") long brokerEpoch,
     @Stored("l") int leaderEpoch,
     @Stored(value = "s", omittedIfEmpty = true) long startOffset,
+    @Stored(value = "h", omittedIfEmpty = true) long highWatermark,
     @Stored("n") long endOffset,
     @Stored(value = "e", omittedIfEmpty = true) List<OffsetAndEpoch> epochs,
     @Stored(value = "r", omittedIfEmpty = true) long requiredEnd,
@@ -40,7 +42,7 @@ public record LogReport(
   /** The maximum number of leader epochs, and of damaged ranges, in a report. */
   public static final int ENTRIES_MAX = 8;
 
-  private static final int STORED_BYTES_MAX = 112;
+  private static final int STORED_BYTES_MAX = 123;
   private static final int ENTRY_BYTES_MAX = 36;
 
   public LogReport {
@@ -97,6 +99,12 @@ public record LogReport(
         && (other.epochs.isEmpty() || epochThere == other.lastEpoch());
   }
 
+  /** Whether the log has a committed record of a later leader epoch than the given one. */
+  boolean hasCommittedAfter(int epoch) {
+    return epochs.stream()
+        .anyMatch(start -> start.leaderEpoch() > epoch && start.offset() < highWatermark);
+  }
+
   long damagedOffsets() {
     return damaged.stream().mapToLong(OffsetRange::size).sum();
   }
@@ -107,6 +115,7 @@ public record LogReport(
         brokerEpoch,
         leaderEpoch,
         startOffset,
+        highWatermark,
         endOffset,
         epochs,
         requiredEnd,

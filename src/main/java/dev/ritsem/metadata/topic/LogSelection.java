@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each candidate had all committed records and may have lost some at the end. Candidates diverge
  * only after the committed records, so the last leader epoch and then the end offset find the best
  * of them. Any other replica may still have a deposed leader's records in a newer epoch, so it wins
- * only if its log continues that of the best candidate.
+ * only if its log continues that of the best candidate, or if a record of such an epoch is
+ * committed. The candidate was then restored from a backup.
  */
 final class LogSelection {
   private static final Comparator<LogReport> BY_RECORDS =
@@ -29,14 +30,23 @@ final class LogSelection {
    * The best log; empty without reports.
    *
    * @param reports of equal logs the first one wins
+   * @param uncleanEpoch see {@link PartitionRecovery}; what was committed before it proves nothing
    */
-  static Optional<LogReport> best(List<LogReport> reports, List<BrokerId> candidates) {
+  static Optional<LogReport> best(
+      List<LogReport> reports, List<BrokerId> candidates, int uncleanEpoch) {
     // Whatever ends before a log start offset lacks records that were committed and then deleted.
     List<LogReport> usable =
         reports.stream().filter(report -> report.endOffset() >= startOffset(reports)).toList();
     Optional<LogReport> base =
         longest(usable.stream().filter(report -> candidates.contains(report.broker())));
-    return longest(usable.stream().filter(report -> base.map(report::continues).orElse(true)));
+    return longest(
+        usable.stream()
+            .filter(report -> base.isEmpty() || mayReplace(report, base.get(), uncleanEpoch)));
+  }
+
+  private static boolean mayReplace(LogReport report, LogReport candidate, int uncleanEpoch) {
+    return report.continues(candidate)
+        || report.hasCommittedAfter(Math.max(candidate.lastEpoch(), uncleanEpoch - 1));
   }
 
   /** The offset before which any of the replicas has deleted the records. */

@@ -278,7 +278,10 @@ final class NextPartitionRegistration {
 
   /** Records may have been committed after an earlier candidate had left, but not after these. */
   private Optional<LogReport> bestOf(List<LogReport> logs) {
-    return LogSelection.best(logs, candidates.stream().limit(minInSyncReplicas).toList());
+    return LogSelection.best(
+        logs,
+        candidates.stream().limit(minInSyncReplicas).toList(),
+        before.recovery().uncleanEpoch());
   }
 
   private boolean needsAllLogs() {

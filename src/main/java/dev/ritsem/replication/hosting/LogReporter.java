@@ -209,6 +209,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
         epoch,
         partition.leaderEpoch(),
         position.startOffset(),
+        position.highWatermark(),
         position.endOffset(),
         epochs.subList(Math.max(0, epochs.size() - LogReport.ENTRIES_MAX), epochs.size()),
         requiredEnd,

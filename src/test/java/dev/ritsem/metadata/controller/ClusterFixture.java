@@ -231,6 +231,7 @@ public final class ClusterFixture {
         broker(id).epoch(),
         partition.leaderEpoch(),
         0,
+        0,
         endOffset,
         endOffset == 0 ? List.of() : List.of(new OffsetAndEpoch(0, 0)),
         0,

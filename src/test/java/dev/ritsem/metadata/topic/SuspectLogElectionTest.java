@@ -90,8 +90,24 @@ class SuspectLogElectionTest {
     LogReport longer = logWithEpochs(2, 110, new OffsetAndEpoch(0, 3), new OffsetAndEpoch(100, 5));
     List<BrokerId> candidates = List.of(committed.broker());
 
-    assertThat(LogSelection.best(List.of(deposed, committed), candidates)).contains(committed);
-    assertThat(LogSelection.best(List.of(deposed, committed, longer), candidates)).contains(longer);
+    assertThat(LogSelection.best(List.of(deposed, committed), candidates, 0)).contains(committed);
+    assertThat(LogSelection.best(List.of(deposed, committed, longer), candidates, 0))
+        .contains(longer);
+  }
+
+  @Test
+  void aCandidateFromABackupLosesToCommittedRecordsOfANewerEpoch() {
+    LogReport restored = logWithEpochs(0, 100, new OffsetAndEpoch(0, 3));
+    List<OffsetAndEpoch> epochs = List.of(new OffsetAndEpoch(0, 3), new OffsetAndEpoch(90, 4));
+    LogReport newer =
+        new LogReport(new BrokerId(1), 1, 6, 0, 91, 120, epochs, 0, List.of(), null, false);
+    List<LogReport> reports = List.of(restored, newer);
+    List<BrokerId> candidates = List.of(restored.broker());
+
+    assertThat(LogSelection.best(reports, candidates, 4)).contains(newer);
+    assertThat(LogSelection.best(reports, candidates, 5))
+        .as("given up by an unclean election")
+        .contains(restored);
   }
 
   @Test
@@ -105,6 +121,7 @@ class SuspectLogElectionTest {
             new BrokerId(2),
             cluster.broker(2).epoch(),
             partition().leaderEpoch(),
+            400,
             400,
             900,
             List.of(new OffsetAndEpoch(400, 0)),
@@ -181,6 +198,7 @@ class SuspectLogElectionTest {
             new BrokerId(id),
             cluster.broker(id).epoch(),
             partition().leaderEpoch(),
+            0,
             0,
             end,
             List.of(epochs),
@@ -271,6 +289,7 @@ class SuspectLogElectionTest {
             cluster.broker(2).epoch(),
             partition().leaderEpoch(),
             0,
+            0,
             40,
             List.of(),
             0,
@@ -338,6 +357,7 @@ class SuspectLogElectionTest {
             cluster.broker(id).epoch(),
             partition().leaderEpoch(),
             0,
+            0,
             end,
             List.of(new OffsetAndEpoch(0, 0)),
             requiredEnd,
@@ -348,7 +368,7 @@ class SuspectLogElectionTest {
 
   private static LogReport logWithEpochs(int id, long end, OffsetAndEpoch... epochs) {
     return new LogReport(
-        new BrokerId(id), 1, 6, 0, end, List.of(epochs), 0, List.of(), null, false);
+        new BrokerId(id), 1, 6, 0, 0, end, List.of(epochs), 0, List.of(), null, false);
   }
 
   private PartitionRegistration partition() {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *       cleaned for the first time (KIP-534). The values that it deletes are removed before.
  *   <li>Records of aborted transactions are removed. A marker stays as long as a batch of its
  *       transaction, and then until its own delete horizon.
- *   <li>The last batch of each active producer and of each segment stays, if necessary without
- *       records. The first has the producer's sequence, the second marks the end of the segment.
+ *   <li>The last five batches of each active producer and the last one of each segment stay, if
+ *       necessary without records: a replay needs them to recognize retries, and the segment's end.
  * </ul>
  *
  * Pure function of the batches.

@@ -105,6 +105,21 @@ class BatchCleanerTest {
   }
 
   @Test
+  void theBatchesThatAProducerMayRepeatStay() {
+    note("a", 100);
+    List<RecordBatch> batches = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      batches.add(
+          batch(new BatchBuilder(Compression.NONE).producer(PRODUCER, (short) 2, i), i, "a=1"));
+      producers.update(batches.get(i), null);
+    }
+
+    assertThat(batches)
+        .filteredOn(batch -> clean(cleaner(NOW_MS), batch) == null)
+        .containsExactly(batches.get(0));
+  }
+
+  @Test
   void anAbortedTransactionIsRemovedAndItsMarkerAfterItsDeleteHorizon() {
     newest.advanceTo(10);
     BatchCleaner first = cleaner(NOW_MS);

@@ -21,6 +21,27 @@ final class InterruptedWrite {
             && (!hasWholeBatches(damage, file) || hasUnwrittenSector(damage, file)));
   }
 
+  /**
+   * Whether only one batch lies between the damage and the end, and nothing confirms its offsets.
+   * Its checksum leaves them out, so they could make the log seem longer than any other.
+   */
+  static boolean leavesEndUnconfirmed(Damage damage, DiskFile file, int endPosition)
+      throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);
+    long offsets = 0;
+    for (long position = damage.position(); ; ) {
+      BadSectors.read(file, bytes.clear(), position);
+      RecordBatch header = RecordBatch.at(bytes.clear(), 0);
+      if (position >= damage.endPosition() || header.sizeInBytes() < RecordBatch.HEADER_BYTES) {
+        return position == damage.endPosition()
+            && position + header.sizeInBytes() == endPosition
+            && offsets != damage.offsets().size();
+      }
+      offsets += header.lastOffsetDelta() + 1L;
+      position += header.sizeInBytes();
+    }
+  }
+
   /** Otherwise the batch after the damage may be part of the value of an incomplete one. */
   private static boolean hasWholeBatches(Damage damage, DiskFile file) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(RecordBatch.LOG_OVERHEAD_BYTES);

@@ -136,17 +136,17 @@ final class Retention {
    * index or an unreadable file does not age before its repair.
    */
   private long newestMs(int index) throws IOException {
-    if (!view.segments().get(index).health().damage().isEmpty()) {
-      // Its index may have been rebuilt without the newest records, which a repair brings back.
-      return nowMs;
-    }
+    Segment segment = view.segments().get(index);
     try {
-      return indexedNewestMs(index);
+      // The index of a damaged segment may have been rebuilt without its newest records.
+      return segment.health().damage().isEmpty()
+          ? indexedNewestMs(index)
+          : Math.max(indexedNewestMs(index), segment.lastModifiedMs());
     } catch (IOException e) {
       if (FileFaults.isPassing(e)) {
         throw e;
       }
-      SegmentHealth health = view.segments().get(index).health();
+      SegmentHealth health = segment.health();
       if (health.damage().isEmpty()) {
         health.suspect();
       }

@@ -118,10 +118,7 @@ final class SegmentRecovery {
                 known.endOffset(),
                 known.epochs(),
                 known.state().manifest().flushedOffset()));
-    int kept = 0;
-    while (kept < found.size() && !isTorn(found.get(kept), known.state())) {
-      kept++;
-    }
+    int kept = countRepairable(found, known.state().keptOffset(), bytes);
     segment.health().verified(found.subList(0, kept));
     if (kept > 0 && found.get(kept - 1).endPosition() == bytes && !segment.health().isSealed()) {
       segment.sizeIsUnknown();
@@ -129,13 +126,24 @@ final class SegmentRecovery {
     return kept == found.size() ? bytes : found.get(kept).position();
   }
 
-  private boolean isTorn(Damage damage, OpenState state) throws IOException {
-    if (damage.offsets().to() <= state.keptOffset()) {
-      return false;
+  /** The number of damaged ranges before the torn end. */
+  private int countRepairable(List<Damage> found, long keptOffset, int bytes) throws IOException {
+    int certain =
+        (int) found.stream().filter(damage -> damage.offsets().to() <= keptOffset).count();
+    if (certain == found.size()) {
+      return certain;
     }
     DiskFile file = segment.file().acquire();
     try {
-      return InterruptedWrite.explains(damage, file);
+      int count = certain;
+      while (count < found.size() && !InterruptedWrite.explains(found.get(count), file)) {
+        count++;
+      }
+      int end = count == found.size() ? bytes : found.get(count).position();
+      return count > certain
+              && InterruptedWrite.leavesEndUnconfirmed(found.get(count - 1), file, end)
+          ? count - 1
+          : count;
     } finally {
       segment.file().release();
     }

@@ -41,6 +41,7 @@ class LogDamageTest extends LogFixture {
 
   @BeforeEach
   void appendInThreeEpochs() {
+    disk.stampWith(clock::nowMs);
     for (int i = 0; i < RECORDS; i++) {
       written.add("value-" + i);
       for (Log copy : List.of(log, twin)) {
@@ -422,6 +423,39 @@ class LogDamageTest extends LogFixture {
     log.applyRetention();
 
     assertThat(log.view().logStartOffset()).isEqualTo(RECORDS);
+  }
+
+  /** The other replicas delete their intact copies when these expire. */
+  @Test
+  void aDamagedSegmentExpiresByTheTimeOfItsLastWrite() throws IOException {
+    disk.corrupt(segments().get(0), disk.content(segments().get(0)).length - 3);
+    assertThat(readUntilError()).isLessThan(RECORDS);
+    log.integrity().rebuildDamagedIndexes();
+    clock.advanceMs(config.deletionMs());
+
+    log.applyRetention();
+
+    assertThat(log.integrity().damage()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void twoDamagedBaseOffsetsDoNotMakeTheLogLonger(int laterBatches) throws IOException {
+    log.roll();
+    log.appendAsLeader(TestBatches.of(NOW_MS, "first"), 2);
+    int second = log.published().activeBytes();
+    for (int i = 0; i <= laterBatches; i++) {
+      log.appendAsLeader(TestBatches.of(NOW_MS, "later"), 2);
+    }
+    Path active = segments().get(segments().size() - 1);
+    ByteBuffer bytes = ByteBuffer.wrap(disk.content(active));
+    disk.killProcess();
+    disk.put(active, bytes.putLong(0, 1 << 24).putLong(second, 2_049).array());
+
+    log = open(new OpenState(false, RECORDS + 2, 0, RECORDS + 2));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
+    assertThat(log.integrity().requiredEnd()).isEqualTo(RECORDS + 2);
   }
 
   /** A fetch request skips the prefetch if its log is opened, or gets a role, just afterwards. */

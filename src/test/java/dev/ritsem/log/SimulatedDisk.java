@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ public final class SimulatedDisk implements Disk {
   private final Set<Path> unforcedNames = new HashSet<>();
 
   private Runnable beforeChange = () -> {};
+  private LongSupplier nowMs = () -> 0;
   private int generation;
   private long bytesUntilFull = Long.MAX_VALUE;
 
@@ -60,6 +62,7 @@ public final class SimulatedDisk implements Disk {
     int size;
     byte[] forced = new byte[0];
     int badSector = -1;
+    long modifiedMs;
 
     boolean overlapsBadSector(int position, int count) {
       return badSector >= 0 && position < badSector + SECTOR_BYTES && position + count > badSector;
@@ -85,11 +88,7 @@ public final class SimulatedDisk implements Disk {
     openFiles = 0;
     locks.clear();
     sharedLocks.clear();
-    int kept = random.nextInt(undoNames.size() + 1);
-    while (undoNames.size() > kept) {
-      undoNames.removeLast().run();
-    }
-    namesAreDurable();
+    keepChangesOfNames(random.nextInt(undoNames.size() + 1));
     for (Inode inode : files.values()) {
       crash(inode, random);
     }
@@ -97,6 +96,18 @@ public final class SimulatedDisk implements Disk {
     refusesForce = false;
     refusesTruncate = false;
     refusesOpen = false;
+  }
+
+  /** Undoes all creations, renames and deletions that a power loss could undo. */
+  synchronized void undoUnforcedNames() {
+    keepChangesOfNames(0);
+  }
+
+  private void keepChangesOfNames(int count) {
+    while (undoNames.size() > count) {
+      undoNames.removeLast().run();
+    }
+    namesAreDurable();
   }
 
   private void namesAreDurable() {
@@ -211,6 +222,12 @@ public final class SimulatedDisk implements Disk {
     inode.written = content.clone();
     inode.size = content.length;
     inode.forced = content.clone();
+    inode.modifiedMs = nowMs.getAsLong();
+  }
+
+  /** Sets the source of modification times, which are 0 otherwise. */
+  public synchronized void stampWith(LongSupplier time) {
+    nowMs = time;
   }
 
   /** Flips a byte silently. */
@@ -291,6 +308,7 @@ public final class SimulatedDisk implements Disk {
     if (inode == null) {
       beforeChange.run();
       inode = new Inode();
+      inode.modifiedMs = nowMs.getAsLong();
       files.put(file, inode);
       unforcedNames.add(file);
       undoNames.addLast(() -> files.remove(file));
@@ -338,12 +356,16 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized long lastModifiedMs(Path file) {
-    return 0;
+    Inode inode = files.get(file);
+    return inode == null ? nowMs.getAsLong() : inode.modifiedMs;
   }
 
   @Override
   public synchronized void setLastModifiedMs(Path file, long ms) {
-    // Not needed here.
+    Inode inode = files.get(file);
+    if (inode != null) {
+      inode.modifiedMs = ms;
+    }
   }
 
   @Override
@@ -477,6 +499,7 @@ public final class SimulatedDisk implements Disk {
         boolean full = taken < source.remaining();
         inode.resize(Math.max(inode.size, at + taken));
         source.get(inode.written, at, taken);
+        inode.modifiedMs = nowMs.getAsLong();
         if (inode.overlapsBadSector(at, taken)) {
           inode.badSector = -1;
         }

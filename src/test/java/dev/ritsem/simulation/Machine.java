@@ -43,6 +43,7 @@ final class Machine {
     this.id = id;
     this.scheduler = scheduler;
     this.clock = clock;
+    disk.stampWith(clock::nowMs);
   }
 
   BrokerId id() {

@@ -139,7 +139,7 @@ final class LogFlusher {
           segment.forceRecords();
         }
         segment.forceIndexes();
-        forceSnapshot(directory, i, segment);
+        forceFilesOfRoll(directory, i, segment);
       }
       forceEpochs(directory);
       if (snapshot != null) {
@@ -187,15 +187,16 @@ final class LogFlusher {
         // Deleted meanwhile, by retention or with the log.
         continue;
       }
-      forceSnapshot(directory, i, segment);
+      forceFilesOfRoll(directory, i, segment);
     }
   }
 
-  /** The producers' state where a segment begins; known to be there for those flushed before. */
-  private void forceSnapshot(Path directory, int index, Segment segment) throws IOException {
+  /** The files that were written when a segment began, unless an earlier flush has forced them. */
+  private void forceFilesOfRoll(Path directory, int index, Segment segment) throws IOException {
     if (index > 0 && segment.baseOffset() > closedUpTo()) {
       forceIfPresent(
           LogFileNames.file(directory, segment.baseOffset(), LogFileNames.PRODUCER_SNAPSHOT));
+      forceIfPresent(directory.resolve(TransactionIndexChecksums.FILE_NAME));
     }
   }
 

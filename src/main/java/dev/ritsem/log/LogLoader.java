@@ -365,10 +365,16 @@ final class LogLoader {
 
   /** Removes snapshots that are neither at the base of a segment nor at the log end. */
   private void removeStraySnapshots(PartitionFiles files) throws IOException {
+    boolean hasLostRecords = files.snapshots().higher(logEndOffset) != null;
+
     Set<Long> kept = new HashSet<>();
     segments.forEach(segment -> kept.add(segment.baseOffset()));
     kept.add(logEndOffset);
     removeSnapshots(files, kept);
+    if (hasLostRecords) {
+      // After another crash, their snapshot must not describe the new records at these offsets.
+      disk.forceDirectory(directory);
+    }
   }
 
   private void removeSnapshots(PartitionFiles files, Set<Long> kept) throws IOException {

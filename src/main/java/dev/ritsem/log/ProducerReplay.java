@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
@@ -114,7 +115,8 @@ final class ProducerReplay {
       if (segment.baseOffset() > from) {
         reach(segment.baseOffset());
         // An existing snapshot may be incomplete, and earlier segments may be deleted later.
-        ProducerSnapshotFile.write(disk, snapshot(segment.baseOffset()), producers.all());
+        AtomicFile.replaceDurably(
+            disk, snapshot(segment.baseOffset()), ProducerSnapshotFile.encode(producers.all()));
       }
       if (segment.sizeInBytes() > 0) {
         replay(segment, from);

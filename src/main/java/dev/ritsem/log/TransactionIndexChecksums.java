@@ -51,7 +51,7 @@ final class TransactionIndexChecksums {
       // No segment with a transaction index was closed yet, or Kafka closed it.
       return new TransactionIndexChecksums(disk, file, checksums);
     } catch (CorruptFileException e) {
-      // It is not forced, so a machine that crashed may leave anything.
+      // A power loss before the next flush may leave anything.
       LOG.info("{}; rebuilding the transaction indexes", e.getMessage());
       TransactionIndexChecksums unknown = new TransactionIndexChecksums(disk, file, checksums);
       unknown.corrupt = true;

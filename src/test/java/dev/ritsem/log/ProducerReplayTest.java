@@ -48,6 +48,37 @@ class ProducerReplayTest extends LogFixture {
   }
 
   @Test
+  void theSnapshotOfLostRecordsDoesNotReturnAfterACrash() throws IOException {
+    appendKeyed(1);
+    Path active = LogFileNames.file(DIRECTORY, SECOND_BASE, LogFileNames.LOG);
+    byte[] flushed = disk.content(active);
+    appendKeyed(1);
+    log.close();
+    Path snapshot = LogFileNames.file(DIRECTORY, SECOND_BASE + 2, LogFileNames.PRODUCER_SNAPSHOT);
+    assertThat(disk.exists(snapshot)).isTrue();
+    disk.put(active, flushed);
+
+    log = open(new OpenState(false, SECOND_BASE + 1, 0, 0));
+
+    disk.undoUnforcedNames();
+    assertThat(disk.exists(snapshot)).isFalse();
+  }
+
+  @Test
+  void aSnapshotThatAReplayWritesForAFlushedSegmentIsDurable() throws IOException {
+    appendKeyed(LARGE_BYTES);
+    log.roll();
+    appendKeyed(1);
+    log.close();
+    disk.put(DIRECTORY.resolve(TransactionIndexChecksums.FILE_NAME), new byte[0]);
+
+    log = open(new OpenState(true, log.recoveryPoint(), 0, 0));
+
+    Path snapshot = LogFileNames.file(DIRECTORY, SECOND_BASE, LogFileNames.PRODUCER_SNAPSHOT);
+    assertThat(disk.durableCopy().content(snapshot)).isEqualTo(disk.content(snapshot));
+  }
+
+  @Test
   void aCompactedTransactionStaysEndedAfterATruncation() {
     abortAndCompact();
 

@@ -47,7 +47,7 @@ public final class ProducerSnapshotFile {
   private static final int PRODUCER_BYTES = 46;
   private static final int BATCH_BYTES = 28;
 
-  static ByteBuffer encode(Collection<ProducerState> producers) {
+  public static ByteBuffer encode(Collection<ProducerState> producers) {
     int batches = producers.stream().mapToInt(ProducerState::earlierBatchCount).sum();
     ByteBuffer content =
         ByteBuffer.allocate(

@@ -47,39 +47,19 @@ public final class DrainPlan {
    * fewest leaderships. Partitions without such a replica stay.
    */
   public List<Move> leadershipsAway() {
-    return leadershipsAway(state, Set.of(node), Set.of());
+    Placement placement = state.placement(broker -> broker != node);
+    return moves(state, placement, (now, planned) -> demote(now.partition(), planned, placement));
   }
 
-  /**
-   * The same for several nodes, none of which gets a leadership of another.
-   *
-   * @param moving partitions that are being reassigned. They are left alone: another order would
-   *     keep the replicas that they are about to lose
-   */
-  public static List<Move> leadershipsAway(
-      ClusterState state, Set<Integer> nodes, Set<TopicPartition> moving) {
-    Placement placement = state.placement(broker -> !nodes.contains(broker));
-    return moves(
-        state,
-        placement,
-        (now, planned) ->
-            !moving.contains(now.id()) && demote(nodes, now.partition(), planned, placement));
-  }
-
-  private static boolean demote(
-      Set<Integer> nodes, Partition now, PlacedPartition planned, Placement placement) {
-    List<PlacedBroker> demoted =
-        planned.replicas().stream()
-            .filter(one -> nodes.contains(one.id()))
-            .filter(one -> one.id() == now.leader() || planned.position(one) == 0)
-            .toList();
+  private boolean demote(Partition now, PlacedPartition planned, Placement placement) {
+    PlacedBroker own = placement.broker(node);
     Optional<PlacedBroker> next =
         placement.nextLeader(now.isr().stream().map(placement::broker).toList());
-    if (demoted.isEmpty() || next.isEmpty()) {
+    if ((now.leader() != node && planned.position(own) != 0) || next.isEmpty()) {
       return false;
     }
     planned.lead(planned.position(next.get()));
-    demoted.forEach(one -> planned.demote(planned.position(one)));
+    planned.demote(planned.position(own));
     return true;
   }
 

@@ -109,16 +109,4 @@ class DrainPlanTest {
                 .leadershipsBack())
         .containsExactly(move(0, 1, 3, 2));
   }
-
-  @Test
-  void nodesThatAreDrainedTogetherGetNoLeadershipAndMovingPartitionsStay() {
-    for (int id = 1; id <= 3; id++) {
-      broker(id, null, true);
-    }
-    ClusterState state =
-        cluster(partition(0, 1, 2, 3), partition(1, 3, 1, 2), partition(2, 2, 1, 3));
-
-    assertThat(DrainPlan.leadershipsAway(state, Set.of(1, 2), Set.of(new TopicPartition("t", 2))))
-        .containsExactly(move(0, 3, 2, 1));
-  }
 }

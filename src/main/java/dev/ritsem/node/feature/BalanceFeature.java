@@ -1,7 +1,6 @@
 package dev.ritsem.node.feature;
 
 import dev.ritsem.config.SettingsCatalogue;
-import dev.ritsem.http.cruisecontrol.CruiseControlPaths;
 import dev.ritsem.insight.Balancing;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.metadata.balance.BalanceImage;
@@ -58,17 +57,8 @@ public final class BalanceFeature implements Feature, DescribeClientQuotasHandle
   /** Between the steps of a plan: small partitions are copied at once. */
   private static final Duration STEP_INTERVAL = Duration.ofSeconds(1);
 
-  private final HttpFeature http;
-
   /** Null before the start. */
   private volatile @Nullable Balancer balancer;
-
-  /**
-   * @param http serves the API of Cruise Control
-   */
-  public BalanceFeature(HttpFeature http) {
-    this.http = http;
-  }
 
   @Override
   public List<SettingsCatalogue.Section> settings() {
@@ -82,17 +72,6 @@ public final class BalanceFeature implements Feature, DescribeClientQuotasHandle
     Balancer created = new Balancer(node);
     balancer = created;
     node.metrics().add(created);
-    if (http.isServed(node)) {
-      CruiseControlPaths.of(
-              new ClusterReader(
-                  node.cluster().brokers(),
-                  node.nodeId(),
-                  IdleThreads.of("ritsem-cruise-control", 1)),
-              node.images()::current,
-              node.clock(),
-              node.machine().sources().ids())
-          .forEach(http::add);
-    }
   }
 
   @Override

@@ -16,7 +16,7 @@ public final class NodeFeatures {
   public static List<Feature> all(StartObserver observer) {
     HttpFeature http = new HttpFeature(observer);
     ConsoleFeature console = new ConsoleFeature(http);
-    BalanceFeature balance = new BalanceFeature(http);
+    BalanceFeature balance = new BalanceFeature();
     RegistryFeature registry = new RegistryFeature(http);
     GroupFeature groups = new GroupFeature();
     TransactionFeature transactions = new TransactionFeature(groups);

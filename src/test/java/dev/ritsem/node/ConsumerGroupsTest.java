@@ -9,11 +9,8 @@ import dev.ritsem.testkit.RitsemTest;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +34,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.CommitFailedException;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -180,74 +176,12 @@ class ConsumerGroupsTest {
     assertThat(listed(new ListGroupsOptions())).doesNotContain(group);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"classic", "consumer"})
-  void aRecordThatEndsItsConsumersGoesToTheDeadLetterTopic(String protocol) throws Exception {
-    String topic = filledTopic("poisoned-" + protocol);
-    String group = "victims-" + protocol;
-    String letters = "dlq." + topic;
-    NewTopic letterTopic = new NewTopic(letters, 1, (short) 1);
-    letterTopic.configs(Map.of("errors.deadletterqueue.group.enable", "true"));
-    admin.createTopics(List.of(letterTopic)).all().get();
-    ConfigResource configs = new ConfigResource(ConfigResource.Type.GROUP, group);
-    set(configs, "ritsem.consumer.delivery.count.limit", "2");
-    set(configs, "errors.deadletterqueue.topic.name", letters);
+  @Test
+  void theRemovedDeliveryLimitIsRefusedWithItsAlternative() {
+    ConfigResource configs = new ConfigResource(ConfigResource.Type.GROUP, "billing");
 
-    Set<String> processed = new HashSet<>();
-    int deaths = 0;
-    long end = System.nanoTime() + PATIENCE_NANOS;
-    while (processed.size() < RECORDS - 1 && System.nanoTime() < end) {
-      deaths += workUntil("v41", group, protocol, topic, processed) ? 1 : 0;
-    }
-
-    assertThat(processed).hasSize(RECORDS - 1).doesNotContain("v41");
-    assertThat(deaths).isGreaterThanOrEqualTo(2);
-    try (KafkaConsumer<String, String> reader = consumer("undertaker", protocol)) {
-      TopicPartition partition = new TopicPartition(letters, 0);
-      reader.assign(List.of(partition));
-      List<ConsumerRecord<String, String>> dead = new ArrayList<>();
-      while (dead.isEmpty() && System.nanoTime() < end) {
-        reader.poll(POLL).forEach(dead::add);
-      }
-      assertThat(dead).extracting(ConsumerRecord::key).containsExactly("k41");
-      assertThat(dead).extracting(ConsumerRecord::value).containsExactly("v41");
-      Map<String, String> headers = new HashMap<>();
-      dead.get(0)
-          .headers()
-          .forEach(
-              header ->
-                  headers.put(header.key(), new String(header.value(), StandardCharsets.UTF_8)));
-      assertThat(headers)
-          .containsEntry("__dlq.errors.topic", topic)
-          .containsEntry("__dlq.errors.partition", "1")
-          .containsEntry("__dlq.errors.offset", "10")
-          .containsEntry("__dlq.errors.group", group)
-          .containsEntry("__dlq.errors.delivery.count", "2");
-    }
-  }
-
-  /** A consumer that commits what it has processed, and ends at one record; true if it did. */
-  private static boolean workUntil(
-      String poison, String group, String protocol, String topic, Set<String> processed) {
-    long end = System.nanoTime() + PATIENCE_NANOS;
-    try (KafkaConsumer<String, String> consumer = consumer(group, protocol)) {
-      consumer.subscribe(List.of(topic));
-      while (processed.size() < RECORDS - 1 && System.nanoTime() < end) {
-        Map<TopicPartition, OffsetAndMetadata> done = new HashMap<>();
-        for (ConsumerRecord<String, String> record : consumer.poll(POLL)) {
-          TopicPartition partition = new TopicPartition(topic, record.partition());
-          if (record.value().equals(poison)) {
-            done.put(partition, new OffsetAndMetadata(record.offset()));
-            consumer.commitSync(done);
-            return true;
-          }
-          processed.add(record.value());
-          done.put(partition, new OffsetAndMetadata(record.offset() + 1));
-        }
-        consumer.commitSync(done);
-      }
-    }
-    return false;
+    assertThatThrownBy(() -> set(configs, "ritsem.consumer.delivery.count.limit", "2"))
+        .hasMessageContainingAll("no longer supported", "share group");
   }
 
   @Test

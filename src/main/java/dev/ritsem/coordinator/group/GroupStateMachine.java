@@ -16,9 +16,6 @@ import dev.ritsem.coordinator.group.consumer.PatternsMatched;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.coordinator.group.offset.DeleteGroup;
 import dev.ritsem.coordinator.group.offset.DeleteOffsets;
-import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
-import dev.ritsem.coordinator.group.offset.ExaminedDelivery;
-import dev.ritsem.coordinator.group.offset.FailedDeliveries;
 import dev.ritsem.coordinator.group.offset.FetchOffsets;
 import dev.ritsem.coordinator.group.offset.GroupOffsets;
 import dev.ritsem.coordinator.group.offset.OffsetExpiry;
@@ -38,7 +35,6 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +58,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
   private final OffsetSettings settings;
   private final GroupOffsets offsets;
   private final OffsetExpiry expiry;
-  private final FailedDeliveries failedDeliveries;
+
   private final SimpleGroup simple;
   private final GroupProtocol classic;
   private final GroupProtocol consumer;
@@ -87,7 +83,6 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
    * @param consumer of this group, empty
    * @param additional of this group, empty
    * @param meters event rates
-   * @param examiner of records that the members cannot process
    */
   GroupStateMachine(
       String groupId,
@@ -95,13 +90,12 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
       GroupProtocol classic,
       GroupProtocol consumer,
       List<? extends AdditionalProtocol> additional,
-      GroupMeters meters,
-      Supplier<DeliveryExaminer> examiner) {
+      GroupMeters meters) {
     this.groupId = groupId;
     this.settings = settings;
     this.offsets = new GroupOffsets(groupId, settings);
     this.expiry = new OffsetExpiry(offsets, settings);
-    this.failedDeliveries = new FailedDeliveries(groupId, offsets, examiner);
+
     this.simple = new SimpleGroup(groupId, offsets);
     this.classic = classic;
     this.consumer = consumer;
@@ -121,8 +115,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
       offsets.delete(delete, validator(), output);
     } else if (request instanceof DeleteGroup delete) {
       delete(delete, output);
-    } else if (request instanceof ExaminedDelivery examined) {
-      failedDeliveries.onExamined(examined, nowMs, output);
+
     } else if (request instanceof DescribeClassicGroup describe) {
       describe(describe, nowMs, output);
     } else if (request instanceof MemberDisconnected || request instanceof ReleaseHeartbeat) {
@@ -134,7 +127,6 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
     } else {
       handleByType(request, nowMs, output);
     }
-    failedDeliveries.report(output);
     noteMembers(nowMs);
     scheduleExpiry(output);
   }
@@ -225,15 +217,13 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
       expire(nowMs, output);
     } else if (name.equals(DELETED_TOPICS_TIMER)) {
       removeOfDeletedTopics(output);
-    } else if (name.equals(FailedDeliveries.TIMER)) {
-      failedDeliveries.stopWaiting();
+
     } else {
       protocols.stream()
           .filter(one -> name.startsWith(one.timerPrefix()))
           .findFirst()
           .orElseThrow(() -> new IllegalArgumentException("unknown timer " + name))
           .timer(name, nowMs, output);
-      failedDeliveries.report(output);
     }
   }
 
@@ -276,7 +266,6 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
   public void replay(GroupEvent event, long producerId) {
     if (live) {
       meters.written(event, expiring);
-      noteEnded(event);
     }
     if (event instanceof OffsetEvent offset) {
       offsets.replay(offset, producerId);
@@ -286,14 +275,6 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
       if (event.isOf(protocol.events())) {
         protocol.replay(event);
       }
-    }
-  }
-
-  /** Members that end may have failed to process a record. */
-  private void noteEnded(GroupEvent event) {
-    GroupProtocol membership = event instanceof OffsetEvent ? null : present();
-    if (membership != null && failedDeliveries.areWanted()) {
-      failedDeliveries.onEnded(membership.endedBy(event));
     }
   }
 
@@ -334,7 +315,6 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
       Object savepoint, ErrorCode error, long nowMs, StateMachineOutput<GroupEvent> output) {
     Savepoint before = (Savepoint) savepoint;
     offsets.rollBack(before.offsets());
-    failedDeliveries.stopWaiting();
     for (int i = 0; i < protocols.size(); i++) {
       protocols.get(i).rollBack(before.protocols().get(i), error, nowMs, output);
     }

@@ -5,7 +5,6 @@ import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.coordinator.group.consumer.ConsumerGroup;
 import dev.ritsem.coordinator.group.consumer.TopicMatcher;
 import dev.ritsem.coordinator.group.modern.MemberTimers;
-import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.type.AdditionalProtocol;
 import dev.ritsem.coordinator.group.type.GroupContext;
 import dev.ritsem.coordinator.group.type.GroupType;
@@ -22,14 +21,13 @@ public final class GroupStateMachineFactory implements StateMachineFactory<Group
   private final Supplier<ClusterImage> image;
   private final IdSource ids;
   private final GroupMeters meters;
-  private final Supplier<DeliveryExaminer> examiner;
+
   private final TopicMatcher matcher;
 
   /**
    * @param image the newest metadata image, with the configs of single groups
    * @param ids source of member ids
    * @param meters event rates of all groups
-   * @param examiner of records that the members of a group cannot process
    * @param matcher of subscriptions by pattern
    */
   public GroupStateMachineFactory(
@@ -37,13 +35,12 @@ public final class GroupStateMachineFactory implements StateMachineFactory<Group
       Supplier<ClusterImage> image,
       IdSource ids,
       GroupMeters meters,
-      Supplier<DeliveryExaminer> examiner,
       TopicMatcher matcher) {
     this.settings = settings;
     this.image = image;
     this.ids = ids;
     this.meters = meters;
-    this.examiner = examiner;
+
     this.matcher = matcher;
   }
 
@@ -69,6 +66,6 @@ public final class GroupStateMachineFactory implements StateMachineFactory<Group
             .map(protocol -> protocol.apply(group))
             .toList();
     return new GroupStateMachine(
-        groupId, settings.offsets(), classic, consumer, additional, meters, examiner);
+        groupId, settings.offsets(), classic, consumer, additional, meters);
   }
 }

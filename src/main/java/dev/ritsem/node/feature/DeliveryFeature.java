@@ -1,17 +1,11 @@
 package dev.ritsem.node.feature;
 
 import akka.Done;
-import dev.ritsem.coordinator.group.GroupTypes;
-import dev.ritsem.server.delivery.DeadLetterTopics;
 import dev.ritsem.server.delivery.DelayedDelivery;
-import dev.ritsem.server.delivery.FailedDeliveryExaminer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Delayed delivery of records, for topics that enable it; and dead letters of consumer groups, for
- * groups that enable them.
- */
+/** Delayed delivery of records, for topics that enable it. */
 public final class DeliveryFeature implements Feature {
   private final GroupFeature groups;
 
@@ -20,24 +14,6 @@ public final class DeliveryFeature implements Feature {
    */
   public DeliveryFeature(GroupFeature groups) {
     this.groups = groups;
-  }
-
-  @Override
-  public void start(NodeContext node) {
-    groups.examineWith(
-        new FailedDeliveryExaminer(
-            node.images(),
-            GroupTypes.configs(node.settings()),
-            new DeadLetterTopics(
-                node.images(),
-                node.cluster().brokers(),
-                node.controller(),
-                node.configuration().effective()),
-            node.cluster().brokers(),
-            node.blockingIo(),
-            groups.started().groups()::tell,
-            (delayMs, task) -> schedule(node, delayMs, task),
-            node.clock()));
   }
 
   @Override

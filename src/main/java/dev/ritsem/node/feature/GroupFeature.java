@@ -16,7 +16,6 @@ import dev.ritsem.coordinator.group.GroupStateMachineFactory;
 import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.consumer.TopicMatcher;
 import dev.ritsem.coordinator.group.consumer.TopicPatterns;
-import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.offset.OffsetSettings;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.type.GroupRequest;
@@ -46,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 public final class GroupFeature implements Feature {
   private @Nullable Started started;
   private final PatternThread patterns = PatternThread.start();
-  private volatile DeliveryExaminer examiner = DeliveryExaminer.NONE;
 
   /**
    * What other features use of it.
@@ -68,11 +66,6 @@ public final class GroupFeature implements Feature {
   /** Matches the patterns of clients. */
   PatternThread patterns() {
     return patterns;
-  }
-
-  /** Examines the records on which members of groups end, from now on. */
-  void examineWith(DeliveryExaminer examiner) {
-    this.examiner = examiner;
   }
 
   @Override
@@ -119,7 +112,6 @@ public final class GroupFeature implements Feature {
                 node.images()::current,
                 node.machine().sources().ids(),
                 new GroupMeters(node.metrics()),
-                () -> examiner,
                 matcher)));
   }
 

@@ -4,8 +4,7 @@
  * finds the partitions, {@link dev.ritsem.server.delivery.DelayedPartition} moves the records of
  * one, {@link dev.ritsem.server.delivery.DeliverySchedule} decides which are next.
  *
- * <p>Dead letters of consumer groups: {@link dev.ritsem.server.delivery.FailedDeliveryExaminer}
- * moves records on which consumers have ended too often.
+ * <p>Dead letters of share groups: {@link dev.ritsem.server.delivery.DeadLetterTopics}.
  *
  * <p>Time to live: {@link dev.ritsem.server.delivery.ExpiredRecords} leaves out expired records.
  *

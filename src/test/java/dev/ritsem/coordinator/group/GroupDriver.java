@@ -7,7 +7,6 @@ import dev.ritsem.coordinator.group.consumer.ConsumerGroup;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.coordinator.group.offset.DeleteGroup;
 import dev.ritsem.coordinator.group.offset.DeleteOffsets;
-import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.offset.FetchOffsets;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.PartitionOffset;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.TopicOffsets;
@@ -44,13 +43,7 @@ final class GroupDriver {
           GroupStateMachineTest.GROUP,
           group ->
               new GroupStateMachine(
-                  group,
-                  SETTINGS,
-                  classic,
-                  consumer,
-                  List.of(),
-                  new GroupMeters(metrics),
-                  () -> DeliveryExaminer.NONE),
+                  group, SETTINGS, classic, consumer, List.of(), new GroupMeters(metrics)),
           GroupTypes.RECORDS);
 
   /** Commits without a member id. */

@@ -6,7 +6,6 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.Answer;
 import dev.ritsem.coordinator.StateMachineDriver;
 import dev.ritsem.coordinator.group.offset.DeleteGroup;
-import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.ShareGroupEvent.TopicPartitions;
 import dev.ritsem.coordinator.group.share.ShareGroupRequest.DeleteShareStates;
@@ -47,7 +46,6 @@ class ShareGroupTest {
               () -> image,
               IdSource.from(Seeds.random(3)),
               new GroupMeters(new Metrics()),
-              () -> DeliveryExaminer.NONE,
               (group, patterns, rights) -> {}),
           GroupTypes.RECORDS);
 

@@ -16,7 +16,6 @@ import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeat;
 import dev.ritsem.coordinator.group.consumer.ConsumerHeartbeatResult;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.coordinator.group.offset.DeleteGroup;
-import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.offset.FetchOffsets;
 import dev.ritsem.coordinator.group.offset.OffsetSettings;
 import dev.ritsem.coordinator.group.record.Bytes;
@@ -58,8 +57,6 @@ final class WholeGroup {
   final StateMachineDriver<GroupEvent, GroupRequest, GroupStateMachine> driver;
 
   /** Receives the deliveries on which members ended. */
-  DeliveryExaminer examiner = DeliveryExaminer.NONE;
-
   WholeGroup() {
     ClusterImage image = GroupDriver.with(ClusterImage.EMPTY, TOPIC, TOPIC_ID);
     driver =
@@ -70,7 +67,6 @@ final class WholeGroup {
                 () -> image,
                 IdSource.from(Seeds.random(3)),
                 new GroupMeters(new Metrics()),
-                () -> examiner,
                 (group, patterns, rights) -> {}),
             GroupTypes.RECORDS);
     driver.topics(image);

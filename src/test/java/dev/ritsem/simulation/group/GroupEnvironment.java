@@ -4,7 +4,6 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.group.GroupMeters;
 import dev.ritsem.coordinator.group.GroupSettings;
 import dev.ritsem.coordinator.group.GroupStateMachineFactory;
-import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionsCreated;
@@ -72,7 +71,6 @@ final class GroupEnvironment {
             this::image,
             ids,
             new GroupMeters(new Metrics()),
-            () -> DeliveryExaminer.NONE,
             (group, patterns, rights) -> {});
     this.partitions = scenario.partitions();
     this.image =

@@ -10,7 +10,6 @@ import dev.ritsem.coordinator.group.GroupStateMachine;
 import dev.ritsem.coordinator.group.GroupStateMachineFactory;
 import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
-import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.offset.FetchOffsets;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.PartitionOffset;
 import dev.ritsem.coordinator.group.offset.FetchOffsets.TopicOffsets;
@@ -68,7 +67,6 @@ final class GroupPartition {
             () -> ClusterImage.EMPTY,
             IdSource.from(environment.random),
             new GroupMeters(new Metrics()),
-            () -> DeliveryExaminer.NONE,
             (group, patterns, rights) -> {});
   }
 

@@ -17,12 +17,8 @@ import dev.ritsem.coordinator.group.type.PartitionCommitValidator;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
-import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,27 +137,6 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
       case Recovery.RETRY_TIMER -> recovery.retry(output);
       default -> throw new IllegalArgumentException("no such timer: " + name);
     }
-  }
-
-  @Override
-  public Collection<TopicPartition> endedBy(GroupEvent event) {
-    Assignments before = group.logged();
-    if (before == null || !(event instanceof ClassicGroupMetadata metadata)) {
-      return List.of();
-    }
-    Assignments after = Assignments.of(metadata);
-    Set<TopicPartition> partitions = new HashSet<>();
-    if (ConsumerProtocol.TYPE.equals(before.metadata().protocolType())) {
-      before
-          .byMember()
-          .forEach(
-              (id, member) -> {
-                if (!after.byMember().containsKey(id)) {
-                  ConsumerProtocol.assignment(member.assignment()).ifPresent(partitions::addAll);
-                }
-              });
-    }
-    return partitions;
   }
 
   @Override

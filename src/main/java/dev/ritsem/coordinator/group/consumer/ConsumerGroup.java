@@ -15,8 +15,6 @@ import dev.ritsem.coordinator.group.record.ConsumerGroupEvent;
 import dev.ritsem.coordinator.group.record.ConsumerGroupEvent.ConsumerGroupMetadata;
 import dev.ritsem.coordinator.group.record.ConsumerGroupRecords;
 import dev.ritsem.coordinator.group.record.GroupEvent;
-import dev.ritsem.coordinator.group.record.GroupEvent.RecordRemoved;
-import dev.ritsem.coordinator.group.record.RecordType;
 import dev.ritsem.coordinator.group.type.GroupRequest;
 import dev.ritsem.coordinator.group.type.GroupType;
 import dev.ritsem.coordinator.group.type.MemberDisconnected;
@@ -25,10 +23,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
-import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -177,31 +172,6 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
   @Override
   protected void remove(Member member, long nowMs, StateMachineOutput<GroupEvent> output) {
     change.removeMembers(List.of(member), nowMs, output);
-  }
-
-  @Override
-  public Collection<TopicPartition> endedBy(GroupEvent event) {
-    Member member =
-        event instanceof RecordRemoved removed
-                && removed.type() == RecordType.CONSUMER_GROUP_CURRENT_MEMBER_ASSIGNMENT
-            ? core.state().find(String.valueOf(removed.part()))
-            : null;
-    if (member == null) {
-      return List.of();
-    }
-    List<TopicPartition> partitions = new ArrayList<>();
-    TopicsImage topics = TopicsImage.of(core.image());
-    member
-        .current()
-        .assigned()
-        .forEach(
-            (topicId, partition) -> {
-              TopicImage topic = topics.find(topicId);
-              if (topic != null) {
-                partitions.add(new TopicPartition(topic.name(), partition));
-              }
-            });
-    return partitions;
   }
 
   @Override

@@ -20,18 +20,6 @@ public record ConsumerGroupSettings(
 
   public static final MemberIntervals INTERVALS = MemberIntervals.of("consumer", DECLARED);
 
-  public static final GroupConfig<Integer> DELIVERY_LIMIT =
-      new GroupConfig<>(
-          Setting.ofInt("ritsem.consumer.delivery.count.limit", 0)
-              .between(0, 1_000)
-              .documentation(
-                  "After so many consumers have ended at the same committed offset, the next record"
-                      + " is moved to errors.deadletterqueue.topic.name; 0 for never.")
-              .build(),
-          null,
-          null,
-          null);
-
   public static final Setting<Integer> MAX_SIZE =
       Setting.ofInt("group.consumer.max.size", Integer.MAX_VALUE)
           .atLeast(1)
@@ -53,7 +41,7 @@ public record ConsumerGroupSettings(
 
   /** All configs of groups. */
   static final List<GroupConfig<?>> CONFIGS =
-      List.of(INTERVALS.heartbeatInterval(), INTERVALS.sessionTimeout(), DELIVERY_LIMIT);
+      List.of(INTERVALS.heartbeatInterval(), INTERVALS.sessionTimeout());
 
   /** All settings of the consumer protocol. */
   public static final List<Setting<?>> ALL = List.copyOf(DECLARED);

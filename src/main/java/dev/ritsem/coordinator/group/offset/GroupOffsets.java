@@ -21,10 +21,8 @@ import dev.ritsem.model.WireException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +35,6 @@ public final class GroupOffsets {
   private final String groupId;
   private final OffsetSettings settings;
   private OffsetsState state = OffsetsState.EMPTY;
-
-  /** Partitions whose committed offset may move soon; not logged. */
-  private final Set<TopicPartition> withheld = new HashSet<>();
 
   /** Whether the state has a commit whose append has an unknown result; not logged. */
   private boolean inDoubt;
@@ -256,11 +251,8 @@ public final class GroupOffsets {
 
   private PartitionOffset fetched(
       String topic, int number, @Nullable Entry entry, boolean requireStable) {
-    if (requireStable) {
-      TopicPartition partition = new TopicPartition(topic, number);
-      if (withheld.contains(partition) || state.isOpen(partition)) {
-        return PartitionOffset.none(number, ErrorCode.UNSTABLE_OFFSET_COMMIT);
-      }
+    if (requireStable && state.isOpen(new TopicPartition(topic, number))) {
+      return PartitionOffset.none(number, ErrorCode.UNSTABLE_OFFSET_COMMIT);
     }
     if (entry == null) {
       return PartitionOffset.none(number, ErrorCode.NONE);
@@ -318,19 +310,6 @@ public final class GroupOffsets {
     if (state.committed().get(partition) != null || state.isOpen(partition)) {
       output.append(new OffsetRemoved(groupId, partition.topic(), partition.partition()));
     }
-  }
-
-  /** Lets consumers wait for the partition's offset, as for an open transaction. */
-  void withhold(TopicPartition partition) {
-    withheld.add(partition);
-  }
-
-  void release(TopicPartition partition) {
-    withheld.remove(partition);
-  }
-
-  void releaseAll() {
-    withheld.clear();
   }
 
   OffsetsState state() {

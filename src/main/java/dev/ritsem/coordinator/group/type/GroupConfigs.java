@@ -15,6 +15,8 @@ import java.util.Objects;
  * without one the brokers' value applies. Immutable.
  */
 public final class GroupConfigs implements GroupConfigRules {
+  private static final String REMOVED_DELIVERY_LIMIT = "ritsem.consumer.delivery.count.limit";
+
   private final List<GroupType> types;
   private final Settings brokers;
 
@@ -59,6 +61,11 @@ public final class GroupConfigs implements GroupConfigRules {
 
   @Override
   public void validate(Map<String, String> overrides) {
+    if (overrides.containsKey(REMOVED_DELIVERY_LIMIT)) {
+      throw invalid(
+          REMOVED_DELIVERY_LIMIT
+              + " is no longer supported; delete it from the group's configs. For dead letters, use a share group with errors.deadletterqueue.topic.name");
+    }
     for (Map.Entry<String, String> override : overrides.entrySet()) {
       GroupConfig<?> config =
           types.stream()

@@ -4,10 +4,7 @@ import dev.ritsem.coordinator.StateMachineOutput;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
-import java.util.Collection;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,11 +44,6 @@ public interface GroupProtocol extends CommitValidator {
 
   /** The prefix of this protocol's timer names; ends with a colon. */
   String timerPrefix();
-
-  /** The partitions of members that are in the group, and no longer after this event. */
-  default Collection<TopicPartition> endedBy(GroupEvent event) {
-    return List.of();
-  }
 
   /** The interface of this protocol's events. */
   Class<? extends GroupEvent> events();

@@ -9,7 +9,6 @@ import dev.ritsem.coordinator.group.GroupStateMachine;
 import dev.ritsem.coordinator.group.GroupStateMachineFactory;
 import dev.ritsem.coordinator.group.GroupTypes;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
-import dev.ritsem.coordinator.group.offset.DeliveryExaminer;
 import dev.ritsem.coordinator.group.record.AssignedTasks;
 import dev.ritsem.coordinator.group.record.GroupEvent;
 import dev.ritsem.coordinator.group.record.StreamsGroupEvent.Endpoint;
@@ -74,7 +73,6 @@ final class StreamsGroupDriver {
                 () -> image,
                 IdSource.from(Seeds.random(3)),
                 new GroupMeters(new Metrics()),
-                () -> DeliveryExaminer.NONE,
                 (group, patterns, rights) -> {}),
             GroupTypes.RECORDS);
     log.topics(image);

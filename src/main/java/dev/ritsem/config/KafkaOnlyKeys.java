@@ -137,7 +137,15 @@ public final class KafkaOnlyKeys {
         zookeeper.set.acl
         """);
 
+    ignore(
+        "nodes read and write the topic __remote_log_metadata themselves",
+        "remote.log.metadata.manager.class.path remote.log.metadata.manager.listener.name");
     add(new Rule(SATISFIED, (value, given) -> true), PROVIDERS);
+    refuseUnless(
+        "org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager"
+            ::equals,
+        "plugins for the metadata of tiered storage are not supported. Remove the setting to keep the metadata in the topic __remote_log_metadata; segments that only the plugin knows are then unreadable",
+        "remote.log.metadata.manager.class.name");
     refuseUnless(
         String::isBlank,
         "Kafka does not know it any more, and neither does this node; use listeners or"

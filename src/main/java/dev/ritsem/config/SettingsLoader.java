@@ -35,8 +35,7 @@ public final class SettingsLoader {
           "create.topic.policy.class.name",
           "alter.config.policy.class.name",
           "client.quota.callback.class",
-          "remote.log.storage.manager.class.name",
-          "remote.log.metadata.manager.class.name");
+          "remote.log.storage.manager.class.name");
 
   /** Topic settings whose broker setting has another name than one would guess. */
   private static final Map<String, String> NAMED_OTHERWISE =

@@ -236,6 +236,7 @@ class SettingsLoaderTest {
       strings = {
         "zookeeper.connect=zk1:2181,zk2:2181",
         "port=9093",
+        "remote.log.metadata.manager.class.name=com.example.Metadata",
         "broker.id.generation.enable=true"
       })
   void whatCannotBeHonouredAndDecidesWhoTheNodeIsOrWhoGetsInStopsTheStart(String assignment) {

@@ -3,21 +3,18 @@ package dev.ritsem.node.feature;
 import akka.Done;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsCatalogue;
-import dev.ritsem.config.SettingsException;
-import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
-import dev.ritsem.server.Listener;
-import dev.ritsem.server.SocketServerSettings;
 import dev.ritsem.tier.TieredStorage;
 import dev.ritsem.tier.config.TierSettings;
-import dev.ritsem.tier.metadata.TierMetadata;
+import dev.ritsem.tier.metadata.MetadataTopicSettings;
 import dev.ritsem.tier.metadata.TopicSegmentMetadata;
+import dev.ritsem.tier.storage.KafkaPlugin;
 import dev.ritsem.tier.storage.S3Settings;
 import dev.ritsem.tier.storage.TierStorages;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 
@@ -75,14 +72,9 @@ public final class TierFeature implements Feature {
 
   private static RemoteLogMetadataManager metadata(NodeContext node) {
     Settings settings = node.settings();
-    return TierMetadata.open(
-        settings,
-        new TierMetadata.Node(
-            node.nodeId(),
-            node.cluster().voters(),
-            node.cluster().id(),
-            NodeIdentity.logDirectories(settings).get(0).toString(),
-            name -> listener(settings, name)),
+    Map<String, Object> configs =
+        KafkaPlugin.configs(settings, settings.get(TierSettings.METADATA_PREFIX), node.nodeId());
+    return new TopicSegmentMetadata(
         new TopicSegmentMetadata.Parts(
             node.cluster().brokers(),
             node.images(),
@@ -90,31 +82,7 @@ public final class TierFeature implements Feature {
             node.clock(),
             node.machine().sources().random(),
             (delayMs, task) -> node.after(Duration.ofMillis(delayMs), task),
-            node.blockingIo()));
-  }
-
-  /** A listener for a plug-in, which may connect before the node serves it, and tries again. */
-  private static TierMetadata.Listener listener(Settings settings, String name) {
-    return SocketServerSettings.of(settings).listeners().stream()
-        .filter(one -> one.name().equalsIgnoreCase(name) && address(one).port() != 0)
-        .findFirst()
-        .map(
-            one ->
-                new TierMetadata.Listener(
-                    Utils.formatAddress(address(one).host(), address(one).port()),
-                    one.securityProtocol()))
-        .orElseThrow(
-            () ->
-                new SettingsException(
-                    "%s = %s: listeners must have one of this name, with a port"
-                        .formatted(TierSettings.METADATA_LISTENER_NAME, name)));
-  }
-
-  private static Listener.HostPort address(Listener listener) {
-    Listener.HostPort advertised = listener.advertised();
-    return advertised != null
-        ? advertised
-        : new Listener.HostPort(
-            listener.everywhere() ? "localhost" : listener.host(), listener.port());
+            node.blockingIo()),
+        MetadataTopicSettings.of(configs, node.cluster().voters()));
   }
 }

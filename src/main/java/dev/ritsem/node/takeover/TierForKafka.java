@@ -12,6 +12,8 @@ import java.util.List;
 
 /** With which settings Apache Kafka finds the remote records of a released cluster. */
 final class TierForKafka {
+  private static final String METADATA_LISTENER = "remote.log.metadata.manager.listener.name";
+
   private TierForKafka() {}
 
   /** What Kafka needs besides the node's settings: the storage, as a plug-in. */
@@ -34,12 +36,11 @@ final class TierForKafka {
         }
       }
     }
-    if (!settings.isGiven(TierSettings.METADATA_LISTENER_NAME)) {
+    if (!settings.originals().containsKey(METADATA_LISTENER)) {
       missing.add(
           "%s=%s"
               .formatted(
-                  TierSettings.METADATA_LISTENER_NAME,
-                  SocketServerSettings.of(settings).listeners().get(0).name()));
+                  METADATA_LISTENER, SocketServerSettings.of(settings).listeners().get(0).name()));
     }
     return missing;
   }

@@ -18,10 +18,6 @@ public final class TierSettings {
 
   private static final String NOT_EMPTY = "not empty";
 
-  private static final String CLASS_PATH =
-      " Its classes come before the node's own. Entries are separated as in a class path of Java;"
-          + " DIRECTORY/* stands for all jar files of a directory.";
-
   private static final String NO_SAMPLES = "each transfer delays the next one, without samples";
 
   public static final Setting<String> TIER =
@@ -52,7 +48,8 @@ public final class TierSettings {
       Setting.ofString("remote.log.storage.manager.class.path")
           .documentation(
               "Where the class of remote.log.storage.manager.class.name and its libraries are."
-                  + CLASS_PATH)
+                  + " Its classes come before the node's own. Entries are separated as in a class path of Java;"
+                  + " DIRECTORY/* stands for all jar files of a directory.")
           .addTo(DECLARED);
 
   public static final Setting<String> STORAGE_PREFIX =
@@ -63,38 +60,11 @@ public final class TierSettings {
                   + " the prefix.")
           .addTo(DECLARED);
 
-  public static final Setting<String> METADATA_CLASS_NAME =
-      Setting.ofString(
-              "remote.log.metadata.manager.class.name",
-              "org.apache.kafka.server.log.remote.metadata.storage"
-                  + ".TopicBasedRemoteLogMetadataManager")
-          .rule(NOT_EMPTY, name -> !name.isEmpty())
-          .documentation(
-              "What knows which segments are in the remote storage. With the default the node"
-                  + " itself keeps them in the topic __remote_log_metadata, in Kafka's format.")
-          .addTo(DECLARED);
-
-  public static final Setting<String> METADATA_CLASS_PATH =
-      Setting.ofString("remote.log.metadata.manager.class.path")
-          .documentation(
-              "Where the class of remote.log.metadata.manager.class.name and its libraries are."
-                  + CLASS_PATH)
-          .addTo(DECLARED);
-
   public static final Setting<String> METADATA_PREFIX =
       Setting.ofString("remote.log.metadata.manager.impl.prefix", "rlmm.config.")
           .rule(NOT_EMPTY, prefix -> !prefix.isEmpty())
           .documentation(
-              "Settings with this prefix are passed to the class of"
-                  + " remote.log.metadata.manager.class.name, without the prefix.")
-          .addTo(DECLARED);
-
-  public static final Setting<String> METADATA_LISTENER_NAME =
-      Setting.ofString("remote.log.metadata.manager.listener.name")
-          .rule(NOT_EMPTY, name -> !name.isEmpty())
-          .documentation(
-              "The listener of this node to which a class of"
-                  + " remote.log.metadata.manager.class.name connects.")
+              "The prefix of the settings for the topic __remote_log_metadata, such as remote.log.metadata.topic.replication.factor.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> CUSTOM_METADATA_MAX_BYTES =

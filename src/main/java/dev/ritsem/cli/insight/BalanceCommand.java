@@ -35,6 +35,9 @@ import picocli.CommandLine.Option;
       "  ritsem balance --pause    stops at once; unfinished copies are dropped",
       "  ritsem balance --resume",
       "",
+      "To leave topics where they are (a * at the end makes a name a prefix):",
+      "  ritsem configs --alter --broker-defaults --add-config ritsem.balance.excluded.topics=[audit,pinned-*]",
+      "",
       "Exit codes: 0 done; 1 something should move and cannot."
     })
 public final class BalanceCommand extends InsightCommand {

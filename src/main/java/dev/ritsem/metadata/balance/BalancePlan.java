@@ -37,6 +37,7 @@ public record BalancePlan(
     DISK("a disk is too full"),
     LEADERSHIP("leaderships are uneven"),
     SHARE("a new node gets its share"),
+    TOPIC("its topic is spread unevenly"),
     LOAD("load is uneven");
 
     private final String text;

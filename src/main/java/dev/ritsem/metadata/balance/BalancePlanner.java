@@ -7,8 +7,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Plans which replicas and leaderships move. In this order: nodes that leave or are lost are
- * emptied, racks get at most one replica of a partition, disks stay below their limit, loads are
- * evened out. A later rule never breaks an earlier one.
+ * emptied, racks get at most one replica of a partition, disks stay below their limit, each topic
+ * is spread over the nodes, loads are evened out. A later rule never breaks an earlier one.
  *
  * <p>A plan for a balanced cluster is empty, and so is a second plan after the first was carried
  * out.
@@ -49,7 +49,13 @@ public final class BalancePlanner {
       urgent.spreadOverRacks();
       urgent.relieveDisks();
     }
-    new LoadSearch(draft, scope, random).run();
+    TopicSearch topics = new TopicSearch(draft);
+    LoadSearch loads = new LoadSearch(draft, scope, random);
+    boolean changed = true;
+    while (changed && !draft.isExhausted()) {
+      changed = loads.run();
+      changed |= topics.run();
+    }
     new RemainingImbalance(draft, scope).explain();
     return draft.plan();
   }

@@ -11,8 +11,10 @@ import java.util.Locale;
  *
  * @param lostAfter how long a node may be down before others get its replicas
  * @param bytesPerSecond that a node sends, and receives, for moves of the balancer
+ * @param excludedTopics see {@link #EXCLUDED_TOPICS}
  */
-public record BalanceSettings(Mode mode, Duration lostAfter, long bytesPerSecond) {
+public record BalanceSettings(
+    Mode mode, Duration lostAfter, long bytesPerSecond, List<String> excludedTopics) {
   /** What the balancer does by itself. */
   public enum Mode {
     OFF,
@@ -51,6 +53,17 @@ public record BalanceSettings(Mode mode, Duration lostAfter, long bytesPerSecond
                   + " in sync are not slowed down.")
           .build();
 
+  public static final Setting<List<String>> EXCLUDED_TOPICS =
+      Setting.ofList("ritsem.balance.excluded.topics", List.of())
+          .rule(
+              "topic names, each of which may end with *",
+              names -> names.stream().allMatch(name -> name.matches("[a-zA-Z0-9._-]*\\*?")))
+          .dynamic()
+          .documentation(
+              "Topics whose replicas and leaders the balancer leaves where they are, except on nodes"
+                  + " that leave or are lost. A name that ends with * is a prefix.")
+          .build();
+
   public static final Setting<Long> BUSY_PARTITION =
       Setting.ofLong("ritsem.hot.partition.bytes.per.second", 20 * MEGABYTE)
           .atLeast(1L)
@@ -62,17 +75,27 @@ public record BalanceSettings(Mode mode, Duration lostAfter, long bytesPerSecond
           .build();
 
   public static final List<Setting<?>> ALL =
-      List.of(BALANCE, LOST_NODE_MS, BYTES_PER_SECOND, BUSY_PARTITION);
+      List.of(BALANCE, LOST_NODE_MS, BYTES_PER_SECOND, EXCLUDED_TOPICS, BUSY_PARTITION);
 
   /** What a plan without a request of an operator may change. */
   public BalanceScope scope() {
     return mode == Mode.LOAD ? BalanceScope.LOAD : BalanceScope.NODES;
   }
 
+  boolean excludes(String topic) {
+    return excludedTopics.stream()
+        .anyMatch(
+            name ->
+                name.endsWith("*")
+                    ? topic.startsWith(name.substring(0, name.length() - 1))
+                    : topic.equals(name));
+  }
+
   public static BalanceSettings of(Settings settings) {
     return new BalanceSettings(
         Mode.valueOf(settings.get(BALANCE).toUpperCase(Locale.ROOT)),
         Duration.ofMillis(settings.get(LOST_NODE_MS)),
-        settings.get(BYTES_PER_SECOND));
+        settings.get(BYTES_PER_SECOND),
+        settings.get(EXCLUDED_TOPICS));
   }
 }

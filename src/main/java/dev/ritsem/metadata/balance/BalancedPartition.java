@@ -27,7 +27,9 @@ public record BalancedPartition(
     /** Its replicas are being copied. */
     MOVING,
     /** It has moved a short time ago. */
-    RESTING
+    RESTING,
+    /** Its topic is excluded, so it moves only off nodes that leave or are lost. */
+    EXCLUDED
   }
 
   public BalancedPartition {

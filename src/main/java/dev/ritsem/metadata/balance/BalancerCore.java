@@ -5,6 +5,7 @@ import dev.ritsem.metadata.balance.BalanceRequest.AdvanceBalance;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.metadata.balance.BalanceSettings.Mode;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
+import dev.ritsem.metadata.balance.BalancedPartition.Motion;
 import dev.ritsem.metadata.balance.BalancerStatus.Phase;
 import dev.ritsem.metadata.balance.BalancerStep.Advance;
 import dev.ritsem.metadata.balance.BalancerStep.Measure;
@@ -68,8 +69,13 @@ public final class BalancerCore {
 
   /** What a plan is made for. Another reason needs another plan. */
   private record Reason(
-      BalanceScope scope, List<BrokerId> joining, List<BrokerId> leaving, List<BrokerId> lost) {
-    static final Reason NONE = new Reason(BalanceScope.NODES, List.of(), List.of(), List.of());
+      BalanceScope scope,
+      List<BrokerId> joining,
+      List<BrokerId> leaving,
+      List<BrokerId> lost,
+      List<String> excludedTopics) {
+    static final Reason NONE =
+        new Reason(BalanceScope.NODES, List.of(), List.of(), List.of(), List.of());
   }
 
   public BalancerCore(RandomGenerator random) {
@@ -209,15 +215,10 @@ public final class BalancerCore {
     List<BrokerId> joining = view.brokers(Standing.JOINING);
     List<BrokerId> leaving = withReplicas(view, Standing.LEAVING);
     List<BrokerId> lost = withReplicas(view, Standing.LOST);
-    if (state.requested()) {
-      return Optional.of(new Reason(BalanceScope.REQUESTED, joining, leaving, lost));
-    }
-    if (settings.mode() == Mode.LOAD) {
-      return Optional.of(new Reason(BalanceScope.LOAD, joining, leaving, lost));
-    }
-    return joining.isEmpty() && leaving.isEmpty() && lost.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new Reason(BalanceScope.NODES, joining, leaving, lost));
+    BalanceScope scope = state.requested() ? BalanceScope.REQUESTED : settings.scope();
+    return scope.allNodes() || !joining.isEmpty() || !leaving.isEmpty() || !lost.isEmpty()
+        ? Optional.of(new Reason(scope, joining, leaving, lost, settings.excludedTopics()))
+        : Optional.empty();
   }
 
   private static List<BrokerId> withReplicas(ClusterView view, Standing standing) {
@@ -359,6 +360,15 @@ public final class BalancerCore {
       long nowMs) {
     ClusterView view = new ClusterView(image, times, settings.lostAfter(), nowMs);
     return planner.plan(
-        view.brokers(loads), ClusterView.partitions(image, loads, movedMs::containsKey), scope);
+        view.brokers(loads),
+        ClusterView.partitions(image, loads, one -> motion(one, settings)),
+        scope);
+  }
+
+  private Motion motion(TopicPartition partition, BalanceSettings settings) {
+    if (settings.excludes(partition.topic())) {
+      return Motion.EXCLUDED;
+    }
+    return movedMs.containsKey(partition) ? Motion.RESTING : Motion.STEADY;
   }
 }

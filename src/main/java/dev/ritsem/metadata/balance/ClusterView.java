@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The cluster as a plan sees it: the metadata with the times and loads that they do not have. */
@@ -111,23 +111,24 @@ final class ClusterView {
   }
 
   /**
-   * @param rests whether a partition has moved a short time ago
+   * @param motions of the partitions that are not being copied
    */
   static List<BalancedPartition> partitions(
-      ClusterImage image, MeasuredLoads loads, Predicate<TopicPartition> rests) {
+      ClusterImage image, MeasuredLoads loads, Function<TopicPartition, Motion> motions) {
     List<BalancedPartition> partitions = new ArrayList<>();
     for (TopicImage topic : TopicsImage.of(image).all()) {
+
       for (int number = 0; number < topic.partitions().size(); number++) {
         TopicPartition id = new TopicPartition(topic.name(), number);
         PartitionRegistration one = topic.partitions().get(number);
-        Motion resting = rests.test(id) ? Motion.RESTING : Motion.STEADY;
+
         Traffic traffic = loads.traffic().getOrDefault(id, Traffic.NONE);
         partitions.add(
             new BalancedPartition(
                 id,
                 one.replicas(),
                 one.isr(),
-                one.reassigning() ? Motion.MOVING : resting,
+                one.reassigning() ? Motion.MOVING : motions.apply(id),
                 loads.bytes().getOrDefault(id, 0L),
                 traffic.in(),
                 traffic.out()));

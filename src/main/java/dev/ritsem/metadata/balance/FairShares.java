@@ -42,6 +42,7 @@ final class FairShares {
   private final double[][] shares = new double[RESOURCES.length][];
 
   private final double countSlack;
+  private final boolean hasHeavyLoad;
 
   /**
    * @param gives whether a broker's load is shared; the others keep what they have
@@ -51,10 +52,12 @@ final class FairShares {
     List<PlacedBroker> open = brokers.stream().filter(PlacedBroker::isOpen).toList();
     boolean disksKnown = open.stream().allMatch(one -> one.diskBytes() > 0);
     boolean hasRealLoad = false;
+    boolean heavy = false;
     for (Resource resource : RESOURCES) {
       double total = brokers.stream().filter(gives).mapToDouble(one -> one.load(resource)).sum();
       boolean counts = total > 0 && total >= open.size() * scope.meanMin(resource);
       hasRealLoad |= counts && !isCount(resource);
+      heavy |= !isCount(resource) && total >= open.size() * BalanceScope.LOAD.meanMin(resource);
       shares[resource.index()] =
           divide(
               counts ? total : 0,
@@ -62,6 +65,12 @@ final class FairShares {
               resource == Resource.DATA && disksKnown ? PlacedBroker::diskBytes : one -> 1);
     }
     this.countSlack = hasRealLoad ? COUNT_SLACK : 0;
+    this.hasHeavyLoad = heavy;
+  }
+
+  /** Whether there is so much data or traffic that it matters more than the spread of topics. */
+  boolean hasHeavyLoad() {
+    return hasHeavyLoad;
   }
 
   private double[] divide(

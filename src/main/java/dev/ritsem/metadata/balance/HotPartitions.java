@@ -53,7 +53,9 @@ public final class HotPartitions {
         ? List.of()
         : next(
             ClusterView.partitions(
-                image, new MeasuredLoads(Map.of(), Map.of(), traffic, Map.of()), one -> false),
+                image,
+                new MeasuredLoads(Map.of(), Map.of(), traffic, Map.of()),
+                one -> BalancedPartition.Motion.STEADY),
             BrokersImage.of(image).active().size(),
             busyBytes);
   }

@@ -1,7 +1,6 @@
 package dev.ritsem.metadata.balance;
 
 import dev.ritsem.metadata.balance.BalancePlan.Cause;
-import dev.ritsem.metadata.balance.BalancedBroker.Standing;
 import dev.ritsem.metadata.placement.PlacedBroker;
 import dev.ritsem.metadata.placement.PlacedPartition;
 import dev.ritsem.model.BrokerId;
@@ -13,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A greedy search for a placement in which loads are even. It takes the broker with the largest
  * deviation, tries random replicas on random brokers, and takes the best move. If none helps, it
- * tries all of them, so that a second search of its result finds nothing.
+ * tries all of them, so that a second search of its result finds nothing. No step makes a topic
+ * uneven ({@link TopicSpread}).
  */
 final class LoadSearch {
   private static final int REPLICAS_TRIED = 64;
@@ -21,9 +21,6 @@ final class LoadSearch {
 
   /** Another leader copies no data. */
   private static final double LEADERSHIP_VALUE = 4;
-
-  /** Moves that make a topic less even are worth less. */
-  private static final double CROWDING_VALUE = 0.5;
 
   private final PlanDraft draft;
   private final FairShares shares;
@@ -50,11 +47,16 @@ final class LoadSearch {
     this.random = random;
   }
 
-  /** Evens out loads if some deviate so much that it is worth it. */
-  void run() {
-    if (improve(FairShares.ACT)) {
+  /**
+   * Evens out loads if some deviate so much that it is worth it; returns whether the plan has
+   * changed.
+   */
+  boolean run() {
+    boolean improved = improve(FairShares.ACT);
+    if (improved) {
       improve(FairShares.AIM);
     }
+    return improved;
   }
 
   private boolean improve(double tolerance) {
@@ -67,7 +69,7 @@ final class LoadSearch {
 
   /** Takes each broker until nothing helps it. */
   private boolean improveOnce(double tolerance) {
-    List<PlacedBroker> left = new ArrayList<>(brokers.stream().filter(this::isConcerned).toList());
+    List<PlacedBroker> left = new ArrayList<>(brokers.stream().filter(draft::isConcerned).toList());
     boolean improved = false;
     for (var worst = worst(left, tolerance); worst != null; worst = worst(left, tolerance)) {
       if (draft.isExhausted()) {
@@ -93,14 +95,6 @@ final class LoadSearch {
       }
     }
     return worst;
-  }
-
-  private boolean isConcerned(PlacedBroker broker) {
-    return isJoining(broker) || (scope.allNodes() && broker.isOpen());
-  }
-
-  private boolean isJoining(PlacedBroker broker) {
-    return draft.standing(broker) == Standing.JOINING;
   }
 
   private boolean tryRandomSteps(PlacedBroker broker) {
@@ -140,7 +134,10 @@ final class LoadSearch {
       draft.lead(step.partition(), step.position());
     } else {
       draft.move(
-          step.partition(), step.position(), target, isJoining(target) ? Cause.SHARE : Cause.LOAD);
+          step.partition(),
+          step.position(),
+          target,
+          draft.isJoining(target) ? Cause.SHARE : Cause.LOAD);
     }
     return true;
   }
@@ -207,21 +204,11 @@ final class LoadSearch {
 
   private void tryMove(PlacedPartition partition, int position, PlacedBroker target) {
     PlacedBroker from = partition.replica(position);
-    if (draft.isMovable(partition)
-        && from.isOpen()
-        && partition.fits(target)
-        && partition.keepsRacks(position, target)
-        && isInScope(partition, from, target)) {
-      double gain = shares.gain(partition, position, target);
-      boolean crowds = gain > 0 && draft.crowdsTopic(partition, position, target);
-      keepIfBest(crowds ? gain * CROWDING_VALUE : gain, partition, position, target);
+    if (draft.mayMove(partition, position, target)
+        && draft.replicaSpread().allows(partition, from, target)
+        && (position > 0 || draft.leaderSpread().allows(partition, from, target))) {
+      keepIfBest(shares.gain(partition, position, target), partition, position, target);
     }
-  }
-
-  private boolean isInScope(PlacedPartition partition, PlacedBroker from, PlacedBroker target) {
-    return scope.allNodes()
-        || (!isJoining(from) && isJoining(target))
-        || draft.present(partition).replicas().contains(new BrokerId(target.id()));
   }
 
   /** Tries each other leader if this replica leads, and this one if it does not. */
@@ -236,10 +223,10 @@ final class LoadSearch {
   }
 
   private void tryLeader(PlacedPartition partition, int position) {
-    if (position > 0
-        && draft.isMovable(partition)
-        && partition.replica(position).isOpen()
-        && partition.replica(0).isOpen()) {
+    if (draft.mayLead(partition, position)
+        && draft
+            .leaderSpread()
+            .allows(partition, partition.replica(0), partition.replica(position))) {
       keepIfBest(
           shares.leadershipGain(partition, position) * LEADERSHIP_VALUE, partition, position, null);
     }

@@ -5,6 +5,7 @@ import dev.ritsem.metadata.balance.BalancePlan.Cause;
 import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.BalancePlan.PlannedMove;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
+import dev.ritsem.metadata.balance.BalancedPartition.Motion;
 import dev.ritsem.metadata.placement.PartitionLoad;
 import dev.ritsem.metadata.placement.PlacedBroker;
 import dev.ritsem.metadata.placement.PlacedPartition;
@@ -13,7 +14,10 @@ import dev.ritsem.metadata.placement.Resource;
 import dev.ritsem.model.BrokerId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +36,19 @@ final class PlanDraft {
 
   private final Placement placement;
   private final FairShares shares;
-  private final TopicSpread spread;
+  private final BalanceScope scope;
+
+  /** The partitions of each topic. */
+  private final List<List<PlacedPartition>> topics = new ArrayList<>();
+
+  private final TopicSpread replicaSpread;
+  private final TopicSpread leaderSpread;
   private final List<BrokerLoad> before;
 
   /** By partition; null for those that stay. The first cause counts. */
   private final @Nullable Cause[] causes;
 
-  /** By partition; null for those that may move. */
+  /** By partition; null for those that can be copied. */
   private final @Nullable Obstacle[] fixed;
 
   private final List<Obstacle> obstacles = new ArrayList<>();
@@ -58,12 +68,14 @@ final class PlanDraft {
     this.fixed = new Obstacle[partitions.size()];
     int replicas = partitions.stream().mapToInt(one -> one.replicas().size()).sum();
     this.stepsMax = STEPS_PER_REPLICA * replicas;
-    this.spread = new TopicSpread(partitions, brokers.size(), replicas + stepsMax);
+    this.scope = scope;
     partitions.forEach(this::add);
-    // The load of nodes that are emptied goes to the others.
-    this.shares =
-        new FairShares(
-            placement.brokers(), one -> one.isOpen() || standing(one).isEmptied(), scope);
+
+    this.shares = new FairShares(placement.brokers(), this::sharesLoad, scope);
+    int[] topicNumbers = groupByTopic();
+    this.replicaSpread = spread(topicNumbers, PlacedPartition::replicas, replicas + stepsMax);
+    this.leaderSpread =
+        spread(topicNumbers, one -> one.replicas().subList(0, 1), partitions.size() + stepsMax);
     this.before = brokerLoads();
   }
 
@@ -72,22 +84,49 @@ final class PlanDraft {
         placement.add(
             one.replicas().stream().map(BrokerId::value).toList(),
             new PartitionLoad(one.bytes(), one.bytesIn(), one.bytesOut()));
-    partition.replicas().forEach(broker -> spread.add(partition, broker, 1));
+
     fixed[partition.number()] = whyFixed(one);
+  }
+
+  /** The load of nodes that are emptied goes to the others. */
+  private boolean sharesLoad(PlacedBroker broker) {
+    return broker.isOpen() || standing(broker).isEmptied();
+  }
+
+  /** Returns the number of each partition's topic. */
+  private int[] groupByTopic() {
+    Map<String, Integer> numbers = new HashMap<>();
+    int[] topicNumbers = new int[partitions.size()];
+    for (PlacedPartition partition : placement.partitions()) {
+      int topic = numbers.computeIfAbsent(present(partition).id().topic(), first -> numbers.size());
+      if (topic == topics.size()) {
+        topics.add(new ArrayList<>());
+      }
+      topics.get(topic).add(partition);
+      topicNumbers[partition.number()] = topic;
+    }
+    return topicNumbers;
+  }
+
+  private TopicSpread spread(
+      int[] topicNumbers, Function<PlacedPartition, List<PlacedBroker>> counted, int pairsMax) {
+    TopicCounts counts = new TopicCounts(brokers.size(), pairsMax);
+    int[] totals = new int[topics.size()];
+    for (PlacedPartition partition : placement.partitions()) {
+      int topic = topicNumbers[partition.number()];
+      for (PlacedBroker broker : counted.apply(partition)) {
+        counts.add(topic, broker.number(), 1);
+        totals[topic] += sharesLoad(broker) ? 1 : 0;
+      }
+    }
+    int open = (int) placement.brokers().stream().filter(PlacedBroker::isOpen).count();
+    return new TopicSpread(topicNumbers, counts, totals, open, shares.hasHeavyLoad());
   }
 
   private @Nullable Obstacle whyFixed(BalancedPartition partition) {
     String name = partition.id().toString();
-    switch (partition.motion()) {
-      case MOVING -> {
-        return new Obstacle(name, "its replicas are being copied", WAIT);
-      }
-      case RESTING -> {
-        return new Obstacle(name, "it has moved a few minutes ago", WAIT);
-      }
-      case STEADY -> {
-        // Its replicas decide.
-      }
+    if (partition.motion() == Motion.MOVING) {
+      return new Obstacle(name, "its replicas are being copied", WAIT);
     }
     boolean copyable = false;
     for (BrokerId replica : partition.replicas()) {
@@ -128,18 +167,77 @@ final class PlanDraft {
     return partitions.get(partition.number());
   }
 
-  /** Why a partition must not move now; null if it may. */
+  /** Why a partition cannot move now, not even off a node that leaves; null if it can. */
   @Nullable Obstacle whyFixed(PlacedPartition partition) {
     return fixed[partition.number()];
   }
 
-  boolean isMovable(PlacedPartition partition) {
-    return whyFixed(partition) == null;
+  /** Why a partition does not move for the sake of balance now; null if it may. */
+  @Nullable Obstacle whyKept(PlacedPartition partition) {
+    BalancedPartition one = present(partition);
+    return switch (one.motion()) {
+      case RESTING ->
+          new Obstacle(one.id().toString(), "it has moved in the last ten minutes", WAIT);
+      case EXCLUDED ->
+          new Obstacle(
+              one.id().toString(),
+              "its topic is excluded from balancing",
+              "remove the topic from " + BalanceSettings.EXCLUDED_TOPICS);
+      case STEADY, MOVING -> whyFixed(partition);
+    };
   }
 
-  /** Whether a move makes the replicas of a topic less even. */
-  boolean crowdsTopic(PlacedPartition partition, int position, PlacedBroker to) {
-    return spread.count(partition, to) >= spread.count(partition, partition.replica(position));
+  boolean isMovable(PlacedPartition partition) {
+    return whyFixed(partition) == null && present(partition).motion() == Motion.STEADY;
+  }
+
+  /** A partition that has just moved may move on to a new node; that cannot go back and forth. */
+  private boolean isMovable(PlacedPartition partition, PlacedBroker from, PlacedBroker to) {
+    return from.isOpen()
+        && (isMovable(partition)
+            || (isOnlyResting(partition) && isJoining(to) && !isJoining(from)));
+  }
+
+  boolean isOnlyResting(PlacedPartition partition) {
+    return whyFixed(partition) == null && present(partition).motion() == Motion.RESTING;
+  }
+
+  /** Whether the scope and the rules of placement allow a move. */
+  boolean mayMove(PlacedPartition partition, int position, PlacedBroker to) {
+    PlacedBroker from = partition.replica(position);
+    return isMovable(partition, from, to)
+        && partition.fits(to)
+        && partition.keepsRacks(position, to)
+        && (scope.allNodes()
+            || (!isJoining(from) && isJoining(to))
+            || present(partition).replicas().contains(new BrokerId(to.id())));
+  }
+
+  /** Whether a follower may become the preferred leader. */
+  boolean mayLead(PlacedPartition partition, int position) {
+    PlacedBroker to = partition.replica(position);
+    return position > 0 && to.isOpen() && isMovable(partition, partition.replica(0), to);
+  }
+
+  boolean isJoining(PlacedBroker broker) {
+    return standing(broker) == Standing.JOINING;
+  }
+
+  /** Whether the plan is to give a broker its share. */
+  boolean isConcerned(PlacedBroker broker) {
+    return isJoining(broker) || (scope.allNodes() && broker.isOpen());
+  }
+
+  List<List<PlacedPartition>> topics() {
+    return topics;
+  }
+
+  TopicSpread replicaSpread() {
+    return replicaSpread;
+  }
+
+  TopicSpread leaderSpread() {
+    return leaderSpread;
   }
 
   /** Whether the plan is as long as any should be. */
@@ -148,13 +246,16 @@ final class PlanDraft {
   }
 
   void move(PlacedPartition partition, int position, PlacedBroker to, Cause cause) {
-    spread.add(partition, partition.replica(position), -1);
-    spread.add(partition, to, 1);
+    replicaSpread.move(partition, partition.replica(position), to);
+    if (position == 0) {
+      leaderSpread.move(partition, partition.replica(0), to);
+    }
     partition.move(position, to);
     addStep(partition, cause);
   }
 
   void lead(PlacedPartition partition, int position) {
+    leaderSpread.move(partition, partition.replica(0), partition.replica(position));
     partition.lead(position);
     addStep(partition, Cause.LEADERSHIP);
   }

@@ -6,6 +6,7 @@ import dev.ritsem.metadata.placement.PlacedBroker;
 import dev.ritsem.metadata.placement.PlacedPartition;
 import dev.ritsem.metadata.placement.Resource;
 import dev.ritsem.model.TopicPartition;
+import java.util.Comparator;
 
 /** Explains why some nodes keep more or less than their share. */
 final class RemainingImbalance {
@@ -40,13 +41,32 @@ final class RemainingImbalance {
     if (deviation > FairShares.ACT) {
       draft.addObstacle(tooMuch(broker, worst, deviation));
     } else if (deviation < -FairShares.ACT) {
-      draft.addObstacle(
-          new Obstacle(
-              name(broker),
-              "it has %d %% less %s than its share, and no partition fits into the gap"
-                  .formatted(Math.round(-deviation * PERCENT), worst.text()),
-              "add partitions to the largest topics"));
+      draft.addObstacle(tooLittle(broker, worst, -deviation));
     }
+  }
+
+  private Obstacle tooLittle(PlacedBroker broker, Resource resource, double deviation) {
+    String little =
+        "it has %d %% less %s than its share"
+            .formatted(Math.round(deviation * PERCENT), resource.text());
+    return draft.placement().partitions().stream()
+        .filter(one -> !draft.isMovable(one) && one.position(broker) != 0)
+        .max(Comparator.comparingDouble(one -> one.load(resource, true)))
+        .map(draft::whyKept)
+        .map(why -> kept(broker, little, why))
+        .orElseGet(
+            () ->
+                new Obstacle(
+                    name(broker),
+                    little + ", and no partition fits into the gap",
+                    "add partitions to the largest topics"));
+  }
+
+  private static Obstacle kept(PlacedBroker broker, String deviation, Obstacle why) {
+    return new Obstacle(
+        name(broker),
+        "%s, and %s stays: %s".formatted(deviation, why.subject(), why.reason()),
+        why.remedy());
   }
 
   private Obstacle tooMuch(PlacedBroker broker, Resource resource, double deviation) {
@@ -61,7 +81,7 @@ final class RemainingImbalance {
         largest = draft.present(partition).id();
       }
       if (!draft.isMovable(partition)) {
-        why = draft.whyFixed(partition);
+        why = draft.whyKept(partition);
       }
     }
     String much =
@@ -69,8 +89,7 @@ final class RemainingImbalance {
             .formatted(Math.round(deviation * PERCENT), resource.text());
 
     if (why != null) {
-      return new Obstacle(
-          name(broker), much + ", and " + why.subject() + " stays: " + why.reason(), why.remedy());
+      return kept(broker, much, why);
     }
     if (largest != null && most > deviation * shares.share(resource, broker) / 2) {
       return new Obstacle(

@@ -2,66 +2,72 @@ package dev.ritsem.metadata.balance;
 
 import dev.ritsem.metadata.placement.PlacedBroker;
 import dev.ritsem.metadata.placement.PlacedPartition;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 
 /**
- * The numbers of replicas that topics have on brokers. A hash table of primitive numbers, because
- * there are up to a million pairs.
+ * How the replicas of each topic, or its preferred leaders, are spread over the open brokers. A
+ * topic is even if each broker has the mean, rounded up or down. Under heavy load a broker may
+ * deviate by a quarter of the mean, or by one, so that data and traffic can be evened out too.
  */
 final class TopicSpread {
-  private static final long EMPTY = -1;
-  private static final long SPREAD = 0x9E37_79B9_7F4A_7C15L;
+  private static final int SLACK_DIVISOR = 4;
 
-  private final int brokers;
-  private final int shift;
-  private final long[] pairs;
-  private final int[] counts;
-
-  /** The number of the topic, by that of a partition. */
   private final int[] topics;
+  private final TopicCounts counts;
+  private final int[] lower;
+  private final int[] upper;
 
   /**
-   * @param partitions by their numbers
-   * @param replicasMax of all topics and all their planned moves
+   * @param topics the number of each partition's topic, by the number of the partition
+   * @param totals by topic: how many are to be spread
+   * @param open the number of brokers that take replicas
    */
-  TopicSpread(List<BalancedPartition> partitions, int brokers, int replicasMax) {
-    Map<String, Integer> numbers = new HashMap<>();
-    this.topics =
-        partitions.stream()
-            .mapToInt(one -> numbers.computeIfAbsent(one.id().topic(), first -> numbers.size()))
-            .toArray();
-    this.brokers = brokers;
-    int bits = Math.max(4, Integer.SIZE - Integer.numberOfLeadingZeros(2 * replicasMax));
-    this.shift = Long.SIZE - bits;
-    this.pairs = new long[1 << bits];
-    this.counts = new int[1 << bits];
-    Arrays.fill(pairs, EMPTY);
-  }
-
-  /** The replicas that a broker has of a partition's topic. */
-  int count(PlacedPartition partition, PlacedBroker broker) {
-    return counts[slot(pair(partition, broker))];
-  }
-
-  void add(PlacedPartition partition, PlacedBroker broker, int replicas) {
-    long pair = pair(partition, broker);
-    int slot = slot(pair);
-    pairs[slot] = pair;
-    counts[slot] += replicas;
-  }
-
-  private long pair(PlacedPartition partition, PlacedBroker broker) {
-    return (long) topics[partition.number()] * brokers + broker.number();
-  }
-
-  private int slot(long pair) {
-    int slot = (int) ((pair * SPREAD) >>> shift);
-    while (pairs[slot] != EMPTY && pairs[slot] != pair) {
-      slot = (slot + 1) & (pairs.length - 1);
+  TopicSpread(int[] topics, TopicCounts counts, int[] totals, int open, boolean hasHeavyLoad) {
+    this.topics = topics;
+    this.counts = counts;
+    this.lower = new int[totals.length];
+    this.upper = new int[totals.length];
+    for (int topic = 0; topic < totals.length && open > 0; topic++) {
+      int mean = totals[topic] / open;
+      int slack = hasHeavyLoad ? Math.max(1, mean / SLACK_DIVISOR) : 0;
+      lower[topic] = mean - slack;
+      upper[topic] = mean + Integer.signum(totals[topic] % open) + slack;
     }
-    return slot;
+  }
+
+  /** How many a broker has of a partition's topic. */
+  int count(PlacedPartition partition, PlacedBroker broker) {
+    return counts.get(topics[partition.number()], broker.number());
+  }
+
+  void move(PlacedPartition partition, PlacedBroker from, PlacedBroker to) {
+    counts.add(topics[partition.number()], from.number(), -1);
+    counts.add(topics[partition.number()], to.number(), 1);
+  }
+
+  /** Whether a broker has fewer than it may have of a partition's topic. */
+  boolean hasRoom(PlacedPartition partition, PlacedBroker broker) {
+    return count(partition, broker) < upper[topics[partition.number()]];
+  }
+
+  /** Whether a broker has more than it must have of a partition's topic. */
+  boolean hasSpare(PlacedPartition partition, PlacedBroker broker) {
+    return count(partition, broker) > lower[topics[partition.number()]];
+  }
+
+  /** Whether a move leaves both brokers within the even range, or no further from it. */
+  boolean allows(PlacedPartition partition, PlacedBroker from, PlacedBroker to) {
+    return hasSpare(partition, from) && hasRoom(partition, to);
+  }
+
+  /** Whether a broker has too many or too few of a partition's topic. */
+  boolean isUneven(PlacedPartition partition, PlacedBroker broker) {
+    int topic = topics[partition.number()];
+    int count = count(partition, broker);
+    return count < lower[topic] || count > upper[topic];
+  }
+
+  /** Whether a move brings the topic closer to being even. */
+  boolean needs(PlacedPartition partition, PlacedBroker from, PlacedBroker to) {
+    return allows(partition, from, to) && (isUneven(partition, from) || isUneven(partition, to));
   }
 }

@@ -15,6 +15,9 @@ import java.util.Optional;
  */
 final class UrgentMoves {
 
+  /** More than any change of the loads costs. */
+  private static final double CROWDING_COST = 1e9;
+
   private final PlanDraft draft;
   private final Placement placement;
 
@@ -37,7 +40,7 @@ final class UrgentMoves {
   private void moveAway(PlacedPartition partition, int position, Cause cause) {
     Obstacle fixed = draft.whyFixed(partition);
     if (fixed != null) {
-      if (draft.present(partition).motion() == Motion.STEADY) {
+      if (draft.present(partition).motion() != Motion.MOVING) {
         draft.addBlocked(fixed);
       } else {
         draft.addObstacle(fixed);
@@ -91,11 +94,15 @@ final class UrgentMoves {
   private boolean move(PlacedPartition partition, int position, int neighboursMax, Cause cause) {
     Optional<PlacedBroker> target =
         placement.nextReplica(
-            partition,
-            position,
-            neighboursMax,
-            to -> -draft.shares().gain(partition, position, to));
+            partition, position, neighboursMax, to -> cost(partition, position, to));
     target.ifPresent(to -> draft.move(partition, position, to, cause));
     return target.isPresent();
+  }
+
+  private double cost(PlacedPartition partition, int position, PlacedBroker to) {
+    TopicSpread spread = draft.replicaSpread();
+    return spread.hasRoom(partition, to)
+        ? -draft.shares().gain(partition, position, to)
+        : CROWDING_COST * spread.count(partition, to);
   }
 }

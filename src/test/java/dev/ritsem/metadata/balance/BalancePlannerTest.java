@@ -11,14 +11,20 @@ import dev.ritsem.metadata.balance.BalancedPartition.Motion;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.testing.Seeds;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BalancePlannerTest {
   private static final int SEEDS = 200;
@@ -57,7 +63,7 @@ class BalancePlannerTest {
                           .isNotEqualTo(move.before()));
           assertThat(plan.moves().stream().map(PlannedMove::partition)).doesNotHaveDuplicates();
           assertThat(after.sharedRacks()).isLessThanOrEqualTo(before.sharedRacks());
-          assertThat(cost(after)).isLessThanOrEqualTo(cost(before) + racksMoved(plan));
+          assertThat(cost(after)).isLessThanOrEqualTo(cost(before) + costAllowed(before, plan));
           assertThat(after.plan(BalanceScope.LOAD, random).moves()).isEmpty();
         });
   }
@@ -68,10 +74,105 @@ class BalancePlannerTest {
         .cost();
   }
 
-  /** Moves out of a rack may cost evenness. */
-  private static double racksMoved(BalancePlan plan) {
-    boolean moved = plan.moves().stream().anyMatch(move -> move.cause() == Cause.RACK);
-    return moved ? Double.MAX_VALUE : 1e-9;
+  /** Racks and the spread of topics come before the loads. */
+  private static double costAllowed(RandomCluster before, BalancePlan plan) {
+    boolean racksMoved = plan.moves().stream().anyMatch(move -> move.cause() == Cause.RACK);
+    PlanDraft draft = new PlanDraft(before.brokers(), before.partitions(), BalanceScope.LOAD);
+    return racksMoved || new TopicSearch(draft).run() ? Double.MAX_VALUE : 1e-9;
+  }
+
+  /**
+   * One small, busy topic among many empty partitions; the second node joins while the first moves
+   * rest.
+   */
+  @ParameterizedTest
+  @CsvSource({"1, 0", "1, 40000", "2, 0", "2, 40000"})
+  void newNodesGetTheirShareOfEachTopicsReplicasAndLeaders(int replicas, long bytes) {
+    Seeds.forEach(
+        BalancePlannerTest.class,
+        FEW_SEEDS,
+        seed -> {
+          Random random = Seeds.random(seed);
+          List<BalancedPartition> partitions =
+              new ArrayList<>(topic("__consumer_offsets", 50, replicas, random, bytes / 10));
+          partitions.addAll(topic("busy", 12, replicas, random, bytes));
+          RandomCluster cluster = new RandomCluster(nodes(replicas, replicas), partitions);
+
+          for (int size = replicas + 1; size <= replicas + 2; size++) {
+            cluster = new RandomCluster(nodes(size, size - 1), cluster.partitions());
+            cluster = cluster.after(cluster.plan(BalanceScope.NODES, random)).with(Motion.RESTING);
+
+            List<BalancedPartition> busy = cluster.partitions().subList(50, 62);
+            assertThat(countsByBroker(busy, replicas))
+                .hasSize(size)
+                .containsOnly(12L * replicas / size);
+            assertThat(countsByBroker(busy, 1)).hasSize(size).containsOnly(12L / size);
+          }
+        });
+  }
+
+  @Test
+  void excludedPartitionsMoveOnlyOffNodesThatLeave() {
+    Random random = Seeds.random(1);
+    RandomCluster cluster =
+        new RandomCluster(nodes(3, 3), topic("pinned", 6, 1, random, 1_000)).with(Motion.EXCLUDED);
+
+    BalancePlan plan = cluster.plan(BalanceScope.REQUESTED, random);
+
+    assertThat(plan.moves()).isEmpty();
+    assertThat(plan.obstacles())
+        .hasSize(3)
+        .allSatisfy(
+            one -> assertThat(one.reason()).endsWith("its topic is excluded from balancing"));
+    assertThat(cluster.with(0, Standing.LEAVING).plan(BalanceScope.NODES, random).moves())
+        .hasSize(6);
+  }
+
+  @Test
+  void topicsAreExcludedByNameOrPrefix() {
+    BalanceSettings settings =
+        new BalanceSettings(
+            BalanceSettings.Mode.LOAD, Duration.ZERO, 1, List.of("audit", "pinned-*"));
+
+    assertThat(List.of("audit", "audit2", "pinned", "pinned-eu"))
+        .filteredOn(settings::excludes)
+        .containsExactly("audit", "pinned-eu");
+  }
+
+  /** Nodes of which the first ones have got their share. */
+  private static List<BalancedBroker> nodes(int count, int settled) {
+    return IntStream.range(0, count)
+        .mapToObj(
+            id -> RandomCluster.broker(id, 0, id < settled ? Standing.OPEN : Standing.JOINING))
+        .toList();
+  }
+
+  /** A topic on as many nodes as it has replicas. */
+  private static List<BalancedPartition> topic(
+      String name, int partitions, int replicas, Random random, long bytesMax) {
+    List<BalancedPartition> all = new ArrayList<>();
+    for (int i = 0; i < partitions; i++) {
+      List<BrokerId> own =
+          IntStream.range(i, i + replicas).mapToObj(id -> new BrokerId(id % replicas)).toList();
+      all.add(
+          new BalancedPartition(
+              new TopicPartition(name, i),
+              own,
+              own,
+              Motion.STEADY,
+              random.nextLong(bytesMax + 1),
+              0,
+              0));
+    }
+    return all;
+  }
+
+  private static Collection<Long> countsByBroker(
+      List<BalancedPartition> partitions, int positions) {
+    return partitions.stream()
+        .flatMap(one -> one.replicas().stream().limit(positions))
+        .collect(Collectors.groupingBy(id -> id, Collectors.counting()))
+        .values();
   }
 
   @Test

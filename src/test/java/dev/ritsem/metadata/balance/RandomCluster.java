@@ -73,6 +73,23 @@ record RandomCluster(List<BalancedBroker> brokers, List<BalancedPartition> parti
     return new RandomCluster(changed, partitions);
   }
 
+  RandomCluster with(Motion motion) {
+    return new RandomCluster(
+        brokers,
+        partitions.stream()
+            .map(
+                one ->
+                    new BalancedPartition(
+                        one.id(),
+                        one.replicas(),
+                        one.inSync(),
+                        motion,
+                        one.bytes(),
+                        one.bytesIn(),
+                        one.bytesOut()))
+            .toList());
+  }
+
   /** The cluster after all moves of a plan. */
   RandomCluster after(BalancePlan plan) {
     Map<TopicPartition, PlannedMove> moves = new HashMap<>();

@@ -86,17 +86,21 @@ public final class Departure {
                     node))
         .thenCompose(
             step ->
-                state.isUp(node) && followsMoves(step)
-                    ? ifEmpty(state, step)
+                state.isUp(node) && needsAllTopics(step)
+                    ? unlessHidden(state, step)
                     : CompletableFuture.completedFuture(step));
   }
 
-  private static boolean followsMoves(DepartureStep step) {
-    return step instanceof AddVoter || step instanceof RemoveVoter || step instanceof Stop;
+  /** The first step, and those that follow the moves. */
+  private static boolean needsAllTopics(DepartureStep step) {
+    return step instanceof Cordon
+        || step instanceof AddVoter
+        || step instanceof RemoveVoter
+        || step instanceof Stop;
   }
 
   /** Log directories also show the topics that the user may not describe. */
-  private CompletionStage<DepartureStep> ifEmpty(ClusterState state, DepartureStep step) {
+  private CompletionStage<DepartureStep> unlessHidden(ClusterState state, DepartureStep step) {
     return cluster
         .logDirectories(node)
         .thenApply(own -> new LogDirectories(own, new TreeMap<>()))

@@ -3,11 +3,13 @@ package dev.ritsem.insight;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.insight.Quorum.Member;
 import dev.ritsem.insight.ReplicaMover.Move;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +91,12 @@ public sealed interface DepartureStep {
     if (left.isEmpty() && !votes) {
       return leaving.up() ? new Stop() : new Forget();
     }
+    boolean hasBegun =
+        view.cordoned().contains(node) || left.stream().anyMatch(view.moving()::contains);
+    DepartureStep obstacle = hasBegun ? null : obstacle(view, plan, node, votes);
+    if (obstacle != null) {
+      return obstacle;
+    }
     if (leaving.up() && !view.cordoned().contains(node)) {
       return new Cordon();
     }
@@ -102,6 +110,20 @@ public sealed interface DepartureStep {
           : new AwaitCopies(left.size(), blocked(view.state(), left, node));
     }
     return withoutReplicas(view, node);
+  }
+
+  /** What would stop the departure later; null if nothing is known. */
+  private static @Nullable DepartureStep obstacle(
+      View view, DrainPlan plan, int node, boolean votes) {
+    List<TopicPartition> stuck = new ArrayList<>(plan.replicas());
+    stuck.removeAll(
+        plan.replicasAway(Set.of(), view.cordoned()).stream()
+            .map(Move::partition)
+            .collect(Collectors.toSet()));
+    if (!stuck.isEmpty()) {
+      return new Stuck(stuck.size(), stuck.get(0));
+    }
+    return votes && withoutReplicas(view, node) instanceof OnlyVoter only ? only : null;
   }
 
   private static @Nullable TopicPartition blocked(

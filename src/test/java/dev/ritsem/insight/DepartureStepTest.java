@@ -129,6 +129,15 @@ class DepartureStepTest {
   }
 
   @Test
+  void whatWouldStopTheDepartureLaterIsReportedBeforeTheFirstMove() {
+    brokers(3);
+    partition(3);
+    partition(1, 2, 3);
+
+    assertThat(next(3)).isEqualTo(new Stuck(1, new TopicPartition("t", 1)));
+  }
+
+  @Test
   void aReplicaThatNoOtherNodeCanTakeKeepsTheNode() {
     brokers(3);
     cordoned.add(3);

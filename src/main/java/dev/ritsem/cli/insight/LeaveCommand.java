@@ -157,9 +157,13 @@ public final class LeaveCommand extends InsightCommand {
     } else if (step instanceof Stuck stuck) {
       throw new ToolException(
           ExitCode.FAILED,
-          ("%d replicas cannot move: all other nodes that take new ones have a replica of %s already."
-                  + " Add a node first ('%s')")
-              .formatted(stuck.replicas(), stuck.example(), Launcher.commandLine("join")));
+          ("%s cannot move: all other nodes that take new ones have a replica of %s already."
+                  + " Add a node first ('%s'). If replicas have moved, '%s' lets this node take new ones again")
+              .formatted(
+                  stuck.replicas() == 1 ? "1 replica" : stuck.replicas() + " replicas",
+                  stuck.example(),
+                  Launcher.commandLine("join"),
+                  Launcher.commandLine("leave", Integer.toString(node), "--cancel")));
     } else if (step instanceof LastCopy last) {
       throw new ToolException(
           ExitCode.FAILED,

@@ -57,7 +57,8 @@ public record GroupLag(
   /**
    * The same of one partition.
    *
-   * @param committed the offset where the group continues
+   * @param committed the offset where the group continues, or {@link #NO_OFFSET}; then all records
+   *     count, but not their age
    * @param end null if the partition's leader has not said it
    */
   public record PartitionLag(
@@ -67,6 +68,12 @@ public record GroupLag(
       @Nullable Long end,
       @Nullable Long lag,
       @Nullable Long seconds) {
+    public static final long NO_OFFSET = -1;
+
+    public boolean hasOffset() {
+      return committed != NO_OFFSET;
+    }
+
     /** Whether something is left, or could be. */
     public boolean isBehind() {
       return lag == null || lag > 0;
@@ -172,6 +179,13 @@ public record GroupLag(
             : "It is " + records(lag) + " behind";
     if (seconds != null) {
       behind += ", the oldest written %s ago".formatted(Quantities.duration(seconds));
+    }
+    List<PartitionLag> untouched =
+        partitions.stream().filter(one -> !one.hasOffset() && one.isBehind()).toList();
+    if (!untouched.isEmpty()) {
+      behind +=
+          "; that includes all %s of %s without a committed offset"
+              .formatted(records(knownSum(untouched)), Health.count(untouched.size(), "partition"));
     }
     String members =
         isEmpty() ? "; nobody reads, because the group has no members: start its consumers" : "";

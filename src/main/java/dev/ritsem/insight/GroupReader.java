@@ -86,13 +86,7 @@ public final class GroupReader {
                   found.groups().values().stream().filter(one -> wanted.test(one.group())).toList();
               return offsetReader
                   .read(state, groups)
-                  .thenCompose(
-                      positions -> {
-                        Set<TopicPartition> partitions = new HashSet<>();
-                        positions.values().forEach(own -> partitions.addAll(own.known().keySet()));
-                        return ends.apply(partitions)
-                            .thenApply(known -> lags(state, groups, positions, known));
-                      })
+                  .thenCompose(positions -> lags(state, groups, positions, ends))
                   .thenCompose(lags -> withRecords(state, lags))
                   .thenApply(
                       lags ->
@@ -118,59 +112,86 @@ public final class GroupReader {
         .thenApply(found -> new Names(List.copyOf(found.groups().keySet()), found.missing()));
   }
 
-  private static List<GroupLag> lags(
+  private CompletionStage<List<GroupLag>> lags(
       ClusterState state,
       Collection<Listed> groups,
       Map<String, GroupOffsets> offsets,
-      Map<TopicPartition, Long> ends) {
-    return groups.stream()
-        .map(
-            group -> {
-              GroupOffsets own =
-                  offsets.getOrDefault(
-                      group.group(),
-                      new GroupOffsets(Map.of(), "its coordinator has not named it"));
-              List<PartitionLag> partitions = new ArrayList<>();
-              List<String> unknown = new ArrayList<>();
-              own.known()
-                  .forEach(
-                      (partition, committed) -> {
-                        // The offsets of a deleted topic stay until they expire.
-                        if (state.topics().containsKey(partition.topic())) {
-                          PartitionLag lag =
-                              lag(partition, committed, ends.get(partition), group.isShare());
-                          partitions.add(lag);
-                          if (lag.lag() == null) {
-                            unknown.add(unknownEnd(state, partition));
-                          }
-                        }
-                      });
-              boolean isKnown = own.unknown() == null;
-              return new GroupLag(
-                  group.group(),
-                  group.state(),
-                  group.type(),
-                  group.coordinator(),
-                  isKnown ? GroupLag.sum(partitions) : null,
-                  null,
-                  null,
-                  partitions,
-                  null,
-                  !isKnown ? own.unknown() : unknown.isEmpty() ? null : Health.list(unknown));
-            })
-        .toList();
+      Function<Set<TopicPartition>, CompletionStage<Map<TopicPartition, Long>>> ends) {
+    Set<TopicPartition> all = new HashSet<>();
+    Set<TopicPartition> withoutOffset = new HashSet<>();
+    for (GroupOffsets own : offsets.values()) {
+      for (TopicPartition partition : partitionsOf(state, own)) {
+        all.add(partition);
+        if (!own.known().containsKey(partition)) {
+          withoutOffset.add(partition);
+        }
+      }
+    }
+    GroupOffsets unnamed = new GroupOffsets(Map.of(), "its coordinator has not named it");
+    return ends.apply(all)
+        .thenCombine(reader.offsets(state, withoutOffset, ClusterReader.START), Bounds::new)
+        .thenApply(
+            bounds ->
+                groups.stream()
+                    .map(
+                        group ->
+                            lag(state, group, offsets.getOrDefault(group.group(), unnamed), bounds))
+                    .toList());
+  }
+
+  /** The offsets that the leaders have named. */
+  private record Bounds(Map<TopicPartition, Long> ends, Map<TopicPartition, Long> starts) {}
+
+  /**
+   * All partitions of the topics in which a group has an offset. The offsets of a deleted topic
+   * stay until they expire.
+   */
+  private static List<TopicPartition> partitionsOf(ClusterState state, GroupOffsets offsets) {
+    return ClusterState.partitionsOf(
+        offsets.known().keySet().stream()
+            .map(TopicPartition::topic)
+            .distinct()
+            .map(topic -> state.topics().get(topic))
+            .filter(Objects::nonNull)
+            .toList());
+  }
+
+  private static GroupLag lag(ClusterState state, Listed group, GroupOffsets own, Bounds bounds) {
+    List<PartitionLag> partitions = new ArrayList<>();
+    List<String> unknown = new ArrayList<>();
+    for (TopicPartition partition : partitionsOf(state, own)) {
+      PartitionLag lag = lag(partition, own.known().get(partition), bounds, group.isShare());
+      partitions.add(lag);
+      if (lag.lag() == null) {
+        unknown.add(unknownEnd(state, partition));
+      }
+    }
+    boolean isKnown = own.unknown() == null;
+    return new GroupLag(
+        group.group(),
+        group.state(),
+        group.type(),
+        group.coordinator(),
+        isKnown ? GroupLag.sum(partitions) : null,
+        null,
+        null,
+        partitions,
+        null,
+        !isKnown ? own.unknown() : unknown.isEmpty() ? null : Health.list(unknown));
   }
 
   private static PartitionLag lag(
-      TopicPartition partition, GroupOffset committed, @Nullable Long end, boolean isShare) {
+      TopicPartition partition, @Nullable GroupOffset committed, Bounds bounds, boolean isShare) {
+    Long end = bounds.ends().get(partition);
+    Long from =
+        committed == null ? bounds.starts().get(partition) : Long.valueOf(committed.offset());
+    Long behind = end == null || from == null ? null : Long.valueOf(Math.max(0, end - from));
     return new PartitionLag(
         partition.topic(),
         partition.partition(),
-        committed.offset(),
+        committed == null ? PartitionLag.NO_OFFSET : committed.offset(),
         end,
-        isShare
-            ? committed.unfinished()
-            : end == null ? null : Math.max(0, end - committed.offset()),
+        committed != null && isShare ? committed.unfinished() : behind,
         null);
   }
 
@@ -270,7 +291,7 @@ public final class GroupReader {
     for (GroupLag group : groups.stream().sorted(GroupLag.BY_LAG).toList()) {
       List<PartitionLag> partitions =
           group.partitions().stream()
-              .filter(one -> one.lag() != null && one.lag() > 0)
+              .filter(one -> one.hasOffset() && one.lag() != null && one.lag() > 0)
               .sorted(Comparator.comparingLong(PartitionLag::knownLag).reversed())
               .toList();
       for (int rank = 0; rank < partitions.size(); rank++) {

@@ -250,6 +250,7 @@ final class ClusterMetrics {
         continue;
       }
       group.partitions().stream()
+          .filter(PartitionLag::hasOffset)
           .collect(Collectors.groupingBy(PartitionLag::topic, TreeMap::new, Collectors.toList()))
           .forEach(
               (topic, partitions) -> topics.add(new TopicLag(group.group(), topic, partitions)));

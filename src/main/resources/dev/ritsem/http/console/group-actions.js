@@ -59,7 +59,7 @@ function Preview({ steps, error }) {
 function Delete({ group, close }) {
   return html`<${ActionDialog} title=${'Delete group ' + group.group} verb="Delete group" danger=${group.group} close=${close} after=${() => go('/groups')}
     request=${{ method: 'DELETE', path: of(group.group) }} command=${['ritsem groups --delete', option('--group', group.group)]}>
-    <p class="loss">The group forgets what it has read in <b>${plural(group.partitions.length, 'partition')}</b>. If its consumers come back, they begin where their setting
+    <p class="loss">The group forgets what it has read in <b>${plural(group.partitions.filter(one => one.committed >= 0).length, 'partition')}</b>. If its consumers come back, they begin where their setting
       <code>auto.offset.reset</code> says.${!isIdle(group) && ' It still has members: stop them first.'}</p><//>`;
 }
 

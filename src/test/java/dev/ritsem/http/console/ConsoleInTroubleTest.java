@@ -112,7 +112,7 @@ class ConsoleInTroubleTest {
           new Trouble("a share group is stuck", cluster -> cluster.hasStuckQueue = true)
               .shows(HEALTH, "1 group is behind by more than 5 min", "workers")
               .shows(TOPIC, "workers\tStable\t2 h")
-              .shows(GROUPS, "100 records to finish, the oldest written 2 h", "up to date"),
+              .shows(GROUPS, "300 records to finish, the oldest written 2 h", "up to date"),
           new Trouble(NO_RIGHTS, cluster -> {})
               .shows(TOPICS, "There is no such topic, or you may not see it")
               .shows(TOPIC, "topic orders")

@@ -4,6 +4,7 @@ import dev.ritsem.insight.ClusterState.Located;
 import dev.ritsem.insight.ClusterState.Voter;
 import dev.ritsem.insight.DepartureStep.LastCopy;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,13 +15,18 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Whether a node can stop for a moment without an interruption for clients.
  *
- * @param reason why not; if it can, what clients notice all the same
+ * @param allowed whether no client would notice
+ * @param isOutageInevitable whether waiting does not help, because the cluster has too few replicas
+ *     or voters for any restart of this node. An operator may accept that outage
  */
-public record RestartCheck(boolean allowed, String reason) {
+public record RestartCheck(boolean allowed, boolean isOutageInevitable, String reason) {
+  private RestartCheck(boolean allowed, String reason) {
+    this(allowed, false, reason);
+  }
 
   /**
-   * Judges the restart of a node. Partitions whose replicas are no more than min.insync.replicas
-   * cannot survive any restart, so they forbid none.
+   * Checks the restart of a node. Reasons that pass or are unknown come before an inevitable
+   * outage.
    */
   public static RestartCheck of(ClusterState state, LogDirectories directories, int node) {
     return of(state, directories, SuspectLogs.of(state, directories), node);
@@ -88,22 +94,37 @@ public record RestartCheck(boolean allowed, String reason) {
       return new RestartCheck(
           false, "not known: its log directories cannot be read (%s)".formatted(unread));
     }
+    List<String> outages = outages(state, node);
+    return outages.isEmpty()
+        ? new RestartCheck(true, "all its partitions have other replicas in sync")
+        : new RestartCheck(false, true, String.join("; ", outages));
+  }
+
+  private static List<String> outages(ClusterState state, int node) {
+    List<String> outages = new ArrayList<>();
+    List<String> single =
+        state
+            .partitions()
+            .filter(one -> one.partition().replicas().equals(List.of(node)))
+            .map(Located::name)
+            .toList();
+    if (!single.isEmpty()) {
+      outages.add("%s would be offline: there is no other replica".formatted(Health.list(single)));
+    }
     List<String> stopped =
         affected(state, node).filter(Located::isStoppedByRestarts).map(Located::name).toList();
     if (!stopped.isEmpty()) {
-      return new RestartCheck(
-          true,
-          "but writes with acks=all to %s fail meanwhile: no more replicas than min.insync.replicas"
+      outages.add(
+          "writes with acks=all to %s would fail: no more replicas than min.insync.replicas"
               .formatted(Health.list(stopped)));
     }
-    long single =
-        state.partitions().filter(one -> one.partition().replicas().equals(List.of(node))).count();
-    return new RestartCheck(
-        true,
-        single == 0
-            ? "all its partitions have other replicas in sync"
-            : "%s without further replicas will be offline meanwhile"
-                .formatted(Health.count((int) single, "partition")));
+    if (state.voters().size() < 3
+        && state.voters().stream().anyMatch(voter -> voter.id() == node)) {
+      outages.add(
+          "there would be no controller: the cluster has only "
+              + Health.count(state.voters().size(), "voter"));
+    }
+    return outages;
   }
 
   private static Stream<Located> affected(ClusterState state, int node) {

@@ -118,6 +118,30 @@ class InsightToolsTest {
   }
 
   @Test
+  void theLagIncludesPartitionsWithoutACommittedOffset() throws Exception {
+    Map<String, Object> settings = Map.of("bootstrap.servers", servers);
+    try (Admin admin = Admin.create(settings);
+        KafkaProducer<String, String> producer =
+            new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      admin.createTopics(List.of(new NewTopic("partly-read", 3, (short) 1))).all().get();
+      for (int i = 0; i < 9; i++) {
+        producer.send(new ProducerRecord<>("partly-read", i % 3, "k", "v")).get();
+      }
+      admin
+          .alterConsumerGroupOffsets(
+              "partial", Map.of(new TopicPartition("partly-read", 0), new OffsetAndMetadata(2)))
+          .all()
+          .get();
+
+      assertThat(client("why", "partial").out())
+          .contains(
+              "It is 7 records behind", "all 6 records of 2 partitions without a committed offset");
+      admin.deleteConsumerGroups(List.of("partial")).all().get();
+      admin.deleteTopics(List.of("partly-read")).all().get();
+    }
+  }
+
+  @Test
   void whyExplainsPartitionsAndGroups() {
     assertThat(client("why", "orders-0").out())
         .contains("orders-0: All replicas are in sync.", "node 1  leads");
@@ -251,7 +275,7 @@ class InsightToolsTest {
         "why orders-0",
         "top --count 1",
         "find orders",
-        "can-restart 1",
+        "can-restart 1 --accept-outage",
         "doctor",
         "move",
         "elect orders",
@@ -291,10 +315,12 @@ class InsightToolsTest {
   }
 
   @Test
-  void aNodeWithoutOtherReplicasMayRestartButCannotBeDrained() {
-    assertThat(client("can-restart", "1").out())
-        .startsWith("yes:")
-        .contains("without further replicas will be offline meanwhile");
+  void aNodeWithoutOtherReplicasMayRestartOnlyIfTheOutageIsAccepted() {
+    ToolRun refused = client("can-restart", "1");
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.out()).startsWith("no:").contains("would be offline", "--accept-outage");
+    assertThat(client("can-restart", "1", "--accept-outage").exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(client("can-restart", "7", "--accept-outage").exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(client("can-restart", "7").exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(client("drain", "1").exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(client("drain", "1", "--replicas").exitCode()).isEqualTo(ExitCode.FAILED);

@@ -4,6 +4,7 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.RestartCheck;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Tells whether a node may be restarted. */
@@ -12,6 +13,8 @@ import picocli.CommandLine.Parameters;
     description = "Tell whether a node can be restarted now without an interruption for clients.",
     footer = {
       "",
+      "The answer is no if a partition has no other replica, or the cluster has fewer than three",
+      "voters. Waiting does not change that: add replicas or nodes, or use --accept-outage.",
       "The answer is also no while the node may have the last good copy of a damaged partition.",
       "",
       "Example:",
@@ -23,13 +26,24 @@ public final class CanRestartCommand extends InsightCommand {
   @Parameters(paramLabel = "NODE", description = "Its node.id.")
   private int node;
 
+  @Option(
+      names = "--accept-outage",
+      description = "Say yes to an outage that no restart of this node can avoid.")
+  private boolean acceptsOutage;
+
   @Override
   int run(ToolCluster cluster) {
     ClusterState state = cluster.state();
     RestartCheck check =
         RestartCheck.of(state, cluster.await(cluster.reader().logDirectories(state)), node);
+    if (acceptsOutage && check.isOutageInevitable()) {
+      check = new RestartCheck(true, true, "you accept that " + check.reason());
+    }
     if (printsTable()) {
       out().printf("%s: %s%n", check.allowed() ? "yes" : "no", check.reason());
+      if (!check.allowed() && check.isOutageInevitable()) {
+        out().println("Waiting does not help. Add replicas or nodes, or use --accept-outage.");
+      }
     } else {
       print(check);
     }

@@ -48,7 +48,7 @@ function Node({ node, silence, disks }) {
     ${disks.map(disk => html`<p class="small" title=${disk.path}>${disk.failed
       ? html`<span class="bad">Disk failed: ${disk.path}</span>`
       : html`<${DiskSpace} disk=${disk} />`}</p>`)}
-    ${node.up && !silence && html`<p class="small"><span class=${node.restart.allowed ? 'ok' : 'warn'}>${node.restart.allowed ? 'May restart' : 'Do not restart'}</span><span class="muted">: ${node.restart.reason}</span></p>`}
+    ${node.up && !silence && html`<p class="small"><span class=${node.restart.allowed ? 'ok' : 'warn'}>${node.restart.allowed ? 'May restart' : node.restart.isOutageInevitable ? 'A restart is an outage' : 'Do not restart'}</span><span class="muted">: ${node.restart.reason}</span></p>`}
   </section>`;
 }
 
@@ -244,7 +244,7 @@ export function GroupPage({ name }) {
       <thead><tr><th>Partition</th><th class="number">Behind</th><th class="number">Records</th><th class="number minor">Committed</th><th class="number minor">End</th></tr></thead>
       <tbody>${group.partitions.slice(0, 500).map(one => html`<tr><td>${topicLink(one.topic)} ${one.partition}</td>
         <td class="number">${duration(one.seconds)}</td><td class="number">${count(one.lag)}</td>
-        <td class="number minor">${count(one.committed)}</td><td class="number minor">${count(one.end)}</td></tr>`)}</tbody></table>`}</div>
+        <td class="number minor">${one.committed < 0 ? 'none' : count(one.committed)}</td><td class="number minor">${count(one.end)}</td></tr>`)}</tbody></table>`}</div>
     ${isOfConsumers(group) && html`<${Members} group=${group} />`}<//>`}<//>`;
 }
 

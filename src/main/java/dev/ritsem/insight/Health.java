@@ -50,6 +50,8 @@ public record Health(
           GROUPS_HELD,
           STOPPED_BY_RESTARTS,
           FAILED_CONNECTORS,
+          Redundancy.FEW_VOTERS,
+          Redundancy.UNREPLICATED,
           LateCopies.KIND,
           DamagedRemoteSegments.KIND,
           DamageProblems.UNREADABLE_REMOTE);
@@ -132,6 +134,7 @@ public record Health(
     problems.addAll(LateCopies.problems(directories.copies()));
     quorum(problems, state);
     problems.addAll(VoterHealth.problems(state));
+    problems.addAll(Redundancy.problems(state));
     groups(problems, groups.groups());
     unknown(problems, state, directories, groups);
     problems.sort(Comparator.comparing(Problem::severity).reversed());

@@ -71,17 +71,13 @@ public record ClusterTimings(
     return new SettingsCatalogue.Section(
         "Failure detection",
         "Without effect on a node without peers.",
-        List.of(PROFILE, REMOVAL_TIMEOUT_MS, VoterReplacement.LOST_VOTER_MS));
+        List.of(
+            PROFILE, REMOVAL_TIMEOUT_MS, VoterReplacement.LOST_VOTER_MS, VoterPolicy.VOTERS_MIN));
   }
 
   /** How long a node may be unreachable before it is removed from the cluster. */
   public static Duration removalTimeout(Settings settings) {
     return Duration.ofMillis(settings.get(REMOVAL_TIMEOUT_MS));
-  }
-
-  /** How long a voter may be down until another node replaces it; zero for ever. */
-  public static Duration lostVoterAfter(Settings settings) {
-    return Duration.ofMillis(settings.get(VoterReplacement.LOST_VOTER_MS));
   }
 
   public static ClusterTimings of(Settings settings) {

@@ -29,7 +29,6 @@ import dev.ritsem.metadata.publishing.ImageFetchRequest;
 import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.IdSource;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -58,7 +57,6 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
    *
    * @param voters those in this node's settings
    * @param core created each time that the controller starts on this node
-   * @param lostVoterAfter how long a voter may be down until it is replaced; zero for ever
    * @param heartbeats of this node
    * @param ids for the number that identifies this controller in its responses
    */
@@ -68,7 +66,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
       List<Voter> voters,
       Function<BrokerLiveness, ControllerCore> core,
       ClusterTimings timings,
-      Duration lostVoterAfter,
+      VoterPolicy voterPolicy,
       ClusterMembers members,
       HeartbeatReceiver heartbeats,
       Clock clock,
@@ -128,7 +126,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
                     parts.members(),
                     brokers::followed,
                     parts.timings(),
-                    parts.lostVoterAfter(),
+                    parts.voterPolicy(),
                     parts.clock())),
             "voters");
     this.controller =

@@ -1,8 +1,10 @@
 package dev.ritsem.liveness;
 
+import dev.ritsem.metadata.balance.BalanceImage;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
-import dev.ritsem.metadata.broker.RegisteredLogDir;
+import dev.ritsem.metadata.config.CordonedLogDirs;
+import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.model.BrokerId;
 import java.util.List;
@@ -17,22 +19,22 @@ public final class VoterCandidates {
   }
 
   /** Those that can become voters now: they run, and are neither about to stop nor emptied. */
-  List<BrokerId> ready(BrokersImage brokers) {
+  List<BrokerId> ready(ClusterImage image) {
+    List<BrokerRegistration> usable = CordonedLogDirs.usableBrokers(image);
     return members.all().stream()
         .filter(node -> node.up() && node.reachable() && node.voter() != null)
         .map(ClusterMembers.Node::id)
-        .filter(id -> isReady(brokers.find(id)))
+        .filter(id -> !BalanceImage.of(image).leaving().contains(id))
+        .filter(id -> isReady(BrokersImage.of(image).find(id), usable))
         .toList();
   }
 
   /**
    * @param broker null for a node that is only a controller
    */
-  private static boolean isReady(@Nullable BrokerRegistration broker) {
-    return broker == null
-        || (broker.mayLead()
-            && (broker.logDirs().isEmpty()
-                || !broker.logDirs().stream().allMatch(RegisteredLogDir::cordoned)));
+  private static boolean isReady(
+      @Nullable BrokerRegistration broker, List<BrokerRegistration> usable) {
+    return broker == null || (broker.mayLead() && usable.contains(broker));
   }
 
   /** A candidate with its address; null if the cluster has no such member. */

@@ -37,9 +37,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the voters of the metadata on request (KIP-853) and when one is lost ({@link
- * VoterReplacement}), one at a time, in the order of {@link VoterChangeSteps}. It runs beside the
- * controller, on the node of the journal's writer.
+ * Changes the voters of the metadata on request (KIP-853), and when one is lost or there are too
+ * few ({@link VoterReplacement}), one at a time, in the order of {@link VoterChangeSteps}. It runs
+ * beside the controller, on the node of the journal's writer.
  *
  * <p>Before each step all active brokers have learned of the one before, and a session's time has
  * passed, in which the lease of a broker that was cut off has ended. So the voters that any lease
@@ -89,7 +89,6 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
    *
    * @param configured the voters in this node's settings
    * @param followed the version of the metadata that all active brokers have
-   * @param lostVoterAfter how long a voter may be down until it is replaced; zero for ever
    */
   record Parts(
       ActorRef<ControllerActor.Command> controller,
@@ -97,7 +96,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
       ClusterMembers members,
       LongSupplier followed,
       ClusterTimings timings,
-      Duration lostVoterAfter,
+      VoterPolicy voterPolicy,
       Clock clock) {}
 
   private final TimerScheduler<Command> timers;
@@ -139,7 +138,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
     this.named = context.spawn(forwarding(context.getSelf()), "named");
     this.changedAt = parts.clock().nanoTime();
     this.workingSince = changedAt;
-    this.replacement = new VoterReplacement(parts.lostVoterAfter(), changedAt);
+    this.replacement = new VoterReplacement(parts.voterPolicy(), changedAt);
     timers.startTimerWithFixedDelay(new Check(), VoterReplacement.CHECK_INTERVAL);
   }
 
@@ -187,7 +186,8 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
   }
 
   private Behavior<Command> onCheck(Check command) {
-    boolean due = haveChanged() || replacement.isEnabled();
+    boolean due =
+        haveChanged() || replacement.isEnabled(VotersImage.in(image, parts.configured()).size());
     if (due && !working && image.version() > 0) {
       getContext().pipeToSelf(quorum().status(), (status, failure) -> new Checked(status));
     }
@@ -223,7 +223,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
             status,
             parts.clock().nowMs(),
             parts.clock().nanoTime(),
-            candidates.ready(brokers),
+            candidates.ready(image),
             id -> {
               BrokerRegistration broker = brokers.find(id);
               return broker == null ? "" : Objects.requireNonNullElse(broker.rack(), "");

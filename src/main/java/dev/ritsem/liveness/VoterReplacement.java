@@ -17,9 +17,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when another node takes the place of a lost voter. The new one is added first, and then
- * the lost one is removed. Each step follows from the state of the quorum, so the next controller
- * continues. An old voter that returns is a node like others.
+ * Decides when a cluster with too few voters gets another one, and when another node takes the
+ * place of a lost voter. The successor is added first, and then the lost one is removed. Each step
+ * follows from the state of the quorum, so the next controller continues. An old voter that returns
+ * is a node like others.
  *
  * <p>Nothing changes while a voter is silent that is not lost yet: it may be restarting, and then a
  * majority depends on each of the others.
@@ -51,6 +52,7 @@ final class VoterReplacement {
   private static final UUID NO_DIRECTORY = new UUID(0, 0);
 
   private final Duration lostAfter;
+  private final int votersMin;
   private final VoterAttempts attempts = new VoterAttempts();
 
   /** How long each voter was silent without a break, as observed here. */
@@ -59,11 +61,11 @@ final class VoterReplacement {
   private long checkedAt;
 
   /**
-   * @param lostAfter how long a voter is silent until it is lost; zero if none ever is
    * @param nanoTime now; what was before is not known
    */
-  VoterReplacement(Duration lostAfter, long nanoTime) {
-    this.lostAfter = lostAfter;
+  VoterReplacement(VoterPolicy policy, long nanoTime) {
+    this.lostAfter = policy.lostAfter();
+    this.votersMin = policy.votersMin();
     this.checkedAt = nanoTime;
   }
 
@@ -75,8 +77,8 @@ final class VoterReplacement {
    */
   record Decision(@Nullable VoterChange change, String reason) {}
 
-  boolean isEnabled() {
-    return !lostAfter.isZero();
+  boolean isEnabled(int voters) {
+    return !lostAfter.isZero() || voters < votersMin;
   }
 
   /**
@@ -86,7 +88,7 @@ final class VoterReplacement {
    * @param nowMs since the epoch
    * @param candidates nodes that can become voters now
    * @param rack of a node; empty if it has none
-   * @return empty if no voter is lost
+   * @return empty if no voter is lost or missing
    */
   Optional<Decision> next(
       QuorumStatus status,
@@ -102,7 +104,14 @@ final class VoterReplacement {
             .filter(one -> silence(one).compareTo(PRESENT) >= 0)
             .toList();
     Optional<VoterStatus> lost = silent.stream().filter(this::isLost).findFirst();
-    if (!isEnabled() || lost.isEmpty()) {
+    List<BrokerId> others = successors(members, silent, candidates, rack);
+    // Two voters would fail twice as often as one, so growth waits for all of its candidates.
+    if (silent.isEmpty()
+        && members.size() < votersMin
+        && members.size() + others.size() >= votersMin) {
+      return attempts.next(others, nanoTime).map(next -> growth(members, next));
+    }
+    if (lostAfter.isZero() || lost.isEmpty()) {
       attempts.clear();
       return Optional.empty();
     }
@@ -120,19 +129,7 @@ final class VoterReplacement {
     if (present + 1 < majority(members.size() + 1)) {
       return waiting(lost.get(), "too few others respond");
     }
-    List<String> racks =
-        members.stream()
-            .filter(one -> silent.stream().noneMatch(down -> down.id().equals(one)))
-            .map(rack)
-            .toList();
-    List<BrokerId> others =
-        candidates.stream()
-            .filter(one -> !members.contains(one))
-            .sorted(
-                Comparator.<BrokerId>comparingLong(
-                        one -> racks.stream().filter(rack.apply(one)::equals).count())
-                    .thenComparing(one -> one))
-            .toList();
+
     if (others.isEmpty()) {
       return waiting(lost.get(), "no other node runs with the role controller");
     }
@@ -145,6 +142,33 @@ final class VoterReplacement {
                     lost.get(),
                     "nodes %s did not catch up in time, and are tried again later"
                         .formatted(others)));
+  }
+
+  /** The candidates that are no voters, those in racks with few voters first. */
+  private static List<BrokerId> successors(
+      List<BrokerId> members,
+      List<VoterStatus> silent,
+      List<BrokerId> candidates,
+      Function<BrokerId, String> rack) {
+    List<String> racks =
+        members.stream()
+            .filter(one -> silent.stream().noneMatch(down -> down.id().equals(one)))
+            .map(rack)
+            .toList();
+    return candidates.stream()
+        .filter(one -> !members.contains(one))
+        .sorted(
+            Comparator.<BrokerId>comparingLong(
+                    one -> racks.stream().filter(rack.apply(one)::equals).count())
+                .thenComparing(one -> one))
+        .toList();
+  }
+
+  private Decision growth(List<BrokerId> members, BrokerId next) {
+    return new Decision(
+        new VoterChange(next, NO_DIRECTORY, true),
+        "The metadata have %d of %d voters (%s); adding node %s"
+            .formatted(members.size(), votersMin, VoterPolicy.VOTERS_MIN, next));
   }
 
   /** The monotonic clock counts; the response's time only shows that there was one meanwhile. */

@@ -297,7 +297,7 @@ class HealthTest {
     ClusterState state = cluster(List.of(1, 2), partition(1, 1, 2));
 
     assertThat(RestartCheck.of(state, EMPTY_DISKS, 1))
-        .isEqualTo(new RestartCheck(false, "orders-0 would fall below min.insync.replicas"));
+        .isEqualTo(new RestartCheck(false, false, "orders-0 would fall below min.insync.replicas"));
     assertThat(RestartCheck.of(state, EMPTY_DISKS, 3).allowed()).isTrue();
     assertThat(RestartCheck.of(state, EMPTY_DISKS, 9).reason()).isEqualTo("there is no node 9");
   }
@@ -313,7 +313,8 @@ class HealthTest {
     assertThat(RestartCheck.of(state, disks, 1).allowed()).isTrue();
     assertThat(RestartCheck.of(state, disks, 2))
         .isEqualTo(
-            new RestartCheck(false, "not known: it has replicas of topics that you may not see"));
+            new RestartCheck(
+                false, false, "not known: it has replicas of topics that you may not see"));
   }
 
   @Test
@@ -326,7 +327,9 @@ class HealthTest {
     assertThat(RestartCheck.of(state, disks, 2))
         .isEqualTo(
             new RestartCheck(
-                false, "not known: its log directories cannot be read (it does not respond)"));
+                false,
+                false,
+                "not known: its log directories cannot be read (it does not respond)"));
     assertThat(RestartCheck.of(state, disks, 3).allowed())
         .as("it was down at the reading")
         .isFalse();
@@ -339,13 +342,56 @@ class HealthTest {
   }
 
   @Test
-  void aPartitionThatNoRestartCanSurviveForbidsNone() {
+  void aPartitionWithoutAnotherReplicaMakesTheRestartAnOutage() {
     ClusterState state = cluster(ALL, new Partition(0, 2, List.of(2), List.of(2)));
 
     assertThat(RestartCheck.of(state, EMPTY_DISKS, 2))
         .isEqualTo(
+            new RestartCheck(false, true, "orders-0 would be offline: there is no other replica"));
+  }
+
+  @Test
+  void theRestartOfOneOfTwoVotersIsAnOutage() {
+    ClusterState state = withVoters(cluster(ALL, partition(1, 1, 2, 3)), 1, 2);
+
+    assertThat(RestartCheck.of(state, EMPTY_DISKS, 2))
+        .isEqualTo(
             new RestartCheck(
-                true, "1 partition without further replicas will be offline meanwhile"));
+                false, true, "there would be no controller: the cluster has only 2 voters"));
+    assertThat(RestartCheck.of(state, EMPTY_DISKS, 3).allowed()).isTrue();
+  }
+
+  @Test
+  void threeNodesWithOneVoterOrAnUnreplicatedInternalTopicAreNotHealthy() {
+    ClusterState state = withVoters(cluster(ALL, partition(1, 1, 2, 3)), 1);
+    TreeMap<String, Topic> topics = new TreeMap<>();
+    topics.put(
+        "_schemas",
+        new Topic(
+            "_schemas",
+            Uuid.ONE_UUID,
+            false,
+            1,
+            List.of(new Partition(0, 1, List.of(1), List.of(1)))));
+
+    Health health =
+        Health.of(
+            new ClusterState("cluster", 1, state.brokers(), topics, state.voters(), List.of()),
+            LogDirectories.NONE,
+            GroupLags.NONE);
+
+    assertThat(health.status()).isEqualTo(Status.DEGRADED);
+    assertThat(health.problems())
+        .extracting(Problem::kind)
+        .containsExactly("few-voters", "unreplicated-internal-topics");
+    assertThat(health.isServing()).isTrue();
+  }
+
+  private static ClusterState withVoters(ClusterState state, Integer... ids) {
+    List<ClusterState.Voter> voters =
+        Stream.of(ids).map(id -> new ClusterState.Voter(id, true)).toList();
+    return new ClusterState(
+        state.clusterId(), state.controller(), state.brokers(), state.topics(), voters, List.of());
   }
 
   @Test
@@ -360,7 +406,7 @@ class HealthTest {
     assertThat(health.problems().get(0).next())
         .endsWith("'ritsem configs --alter --topic orders --add-config min.insync.replicas=1'");
     assertThat(RestartCheck.of(state, EMPTY_DISKS, 2).reason())
-        .startsWith("but writes with acks=all to orders-0 fail meanwhile");
+        .startsWith("writes with acks=all to orders-0 would fail");
     assertThat(RestartCheck.of(state, EMPTY_DISKS, 1).reason())
         .isEqualTo("all its partitions have other replicas in sync");
   }

@@ -189,7 +189,7 @@ final class SessionNode {
                         new MutationQuotas(Settings.defaults(), SystemClock.INSTANCE),
                         new Sources(SystemClock.INSTANCE, ids, random)),
                 TIMINGS,
-                Duration.ZERO,
+                VoterPolicy.MANUAL,
                 members,
                 receiver,
                 SystemClock.INSTANCE,

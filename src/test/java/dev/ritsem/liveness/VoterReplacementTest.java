@@ -49,6 +49,21 @@ class VoterReplacementTest {
     Seeds.forEach(VoterReplacementTest.class, 100, seed -> play(Seeds.random(seed)));
   }
 
+  @Test
+  void oneVoterGrowsToThreeOnceThreeNodesRun() {
+    members = new TreeSet<>(nodes(1));
+    nodes(NODES).subList(2, NODES).forEach(node -> downSince.put(node, 0));
+    for (minute = 1; minute < 5; minute++) {
+      look(true);
+    }
+    assertThat(members).as("with two nodes").hasSize(1);
+
+    downSince.clear();
+    look(true);
+
+    assertThat(members).hasSize(3);
+  }
+
   private void play(Random random) {
     int voters = 3 + 2 * random.nextInt(2);
     members = new TreeSet<>(nodes(voters));
@@ -92,7 +107,7 @@ class VoterReplacementTest {
 
   private static VoterReplacement started(int minute) {
     return new VoterReplacement(
-        Duration.ofMinutes(LOST_MINUTES), Duration.ofMinutes(minute).toNanos());
+        new VoterPolicy(Duration.ofMinutes(LOST_MINUTES), 3), Duration.ofMinutes(minute).toNanos());
   }
 
   /**

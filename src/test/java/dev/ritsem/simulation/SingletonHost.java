@@ -11,6 +11,7 @@ import akka.japi.function.Function;
 import dev.ritsem.config.Settings;
 import dev.ritsem.liveness.ControllerSingleton;
 import dev.ritsem.liveness.HeartbeatReceiver;
+import dev.ritsem.liveness.VoterPolicy;
 import dev.ritsem.metadata.MetadataSubjects;
 import dev.ritsem.metadata.controller.ClusterFixture;
 import dev.ritsem.metadata.controller.CommitListener;
@@ -122,7 +123,7 @@ final class SingletonHost {
                 new MutationQuotas(settings, machine.clock()),
                 Sources.of(machine.clock(), cluster.random())),
         ClusterScenario.TIMINGS,
-        /* lostVoterAfter= */ Duration.ZERO,
+        VoterPolicy.MANUAL,
         cluster.membership().seenBy(machine),
         heartbeats,
         machine.clock(),

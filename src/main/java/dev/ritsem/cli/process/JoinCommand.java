@@ -42,7 +42,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "The node gets its share of the partitions by itself, after a minute; 'ritsem balance' shows it.",
-      "It can keep the cluster's metadata, too: 'ritsem voters --add'. 'ritsem leave' takes it out.",
+      "With three nodes, the cluster grows its voters and the replicas of its internal topics to three.",
+      "'ritsem leave' takes a node out.",
       "",
       "Examples:",
       "  ritsem join 10.0.0.1:9092",

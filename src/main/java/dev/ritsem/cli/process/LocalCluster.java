@@ -79,10 +79,7 @@ record LocalCluster(
         "ritsem.cluster.address=127.0.0.1:" + clusterPort(node),
         "controller.quorum.voters=" + voterAddresses(),
         "default.replication.factor=" + factor,
-        "min.insync.replicas=" + minInSync(),
-        "offsets.topic.replication.factor=" + factor,
-        "transaction.state.log.replication.factor=" + factor,
-        "transaction.state.log.min.isr=" + minInSync());
+        "min.insync.replicas=" + minInSync());
     settings.addAll(given.assignments());
     return settings;
   }

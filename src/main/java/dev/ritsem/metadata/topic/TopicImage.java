@@ -33,6 +33,9 @@ public record TopicImage(
   /** Kafka's topic of remote segments, which is not internal (KIP-405). */
   public static final String REMOTE_LOG_METADATA = "__remote_log_metadata";
 
+  /** The topic of the schema registry, with the name that Confluent uses. */
+  public static final String SCHEMAS = "_schemas";
+
   private static final String REMOTE_STORAGE = TopicSettings.REMOTE_STORAGE_ENABLE.name();
 
   public TopicImage {
@@ -60,6 +63,14 @@ public record TopicImage(
   /** Whether brokers trust the records of a topic as their own state. */
   public static boolean hasStateOfBrokers(String name) {
     return isInternal(name) || name.equals(REMOTE_LOG_METADATA);
+  }
+
+  /**
+   * Whether brokers create and replicate a topic for their own use. Unlike the others, the
+   * registry's can be imported.
+   */
+  public static boolean isManagedByBrokers(String name) {
+    return hasStateOfBrokers(name) || name.equals(SCHEMAS);
   }
 
   /** Whether a topic exists and has remote.storage.enable=true. */

@@ -14,6 +14,7 @@ import dev.ritsem.liveness.ClusterMembers;
 import dev.ritsem.liveness.ClusterTimings;
 import dev.ritsem.liveness.ControllerSingleton;
 import dev.ritsem.liveness.VoterCandidates;
+import dev.ritsem.liveness.VoterPolicy;
 import dev.ritsem.liveness.membership.DowningByMajority;
 import dev.ritsem.liveness.membership.LastToLeave;
 import dev.ritsem.liveness.membership.RemovalNotice;
@@ -307,7 +308,7 @@ public final class ClusteredControl implements NodeControl {
                     parts.sources())
                 .withPolicies(parts.policies()),
         timings,
-        ClusterTimings.lostVoterAfter(parts.settings()),
+        VoterPolicy.of(parts.settings()),
         members,
         heartbeats.receiver(),
         parts.clock(),

@@ -1,5 +1,6 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.coordinator.CoordinatorLocator;
 import dev.ritsem.coordinator.CoordinatorRuntime;
@@ -76,7 +77,7 @@ public final class GroupFeature implements Feature {
   @Override
   public void start(NodeContext node) {
     GroupSettings settings = GroupSettings.of(node.settings());
-    CoordinatorTopic topic = GroupSettings.TOPIC.topic(node.settings(), node.cluster().voters());
+    CoordinatorTopic topic = topic(node.settings(), node.cluster().voters());
     TopicPatterns topicPatterns =
         new TopicPatterns(
             patterns, node.images()::current, request -> started().coordinators().tell(request));
@@ -140,5 +141,9 @@ public final class GroupFeature implements Feature {
         .add(
             ApiKeys.CONSUMER_GROUP_DESCRIBE,
             new ConsumerGroupDescribeHandler(groups, node.images(), consumerProtocol));
+  }
+
+  CoordinatorTopic topic(Settings settings, int voters) {
+    return GroupSettings.TOPIC.topic(settings, voters);
   }
 }

@@ -17,8 +17,10 @@ public final class NodeFeatures {
     HttpFeature http = new HttpFeature(observer);
     ConsoleFeature console = new ConsoleFeature(http);
     BalanceFeature balance = new BalanceFeature();
+    TierFeature tier = new TierFeature();
     RegistryFeature registry = new RegistryFeature(http);
     GroupFeature groups = new GroupFeature();
+    ShareFeature shares = new ShareFeature(groups);
     TransactionFeature transactions = new TransactionFeature(groups);
     return List.of(
         http,
@@ -31,14 +33,15 @@ public final class NodeFeatures {
         new RestFeature(http, registry),
         new ConnectFeature(http),
         groups,
-        new ShareFeature(groups),
+        shares,
         new StreamsFeature(groups),
         new DeliveryFeature(groups),
         transactions,
         new RecordFeature(transactions, registry),
         new TopicFeature(),
-        new TierFeature(),
+        tier,
         new ClusterFeature(),
+        new InternalTopicsFeature(groups, transactions, shares, tier, registry),
         balance,
         new SecurityFeature(),
         new DelegationTokenFeature(),

@@ -109,7 +109,7 @@ public final class RegistryFeature implements Feature {
   }
 
   /** As Confluent's registry creates it, so that a registry can also move out. */
-  private static CoordinatorTopic topic(int voters) {
+  CoordinatorTopic topic(int voters) {
     int replicas = Math.min(REPLICAS, voters);
     return new CoordinatorTopic(
         SchemaRegistry.TOPIC,

@@ -70,8 +70,7 @@ public final class ShareFeature implements Feature {
 
   @Override
   public void start(NodeContext node) {
-    CoordinatorTopic topic =
-        ShareCoordinatorSettings.TOPIC.topic(node.settings(), node.cluster().voters());
+    CoordinatorTopic topic = topic(node.settings(), node.cluster().voters());
     CoordinatorRuntime<ShareStateEvent, ShareStateRequest, ShareStateMachine> states =
         runtime(node, topic);
     ShareCoordinatorMetrics stateMetrics =
@@ -204,5 +203,9 @@ public final class ShareFeature implements Feature {
         .add(
             ApiKeys.SHARE_ACKNOWLEDGE,
             new ShareAcknowledgeHandler(version, sessions, acknowledgements, values));
+  }
+
+  CoordinatorTopic topic(Settings settings, int voters) {
+    return ShareCoordinatorSettings.TOPIC.topic(settings, voters);
   }
 }

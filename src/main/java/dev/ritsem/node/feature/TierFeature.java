@@ -13,7 +13,6 @@ import dev.ritsem.tier.storage.S3Settings;
 import dev.ritsem.tier.storage.TierStorages;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
@@ -70,10 +69,8 @@ public final class TierFeature implements Feature {
     tiers.start();
   }
 
-  private static RemoteLogMetadataManager metadata(NodeContext node) {
-    Settings settings = node.settings();
-    Map<String, Object> configs =
-        KafkaPlugin.configs(settings, settings.get(TierSettings.METADATA_PREFIX), node.nodeId());
+  private RemoteLogMetadataManager metadata(NodeContext node) {
+
     return new TopicSegmentMetadata(
         new TopicSegmentMetadata.Parts(
             node.cluster().brokers(),
@@ -83,6 +80,13 @@ public final class TierFeature implements Feature {
             node.machine().sources().random(),
             (delayMs, task) -> node.after(Duration.ofMillis(delayMs), task),
             node.blockingIo()),
-        MetadataTopicSettings.of(configs, node.cluster().voters()));
+        metadataTopic(node, node.cluster().voters()));
+  }
+
+  MetadataTopicSettings metadataTopic(NodeContext node, int voters) {
+    Settings settings = node.settings();
+    return MetadataTopicSettings.of(
+        KafkaPlugin.configs(settings, settings.get(TierSettings.METADATA_PREFIX), node.nodeId()),
+        voters);
   }
 }

@@ -77,8 +77,7 @@ public final class TransactionFeature implements Feature {
   @Override
   public void start(NodeContext node) {
     TransactionSettings settings = TransactionSettings.of(node.settings());
-    CoordinatorTopic topic =
-        TransactionSettings.TOPIC.topic(node.settings(), node.cluster().voters());
+    CoordinatorTopic topic = topic(node.settings(), node.cluster().voters());
     TransactionEnds ends =
         new TransactionEnds(node.replicas(), groups.started().coordinators(), node.clock());
     WriteTxnMarkersSender markers =
@@ -141,5 +140,9 @@ public final class TransactionFeature implements Feature {
             APPEND_TIMEOUT_MS),
         new TransactionRecordFormat(),
         epoch -> new TransactionStateMachineFactory(settings, markers, meters, epoch));
+  }
+
+  CoordinatorTopic topic(Settings settings, int voters) {
+    return TransactionSettings.TOPIC.topic(settings, voters);
   }
 }

@@ -1,0 +1,29 @@
+package dev.ritsem.liveness;
+
+import dev.ritsem.config.Setting;
+import dev.ritsem.config.Settings;
+import java.time.Duration;
+
+/**
+ * When the controller changes the voters by itself.
+ *
+ * @param lostAfter how long a voter may be down until it is replaced; zero if it never is
+ * @param votersMin the number of voters to grow to
+ */
+public record VoterPolicy(Duration lostAfter, int votersMin) {
+  /** The voters change only on request. */
+  public static final VoterPolicy MANUAL = new VoterPolicy(Duration.ZERO, 1);
+
+  static final Setting<Integer> VOTERS_MIN =
+      Setting.ofInt("ritsem.cluster.min.voters", 3)
+          .between(1, 9)
+          .documentation(
+              "Once this many nodes with the role controller are running, the controller adds voters"
+                  + " until there are as many. 1: never. The same on all nodes.")
+          .build();
+
+  public static VoterPolicy of(Settings settings) {
+    return new VoterPolicy(
+        Duration.ofMillis(settings.get(VoterReplacement.LOST_VOTER_MS)), settings.get(VOTERS_MIN));
+  }
+}

@@ -3,6 +3,7 @@ package dev.ritsem.insight;
 import dev.ritsem.insight.RecordFetch.Fetched;
 import dev.ritsem.insight.RecordFetch.Source;
 import dev.ritsem.insight.RecordWriter.Content;
+import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
@@ -13,6 +14,7 @@ import dev.ritsem.record.RecordIterator;
 import dev.ritsem.routing.ClusterClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.IsolationLevel;
@@ -60,12 +62,20 @@ public final class RecordResender {
     }
   }
 
+  /** Where records are written. */
+  public sealed interface Target {}
+
+  /** A topic that gets the records as they are. */
+  public record ToTopic(String topic) implements Target {}
+
   /**
-   * Writes records again, one after the other. The stage does not fail.
-   *
-   * @param to the topic; null for that from which each dead letter comes
+   * The topics that dead letters come from. Any writer of a dead-letter topic can forge its
+   * headers, so a letter goes back only to a topic that the caller expects.
    */
-  public CompletionStage<Resent> resend(List<RecordPlace> records, @Nullable String to) {
+  public record ToOrigin(Set<String> expected) implements Target {}
+
+  /** Writes records again, one after the other. The stage does not fail. */
+  public CompletionStage<Resent> resend(List<RecordPlace> records, Target to) {
     CompletionStage<Resent> done = CompletableFuture.completedFuture(new Resent(List.of(), null));
     for (RecordPlace record : records) {
       done =
@@ -83,23 +93,37 @@ public final class RecordResender {
     return done;
   }
 
-  private CompletionStage<RecordPlace> resend(RecordPlace place, @Nullable String to) {
+  private CompletionStage<RecordPlace> resend(RecordPlace place, Target to) {
     return read(place)
         .thenCompose(
             record -> {
-              if (to != null) {
-                return writer.write(to, null, contentOf(record));
+              if (to instanceof ToTopic named) {
+                return writer.write(named.topic(), null, contentOf(record));
               }
-              DeadLetterOrigin origin = DeadLetterOrigin.of(record.headers());
-              if (origin == null) {
-                throw new InvalidRequestException(
-                    "The record at %s is no dead letter: name the topic that gets it."
-                        .formatted(place));
-              }
+              DeadLetterOrigin origin = expectedOrigin(place, record, (ToOrigin) to);
               return original(origin, record)
                   .thenCompose(
                       content -> writer.write(origin.topic(), origin.partition(), content));
             });
+  }
+
+  private static DeadLetterOrigin expectedOrigin(RecordPlace place, LogRecord letter, ToOrigin to) {
+    DeadLetterOrigin origin = DeadLetterOrigin.of(letter.headers());
+    if (origin == null) {
+      throw new InvalidRequestException(
+          "The record at %s is no dead letter: name the topic that gets it.".formatted(place));
+    }
+    if (TopicImage.isManagedByBrokers(origin.topic())) {
+      throw new InvalidRequestException(
+          "The dead letter at %s claims to come from the internal topic %s, and is not written there."
+              .formatted(place, origin.topic()));
+    }
+    if (!to.expected().contains(origin.topic())) {
+      throw new InvalidRequestException(
+          "The dead letter at %s claims to come from topic %s. If you expect that, name this topic as its origin."
+              .formatted(place, origin.topic()));
+    }
+    return origin;
   }
 
   private static Content contentOf(LogRecord record) {

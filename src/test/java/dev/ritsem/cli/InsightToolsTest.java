@@ -189,13 +189,23 @@ class InsightToolsTest {
           .forEach(
               (name, value) -> letter.headers().add("__dlq.errors." + name, value.getBytes(UTF_8)));
       producer.send(letter).get();
+      ProducerRecord<String, String> forged = new ProducerRecord<>("dlq.jobs", "forged");
+      forged.headers().add("ritsem.dead.letter.topic", "_schemas".getBytes(UTF_8));
+      producer.send(forged).get();
     }
+
+    assertThat(client("resend", "dlq.jobs", "--records", "0:0").err())
+        .contains("claims to come from topic jobs");
+    assertThat(client("resend", "dlq.jobs", "--records", "0:0", "--origin", "orders").err())
+        .contains("claims to come from topic jobs");
+    assertThat(client("resend", "dlq.jobs", "--records", "0:1", "--origin", "_schemas").err())
+        .contains("the internal topic _schemas");
 
     assertThat(client("resend", "jobs", "--records", "0:1,0:0", "--to", "jobs.test").out().lines())
         .containsExactly(
             "Written to partition 0 of jobs.test, offset 0.",
             "Written to partition 0 of jobs.test, offset 1.");
-    assertThat(client("resend", "dlq.jobs", "--records", "0:0").out())
+    assertThat(client("resend", "dlq.jobs", "--records", "0:0", "--origin", "jobs").out())
         .isEqualTo("Written to partition 0 of jobs, offset 2.\n");
 
     assertThat(keys("jobs.test")).containsExactly("second", "first");

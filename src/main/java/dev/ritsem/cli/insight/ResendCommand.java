@@ -6,7 +6,9 @@ import dev.ritsem.insight.RecordPlace;
 import dev.ritsem.insight.RecordResender;
 import dev.ritsem.insight.RecordResender.Resent;
 import dev.ritsem.model.SystemClock;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Parameters;
       "letter are the original's, while that exists.",
       "",
       "Examples:",
-      "  ritsem resend dlq.workers --records 0:41,0:42        to the topics that they come from",
+      "  ritsem resend dlq.workers --records 0:41,0:42 --origin jobs",
       "  ritsem resend orders --records 2:1700 --to orders.test",
       "",
       "Exit codes: 0 done; 1 a record cannot be written; those before it are."
@@ -43,15 +45,28 @@ public final class ResendCommand extends InsightCommand {
   @Option(
       names = "--to",
       paramLabel = "TOPIC",
-      description = "The topic that gets them (default: where the dead letters come from).")
+      description = "The topic that gets them as they are.")
   private @Nullable String to;
+
+  @Option(
+      names = "--origin",
+      paramLabel = "TOPIC",
+      description =
+          "A topic that the dead letters come from, and go back to. Letters that name another one"
+              + " are refused, because their headers can be forged. May be repeated.")
+  private Set<String> origins = new HashSet<>();
 
   @Override
   int run(ToolCluster cluster) {
+    if (to != null && !origins.isEmpty()) {
+      throw new ToolException(ExitCode.USAGE, "use either --to or --origin");
+    }
+    RecordResender.Target target =
+        to == null ? new RecordResender.ToOrigin(origins) : new RecordResender.ToTopic(to);
     Resent resent =
         cluster.await(
             new RecordResender(cluster.client(), SystemClock.INSTANCE)
-                .resend(records.stream().map(this::place).toList(), to));
+                .resend(records.stream().map(this::place).toList(), target));
     if (printsTable()) {
       resent.written().forEach(place -> out().println("Written to " + place + "."));
       out().flush();

@@ -46,7 +46,8 @@ function Write({ topic, partitions, close }) {
 }
 
 // The topic from which a dead letter comes; undefined for other records.
-const originOf = record => record.headers.find(header => /^(__dlq\.errors|ritsem\.dead\.letter)\.topic$/.test(header.name))?.value.text;
+const originOf = record => ['__dlq.errors.topic', 'ritsem.dead.letter.topic']
+  .map(name => record.headers.findLast(header => header.name === name && header.value.format !== 'null')).find(Boolean)?.value.text;
 
 export const Resend = ({ records, label }) => html`<${Action} name="resend" label=${label} dialog=${Again} records=${records} />`;
 
@@ -57,8 +58,9 @@ function Again({ records, close }) {
   // The oldest first, as they were written.
   const places = [...records].sort((a, b) => a.timestamp - b.timestamp || a.offset - b.offset).map(({ partition, offset }) => ({ partition, offset }));
   return html`<${ActionDialog} title=${`Write ${plural(records.length, 'record')} again`} verb="Write again" close=${close}
-    request=${{ method: 'POST', path: of(records[0].topic) + '/resend', body: { to, records: places } }}
-    command=${['ritsem resend', records[0].topic, '--records', places.map(one => `${one.partition}:${one.offset}`).join(','), option('--to', to || (areLetters ? '' : 'TOPIC'))]}>
+    request=${{ method: 'POST', path: of(records[0].topic) + '/resend', body: { to, origins: areLetters ? origins : [], records: places } }}
+    command=${['ritsem resend', records[0].topic, '--records', places.map(one => `${one.partition}:${one.offset}`).join(','), to || !areLetters ? option('--to', to || 'TOPIC') : origins.map(origin => option('--origin', origin))]}>
+    ${areLetters && !to && html`<p>They go back to <b>${origins.join(', ')}</b>, as their headers say. Anyone who can write to this topic can forge those.</p>`}
     <${Field} label="To the topic" value=${to} set=${setTo} autofocus required=${!areLetters} placeholder=${areLetters ? origins.join(', ') : ''}
       hint=${areLetters ? 'Without a name, each dead letter goes back to where it comes from, as the record that it was.' : 'The new records have the same key, value and headers, and the present time.'} />
   <//>`;

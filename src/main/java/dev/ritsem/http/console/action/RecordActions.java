@@ -7,13 +7,16 @@ import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
 import dev.ritsem.insight.RecordPlace;
+import dev.ritsem.insight.RecordResender;
 import dev.ritsem.insight.RecordResender.Resent;
 import dev.ritsem.insight.RecordWriter.Content;
 import dev.ritsem.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -54,7 +57,7 @@ final class RecordActions {
             HttpPath.change(
                 HttpMethod.POST,
                 TOPIC + "/resend",
-                "Writes records again, to another topic or, of dead letters, to their own.",
+                "Writes records again, to another topic or, of dead letters, to one of the given origins.",
                 BODY_BYTES_MAX),
             READ,
             RecordActions::resend));
@@ -136,9 +139,13 @@ final class RecordActions {
       throw HttpFault.badRequest("Name 1 to %,d records.".formatted(RESENT_MAX));
     }
     String to = body.optionalText("to").orElse(null);
+    Set<String> origins = new HashSet<>();
+    body.json().path("origins").forEach(origin -> origins.add(origin.asText()));
     return cluster
         .resender()
-        .resend(records, to)
+        .resend(
+            records,
+            to == null ? new RecordResender.ToOrigin(origins) : new RecordResender.ToTopic(to))
         .thenApply(resent -> outcome(topic, records.size(), resent, explain(call, resent, to)));
   }
 

@@ -7,6 +7,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.server.delivery.DelayedDelivery;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,12 +45,17 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
   }
 
   /** Throws an {@link HttpFault} unless the user may write to the topic. */
-  private static void requireWrite(RequestAccess user, String name) {
+  private void requireWrite(RequestAccess user, String name) {
     if (!user.allows(AclOperation.WRITE, ResourceType.TOPIC, name)) {
       throw HttpFault.missingRight(user, "Write on the topic", "--write " + name);
     }
     if (!user.isTrustedWith(name)) {
       throw HttpFault.missingRight(user, "ClusterAction", "--cluster cluster-action");
+    }
+    if (!DelayedDelivery.mayFeed(user, name, this::find)) {
+      String target = DelayedDelivery.targetOf(name).orElseThrow();
+      throw HttpFault.missingRight(
+          user, "Write on the topic that gets these records", ShellWords.option("--write", target));
     }
   }
 

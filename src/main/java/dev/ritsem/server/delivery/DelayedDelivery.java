@@ -6,19 +6,25 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.model.WireException;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.Role;
 import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.security.access.RequestAccess;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +90,49 @@ public final class DelayedDelivery {
     return Boolean.parseBoolean(target.configs().get(TopicSettings.DELAYED_DELIVERY.name()));
   }
 
+  /**
+   * Checks a client that sets a config of a topic. Delayed delivery reads and empties the delay
+   * topic and writes to the target, so whoever turns it on must be allowed to do that.
+   *
+   * @throws WireException INVALID_CONFIG for an internal topic, or TOPIC_AUTHORIZATION_FAILED
+   */
+  public static void checkConfig(
+      RequestAccess client, String topic, String name, @Nullable String value) {
+    if (!name.equals(TopicSettings.DELAYED_DELIVERY.name())
+        || value == null
+        || !Boolean.parseBoolean(value.trim())) {
+      return;
+    }
+    if (TopicImage.isManagedByBrokers(topic)) {
+      throw new WireException(
+          ErrorCode.INVALID_CONFIG,
+          "%s is not allowed for the internal topic %s".formatted(name, topic));
+    }
+    String source = topic + ENDING;
+    if (!client.allows(AclOperation.WRITE, ResourceType.TOPIC, topic)
+        || !client.allows(AclOperation.READ, ResourceType.TOPIC, source)
+        || !client.allows(AclOperation.DELETE, ResourceType.TOPIC, source)) {
+      throw new WireException(
+          ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+          "%s requires the Write ACL on %s, and Read and Delete on %s"
+              .formatted(name, topic, source));
+    }
+  }
+
+  /**
+   * Whether a client may write to a topic, as far as its records are delivered to another one.
+   *
+   * @param topics finds a topic by its name
+   */
+  public static boolean mayFeed(
+      RequestAccess client, String topic, Function<String, @Nullable TopicImage> topics) {
+    return targetOf(topic)
+        .map(topics)
+        .filter(DelayedDelivery::isOn)
+        .map(target -> client.allows(AclOperation.WRITE, ResourceType.TOPIC, target.name()))
+        .orElse(true);
+  }
+
   public void start() {
     scheduler.accept(CHECK_INTERVAL_MS, this::check);
   }
@@ -114,7 +163,8 @@ public final class DelayedDelivery {
   private void check(TopicImage delayed) {
     String name = delayed.name().substring(0, delayed.name().length() - ENDING.length());
     TopicImage topic = TopicsImage.of(images.current()).find(name);
-    int partitions = topic == null ? 0 : topic.partitions().size();
+    int partitions =
+        topic == null || TopicImage.isManagedByBrokers(name) ? 0 : topic.partitions().size();
     for (int i = 0; i < partitions; i++) {
       Partition partition = replicas.find(new TopicPartition(name, i));
       if (partition != null) {

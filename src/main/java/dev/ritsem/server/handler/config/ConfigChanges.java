@@ -14,6 +14,7 @@ import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.server.delivery.DelayedDelivery;
 import dev.ritsem.server.handler.Refusal;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -195,6 +196,12 @@ final class ConfigChanges {
       ConfigOperation.check(change.operations());
       ConfigRights.require(access, AclOperation.ALTER_CONFIGS, change.type(), change.name());
       checkKind(change);
+      if (kind(change) == ConfigResource.Type.TOPIC) {
+        change
+            .operations()
+            .forEach(
+                one -> DelayedDelivery.checkConfig(access, change.name(), one.key(), one.value()));
+      }
       if (change.refusal() != null) {
         return Outcome.refused(change, change.refusal());
       }

@@ -25,6 +25,7 @@ import dev.ritsem.replication.role.VerificationGuard;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
+import dev.ritsem.server.delivery.DelayedDelivery;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.TopicRights;
 import dev.ritsem.server.handler.TransactionVerification;
@@ -310,21 +311,22 @@ final class ProduceOperation {
       TopicId id = WireIds.topicId(topic.topicId());
       rights.require(id, partitions);
       Partition found = partitions.byId(id, index);
-      refuseInternal(found.id().topic());
+      refuseProtected(found.id().topic());
       return found;
     }
     rights.require(topic.name());
     Partition found = partitions.byName(topic.name(), index);
-    refuseInternal(topic.name());
+    refuseProtected(topic.name());
     return found;
   }
 
-  private void refuseInternal(String topic) {
+  private void refuseProtected(String topic) {
     if (TopicImage.isInternal(topic) && !ADMIN_CLIENT_ID.equals(context.clientId())) {
       throw new WireException(
           ErrorCode.INVALID_TOPIC_EXCEPTION, "Cannot append to internal topic " + topic);
     }
-    if (!context.access().isTrustedWith(topic)) {
+    if (!context.access().isTrustedWith(topic)
+        || !DelayedDelivery.mayFeed(context.access(), topic, partitions::topic)) {
       throw RequestAccess.refusal(AclOperation.WRITE, ResourceType.TOPIC);
     }
   }

@@ -6,11 +6,13 @@ import dev.ritsem.metadata.topic.ReplicaAssignment;
 import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicResult;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.WireException;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
+import dev.ritsem.server.delivery.DelayedDelivery;
 import dev.ritsem.server.handler.ConfigDescriptions;
 import dev.ritsem.server.handler.Refusal;
 import dev.ritsem.server.handler.ResponseSender;
@@ -49,18 +51,22 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
     RequestAccess access = context.access();
     boolean mayCreateAll = access.allowsQuietlyOnCluster(AclOperation.CREATE);
     List<NewTopic> topics = new ArrayList<>();
-    List<NewTopic> denied = new ArrayList<>();
+    CreateTopicsResponseData response = new CreateTopicsResponseData();
     for (CreatableTopic topic : request.topics()) {
-      boolean allowed =
-          mayCreateAll || access.allows(AclOperation.CREATE, ResourceType.TOPIC, topic.name());
-      (allowed ? topics : denied).add(newTopic(topic));
+      try {
+        if (!mayCreateAll) {
+          access.require(AclOperation.CREATE, ResourceType.TOPIC, topic.name());
+        }
+        topic
+            .configs()
+            .forEach(
+                one -> DelayedDelivery.checkConfig(access, topic.name(), one.name(), one.value()));
+        topics.add(newTopic(topic));
+      } catch (WireException e) {
+        refused(response, List.of(newTopic(topic)), Refusal.of(e));
+      }
     }
-    CreateTopicsResponseData response =
-        refused(
-            new CreateTopicsResponseData(),
-            denied,
-            Refusal.of(RequestAccess.refusal(AclOperation.CREATE, ResourceType.TOPIC)));
-    if (topics.isEmpty() && !denied.isEmpty()) {
+    if (topics.isEmpty() && !response.topics().isEmpty()) {
       reply.send(response);
       return;
     }

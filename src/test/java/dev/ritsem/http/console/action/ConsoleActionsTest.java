@@ -123,6 +123,33 @@ class ConsoleActionsTest {
   }
 
   @Test
+  void delayedDeliveryGivesNoAccessThatTheUserLacks() throws Exception {
+    String delayed = "{\"name\":\"%s\",\"settings\":{\"ritsem.delayed.delivery.enable\":\"true\"}}";
+    call("root", "POST", "/api/topics", delayed.formatted("__consumer_offsets"), 400);
+    call("root", "POST", "/api/topics", delayed.formatted("_schemas"), 400);
+    String permission = "{\"right\":\"%s\",\"name\":\"%s\"}";
+    for (String operation : List.of("create", "alter")) {
+      call(
+          "root", "POST", "/api/users/ada/rights", permission.formatted(operation, "payouts"), 200);
+    }
+    call(
+        "root",
+        "POST",
+        "/api/users/ada/rights",
+        permission.formatted("write", "payouts.delayed"),
+        200);
+    call("root", "POST", "/api/topics", "{\"name\":\"payouts.delayed\"}", 200);
+
+    call("ada", "POST", "/api/topics", delayed.formatted("payouts"), 403);
+    call("ada", "POST", "/api/topics", "{\"name\":\"payouts\"}", 200);
+    call("ada", "PATCH", "/api/topics/payouts/settings", delayed.formatted(""), 403);
+    call("root", "PATCH", "/api/topics/payouts/settings", delayed.formatted(""), 200);
+
+    call("ada", "POST", "/api/topics/payouts.delayed/records", "{\"value\":\"1\"}", 403);
+    call("ada", "POST", "/kafka/topics/payouts.delayed/records", "1", 403);
+  }
+
+  @Test
   void aTopicIsCreatedChangedGrownEmptiedAndDeletedWithTheRightsOfItsUser() throws Exception {
     call(
         "ada",

@@ -47,6 +47,7 @@ import dev.ritsem.cli.tool.Failures;
 import dev.ritsem.cli.tool.GroupsCommand;
 import dev.ritsem.cli.tool.ProduceCommand;
 import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.SafeWriter;
 import dev.ritsem.cli.tool.StandardOutput;
 import dev.ritsem.cli.tool.TopicsCommand;
 import dev.ritsem.cli.transaction.TransactionsCommand;
@@ -267,7 +268,7 @@ final class Ritsem extends RitsemCommand {
 
   @Override
   public Integer call() {
-    commandLine().usage(out());
+    commandLine().usage(commandLine().getOut());
     return ExitCode.OK;
   }
 
@@ -278,7 +279,11 @@ final class Ritsem extends RitsemCommand {
         Exception thrown, CommandLine at, CommandLine.ParseResult parsed) {
       at.getOut().flush();
       boolean verbose = at.getCommand() instanceof RitsemCommand command && command.verbose();
-      return Failures.report(at.getCommandSpec().qualifiedName(), thrown, verbose, at.getErr());
+      return Failures.report(
+          at.getCommandSpec().qualifiedName(),
+          thrown,
+          verbose,
+          new SafeWriter(at.getErr(), /* flushesLines= */ true));
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.http;
 
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.model.ShellWords;
 import dev.ritsem.model.WireException;
 import dev.ritsem.registry.RegistryFault;
 import dev.ritsem.security.access.RequestAccess;
@@ -89,13 +90,17 @@ public final class HttpFault extends RuntimeException {
     return new HttpFault(BAD_REQUEST, message);
   }
 
-  /** The user lacks a right; says who can help, and how. */
+  /**
+   * The user lacks a permission; says who can help, and how.
+   *
+   * @param option of {@code ritsem acls allow}, quoted with {@link ShellWords}
+   */
   public static HttpFault missingRight(RequestAccess access, String needed, String option) {
     String user = access.request().principal().getName();
     return new HttpFault(
         FORBIDDEN,
-        "%s may not do this: it needs the right %s. An administrator gives it with: ritsem acls allow --user %s %s"
-            .formatted(user, needed, user, option));
+        "%s may not do this: it needs the right %s. An administrator gives it with: ritsem acls allow %s %s"
+            .formatted(user, needed, ShellWords.option("--user", user), option));
   }
 
   /**

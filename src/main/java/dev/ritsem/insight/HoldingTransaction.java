@@ -1,6 +1,7 @@
 package dev.ritsem.insight;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.ritsem.model.ShellWords;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,11 +42,11 @@ public record HoldingTransaction(
       return "'ritsem transactions find-hanging --topic %s' shows whether it will ever end"
           .formatted(topic);
     }
-    return "%sif its producer is gone, end it with 'ritsem transactions terminate --transactional-id %s'"
+    return "%sif its producer is gone, end it (ritsem transactions terminate %s)"
         .formatted(
             endsInSeconds == null
                 ? ""
                 : "its time-out ends it in %s; ".formatted(Quantities.duration(endsInSeconds)),
-            transactionalId);
+            ShellWords.option("--transactional-id", transactionalId));
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.registry;
 
+import dev.ritsem.model.ShellWords;
 import dev.ritsem.security.access.RequestAccess;
 import java.util.List;
 import java.util.Locale;
@@ -65,15 +66,16 @@ record SubjectRights(RequestAccess access) {
   private RegistryFault missing(String subject, AclOperation operation) {
     String user = access.request().principal().getName();
     return RegistryFault.forbidden(
-        "User '%s' needs the right %s on topic '%s' for this. An administrator gives it with: ritsem acls allow --user %s --%s %s"
+        "User '%s' needs the right %s on topic '%s' for this. An administrator gives it with: ritsem acls allow %s %s"
             .formatted(
                 user,
                 operation,
                 topicOf(subject),
-                user,
-                operation == AclOperation.ALTER_CONFIGS
-                    ? "alter"
-                    : operation.name().toLowerCase(Locale.ROOT),
-                topicOf(subject)));
+                ShellWords.option("--user", user),
+                ShellWords.option(
+                    operation == AclOperation.ALTER_CONFIGS
+                        ? "--alter"
+                        : "--" + operation.name().toLowerCase(Locale.ROOT),
+                    topicOf(subject))));
   }
 }

@@ -97,7 +97,7 @@ class GroupCausesTest {
       assertThat(client("why", "billing").out())
           .contains(
               "held by the open transaction forgetful-1 for ",
-              "'ritsem transactions terminate --transactional-id forgetful-1'")
+              "(ritsem transactions terminate --transactional-id forgetful-1)")
           .doesNotContain("add some");
       assertThat(client("top", "--count", "1").out()).contains("held by the open transaction");
       ToolRun health = client("health");

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -138,6 +139,30 @@ class InsightToolsTest {
               "It is 7 records behind", "all 6 records of 2 partitions without a committed offset");
       admin.deleteConsumerGroups(List.of("partial")).all().get();
       admin.deleteTopics(List.of("partly-read")).all().get();
+    }
+  }
+
+  @Test
+  void namesOfClientsReachTheTerminalWithoutControlCharacters() throws Exception {
+    String group = "eve\u001b]0;title\u0007\u009b";
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+      admin
+          .alterConsumerGroupOffsets(
+              group, Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(RECORDS)))
+          .all()
+          .get();
+
+      for (String line :
+          List.of(
+              "groups --list", "groups --describe --all-groups", "find eve", "find eve -o json")) {
+        String[] words = line.split(" ");
+        ToolRun run = client(words[0], Arrays.copyOfRange(words, 1, words.length));
+        assertThat(run.out() + run.err())
+            .as(line)
+            .contains("eve\\u001")
+            .doesNotContainPattern("[\u001b\u0007\u009b]");
+      }
+      admin.deleteConsumerGroups(List.of(group)).all().get();
     }
   }
 

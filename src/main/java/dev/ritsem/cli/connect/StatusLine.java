@@ -1,5 +1,6 @@
 package dev.ritsem.cli.connect;
 
+import dev.ritsem.cli.tool.SafeWriter;
 import java.io.PrintWriter;
 
 /** A line on standard error that is rewritten on a terminal, and left out elsewhere. */
@@ -18,14 +19,16 @@ final class StatusLine {
   /** Shows a text until the next one. */
   void show(String text) {
     if (TERMINAL) {
-      err.print(CLEAR + text);
+      SafeWriter.control(err, CLEAR);
+      err.print(text);
       err.flush();
     }
   }
 
   /** Writes a line that stays. */
   void print(String text) {
-    err.println(TERMINAL ? CLEAR + text : text);
+    SafeWriter.control(err, TERMINAL ? CLEAR : "");
+    err.println(text);
     err.flush();
   }
 }

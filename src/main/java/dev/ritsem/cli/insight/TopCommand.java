@@ -2,6 +2,7 @@ package dev.ritsem.cli.insight;
 
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.SafeWriter;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.insight.ClientTraffic;
 import dev.ritsem.insight.ClientTraffic.BrokerClients;
@@ -123,7 +124,7 @@ public final class TopCommand extends InsightCommand {
 
   private void table(View view) {
     if (count == Integer.MAX_VALUE && !Boolean.getBoolean(PIPE)) {
-      out().print(CLEAR);
+      SafeWriter.control(out(), CLEAR);
     }
     out().println(view.health());
     TextTable topics = new TextTable(List.of("TOPIC", "RECORDS/S"));

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.plan;
 
 import dev.ritsem.cli.tool.JsonObject;
+import dev.ritsem.cli.tool.SafeWriter;
 import dev.ritsem.plan.Change;
 import dev.ritsem.plan.Deletion;
 import dev.ritsem.plan.Plan;
@@ -9,13 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A plan as text or JSON. */
 final class PlanOutput {
-  private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f]");
 
   /** The text shows so many things that the files do not name; JSON has all. */
   private static final int EXTRAS_MAX = 10;
@@ -54,13 +53,15 @@ final class PlanOutput {
                                           one ->
                                               change.name() + " " + one.name() + " " + one.from()))
                       .toList();
-              lines.stream().limit(EXTRAS_MAX).forEach(line -> out.println("  " + printable(line)));
+              lines.stream()
+                  .limit(EXTRAS_MAX)
+                  .forEach(line -> out.println("  " + SafeWriter.oneLine(line)));
               if (lines.size() > EXTRAS_MAX) {
                 out.printf("  and %d more%n", lines.size() - EXTRAS_MAX);
               }
             });
-    plan.notices().forEach(notice -> out.println(printable(notice)));
-    plan.problems().forEach(problem -> out.println("Problem: " + printable(problem)));
+    plan.notices().forEach(notice -> out.println(SafeWriter.oneLine(notice)));
+    plan.problems().forEach(problem -> out.println("Problem: " + SafeWriter.oneLine(problem)));
   }
 
   private Map<String, List<Change>> byMissing(List<Change> changes) {
@@ -77,22 +78,19 @@ final class PlanOutput {
   private static void print(PrintWriter out, Change change, String indent) {
     out.println(
         indent
-            + printable(change.title())
+            + SafeWriter.oneLine(change.title())
             + (change.place() == null ? "" : "  (" + change.place() + ")"));
-    change.differences().forEach(one -> out.println(indent + "    " + printable(one.toString())));
+    change
+        .differences()
+        .forEach(one -> out.println(indent + "    " + SafeWriter.oneLine(one.toString())));
     if (change.warning() != null) {
-      out.println(indent + "    Attention: " + printable(change.warning()));
+      out.println(indent + "    Attention: " + SafeWriter.oneLine(change.warning()));
     }
   }
 
   /** For example {@code 3 changes}. */
   static String changes(int count) {
     return count == 1 ? "1 change" : count + " changes";
-  }
-
-  /** Clients choose some names, and control characters could command the terminal. */
-  private static String printable(String text) {
-    return CONTROL.matcher(text).replaceAll("?");
   }
 
   JsonObject json() {

@@ -81,7 +81,7 @@ public final class ConnectionOptions {
 
   /** Standard error of the command. */
   public PrintWriter err() {
-    return command.commandLine().getErr();
+    return new SafeWriter(command.commandLine().getErr(), /* flushesLines= */ true);
   }
 
   /**

@@ -1,8 +1,8 @@
 package dev.ritsem.cli.tool;
 
+import dev.ritsem.model.ShellWords;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -10,8 +10,6 @@ import java.util.stream.Stream;
 public final class Launcher {
   /** Set by the launcher script: its own path, as the user typed it. */
   private static final String SCRIPT = "ritsem.script";
-
-  private static final Pattern PLAIN = Pattern.compile("[\\w@%+=:,./-]+");
 
   private Launcher() {}
 
@@ -32,11 +30,7 @@ public final class Launcher {
   /** A command line of the launcher, quoted for a shell. */
   public static String commandLine(String... arguments) {
     return Stream.concat(Stream.of(System.getProperty(SCRIPT, "ritsem")), Arrays.stream(arguments))
-        .map(Launcher::quoted)
+        .map(ShellWords::quote)
         .collect(Collectors.joining(" "));
-  }
-
-  private static String quoted(String word) {
-    return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.cli.tool;
 
+import dev.ritsem.model.ShellWords;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -104,9 +105,9 @@ final class OffsetResetting {
     }
     err.printf(
         "Error: Assignments can only be reset if the group '%s' is inactive, but the current state"
-            + " is %s. Stop its members (ritsem groups --describe --group %s --members shows"
+            + " is %s. Stop its members (ritsem groups --describe %s --members shows"
             + " them), or wait until their session is over.%n",
-        group, now, group);
+        group, now, ShellWords.option("--group", group));
     return false;
   }
 

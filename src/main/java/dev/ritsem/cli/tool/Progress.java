@@ -12,6 +12,7 @@ public final class Progress implements AutoCloseable {
   /** Set by the launcher script if standard error is a terminal. */
   private static final boolean TERMINAL = Boolean.getBoolean("ritsem.terminal");
 
+  private static final String CLEAR = "\r\033[K";
   private static final long REDRAW_NANOS = 200_000_000L;
   private static final double MB = 1024 * 1024;
 
@@ -48,7 +49,8 @@ public final class Progress implements AutoCloseable {
     long now = System.nanoTime();
     if (err != null && TERMINAL && now - drawnAt > REDRAW_NANOS) {
       drawnAt = now;
-      err.print("\r" + line(now) + "\033[K");
+      SafeWriter.control(err, CLEAR);
+      err.print(line(now));
       err.flush();
     }
   }
@@ -57,10 +59,10 @@ public final class Progress implements AutoCloseable {
   public void finish(String result) {
     if (err != null) {
       long now = System.nanoTime();
+      SafeWriter.control(err, TERMINAL ? CLEAR : "");
       err.printf(
           Locale.ROOT,
-          "%s%s in %.1f s (%.1f MB/s)%n",
-          TERMINAL ? "\r\033[K" : "",
+          "%s in %.1f s (%.1f MB/s)%n",
           result,
           seconds(now),
           bytes / MB / seconds(now));

@@ -22,7 +22,7 @@ public abstract class RitsemCommand implements Callable<Integer> {
   /** Prints the help; for commands that only have subcommands. */
   @Override
   public Integer call() throws Exception {
-    commandLine().usage(out());
+    commandLine().usage(commandLine().getOut());
     return ExitCode.OK;
   }
 
@@ -37,10 +37,10 @@ public abstract class RitsemCommand implements Callable<Integer> {
 
   /** For results; progress and notices go to {@link #err}. */
   protected final PrintWriter out() {
-    return spec.commandLine().getOut();
+    return new SafeWriter(spec.commandLine().getOut(), /* flushesLines= */ false);
   }
 
   protected final PrintWriter err() {
-    return spec.commandLine().getErr();
+    return new SafeWriter(spec.commandLine().getErr(), /* flushesLines= */ true);
   }
 }

@@ -3,11 +3,9 @@ package dev.ritsem.cli.tool;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** A table of text columns, each as wide as its longest value. */
 public final class TextTable {
-  private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f]");
 
   private final List<List<String>> lines = new ArrayList<>();
 
@@ -21,12 +19,7 @@ public final class TextTable {
       throw new IllegalArgumentException(
           "%d values for the columns %s".formatted(values.size(), lines.get(0)));
     }
-    lines.add(values.stream().map(value -> printable(String.valueOf(value))).toList());
-  }
-
-  /** Clients choose some names, and control characters could command the terminal. */
-  private static String printable(String value) {
-    return CONTROL.matcher(value).replaceAll("?");
+    lines.add(values.stream().map(value -> SafeWriter.oneLine(String.valueOf(value))).toList());
   }
 
   /** Whether there is nothing under the header. */

@@ -13,6 +13,7 @@ import dev.ritsem.insight.RecordSearch.Step;
 import dev.ritsem.insight.schema.SchemaDecoder;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.model.ShellWords;
 import dev.ritsem.security.access.RequestAccess;
 import java.time.Duration;
 import java.util.Map;
@@ -82,7 +83,8 @@ final class RecordStream {
       FairLimit<RecordStream> running) {
     String topic = call.part("topic");
     if (!call.access().allows(AclOperation.READ, ResourceType.TOPIC, topic)) {
-      throw HttpFault.missingRight(call.access(), "Read on the topic", "--read " + topic);
+      throw HttpFault.missingRight(
+          call.access(), "Read on the topic", ShellWords.option("--read", topic));
     }
     long partition = call.number("partition", -1, Integer.MAX_VALUE);
     long offset = call.number("offset", -1, Long.MAX_VALUE);

@@ -9,6 +9,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.PatternThread;
+import dev.ritsem.model.ShellWords;
 import dev.ritsem.registry.ForwardedCalls;
 import dev.ritsem.registry.RegistryCall;
 import dev.ritsem.registry.RegistryReply;
@@ -135,7 +136,7 @@ final class HttpConsumers implements ForwardedCalls {
     ConsumerOperation operation = ConsumerOperation.of(call.operation()).orElseThrow();
     String group = call.values().getOrDefault("group", "");
     if (!user.allows(AclOperation.READ, ResourceType.GROUP, group)) {
-      throw HttpFault.missingRight(user, "Read on the group", "--group " + group);
+      throw HttpFault.missingRight(user, "Read on the group", ShellWords.option("--group", group));
     }
     Key key = new Key(group, call.values().getOrDefault("instance", ""));
     if (operation == ConsumerOperation.CREATE) {
@@ -280,7 +281,7 @@ final class HttpConsumers implements ForwardedCalls {
 
   private static void requireRead(String topic, RequestAccess user) {
     if (!user.allows(AclOperation.READ, ResourceType.TOPIC, topic)) {
-      throw HttpFault.missingRight(user, "Read on the topic", "--read " + topic);
+      throw HttpFault.missingRight(user, "Read on the topic", ShellWords.option("--read", topic));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.insight.GroupLag;
 import dev.ritsem.insight.GroupLag.PartitionLag;
 import dev.ritsem.insight.GroupReader;
+import dev.ritsem.model.ShellWords;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,8 @@ record LagPaths(ClusterPaths cluster, ClusterReader reader, GroupReader groups) 
   private CompletionStage<GroupLag> group(HttpCall call) {
     String name = call.part("group");
     if (!mayDescribe(call, name)) {
-      throw HttpFault.missingRight(call.access(), "Describe on the group", "--group " + name);
+      throw HttpFault.missingRight(
+          call.access(), "Describe on the group", ShellWords.option("--group", name));
     }
     return reader
         .state()

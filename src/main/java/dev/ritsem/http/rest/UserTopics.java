@@ -5,6 +5,7 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ShellWords;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.delivery.DelayedDelivery;
@@ -47,7 +48,7 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
   /** Throws an {@link HttpFault} unless the user may write to the topic. */
   private void requireWrite(RequestAccess user, String name) {
     if (!user.allows(AclOperation.WRITE, ResourceType.TOPIC, name)) {
-      throw HttpFault.missingRight(user, "Write on the topic", "--write " + name);
+      throw HttpFault.missingRight(user, "Write on the topic", ShellWords.option("--write", name));
     }
     if (!user.isTrustedWith(name)) {
       throw HttpFault.missingRight(user, "ClusterAction", "--cluster cluster-action");
@@ -66,7 +67,7 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
    */
   TopicImage toRead(RequestAccess user, String name) {
     if (!user.allows(AclOperation.READ, ResourceType.TOPIC, name)) {
-      throw HttpFault.missingRight(user, "Read on the topic", "--read " + name);
+      throw HttpFault.missingRight(user, "Read on the topic", ShellWords.option("--read", name));
     }
     return existing(name);
   }
@@ -86,8 +87,8 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
       throw new HttpFault(
           NOT_FOUND,
           TOPIC_NOT_FOUND,
-          "Topic %s does not exist. Create it with: ritsem topics --create --topic %s"
-              .formatted(name, name));
+          "Topic %s does not exist. Create it with: ritsem topics --create %s"
+              .formatted(name, ShellWords.option("--topic", name)));
     }
     return topic;
   }

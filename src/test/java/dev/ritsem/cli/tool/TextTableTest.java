@@ -16,6 +16,6 @@ class TextTableTest {
     table.print(new PrintWriter(printed, true));
 
     assertThat(printed.toString().lines())
-        .containsExactly("CLIENT-ID         USER", "?[2Japp?fake line alice");
+        .containsExactly("CLIENT-ID               USER", "\\u001b[2Japp\\nfake line alice");
   }
 }

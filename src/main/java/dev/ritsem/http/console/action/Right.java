@@ -1,5 +1,6 @@
 package dev.ritsem.http.console.action;
 
+import dev.ritsem.model.ShellWords;
 import dev.ritsem.security.access.RequestAccess;
 import java.util.Locale;
 import org.apache.kafka.common.acl.AclOperation;
@@ -47,13 +48,14 @@ record Right(AclOperation operation, ResourceType type, String option) {
   /** Which right is needed, and who can give it. */
   String explain(RequestAccess access, String name) {
     String user = access.request().principal().getName();
-    return "%s may not do this: it needs the right %s on the %s. An administrator gives it with: ritsem acls allow --user %s %s%s"
+    return "%s may not do this: it needs the right %s on the %s. An administrator gives it with: ritsem acls allow %s %s"
         .formatted(
             user,
             SecurityUtils.operationName(operation),
             parameter(),
-            user,
-            option,
-            type == ResourceType.CLUSTER ? "" : " " + (name.isEmpty() ? "NAME" : name));
+            ShellWords.option("--user", user),
+            type == ResourceType.CLUSTER
+                ? option
+                : ShellWords.option(option, name.isEmpty() ? "NAME" : name));
   }
 }

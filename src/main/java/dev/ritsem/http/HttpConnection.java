@@ -229,21 +229,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (request.decoderResult().isFailure()) {
       throw HttpFault.badRequest("this is not a request of HTTP/1.1");
     }
+    parts.sites().checkSite(request.headers());
+    if (HttpMethod.of(request.method().name()).filter(HttpMethod::changes).isPresent()) {
+      parts.sites().checkFetch(request.headers(), /* isLinkable= */ false);
+    }
+  }
+
+  private void checkRead(HttpRequest request, HttpPath path) {
     HttpHeaders headers = request.headers();
-    String mode = headers.get("Sec-Fetch-Mode");
-    boolean probes = request.uri().startsWith(PROBES) && "no-cors".equals(mode);
-    String refusal =
-        parts
-            .sites()
-            .refusal(
-                headers.get(HttpHeaderNames.HOST),
-                headers.get(HttpHeaderNames.ORIGIN),
-                probes ? null : headers.get("Sec-Fetch-Site"),
-                HttpMethod.of(request.method().name()).filter(HttpMethod::changes).isPresent()
-                    ? null
-                    : mode);
-    if (refusal != null) {
-      throw new HttpFault(HttpFault.FORBIDDEN, refusal);
+    boolean probes = request.uri().startsWith(PROBES) && !path.login();
+    if (!probes) {
+      parts.sites().checkFetch(headers, /* isLinkable= */ !path.login());
+    }
+    if (path.isUnsafeGet()) {
+      SiteCheck.checkDeliberate(headers);
     }
   }
 
@@ -271,6 +270,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     HttpPaths.Found found = parts.paths().find(request.method().name(), uri.rawPath());
     HttpPath path = found.path();
+    checkRead(request, path);
     Map<String, List<String>> parameters = parameters(uri);
     if (!path.login()) {
       return path.answer()

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param options the parameters of the query that it knows, and what each does
  * @param login whether the client has to log in. If not, the request is answered on the event loop,
  *     so probes do not wait for other requests
+ * @param isUnsafeGet whether it changes something although its method is GET
  * @param right what the user must be allowed to do on the cluster; null for nothing
  * @param answer responds to a request. Runs on one of the server's few threads, so it must not wait
  *     for long. Failures become responses: see {@link HttpFault}
@@ -32,6 +33,7 @@ public record HttpPath(
     String about,
     Map<String, String> options,
     boolean login,
+    boolean isUnsafeGet,
     @Nullable AclOperation right,
     Body body,
     Function<HttpCall, CompletionStage<HttpReply>> answer) {
@@ -54,7 +56,23 @@ public record HttpPath(
    */
   public static Plan get(String template, String about) {
     return new Plan(
-        HttpMethod.GET, template, about, Map.of(), true, null, new Body(0, false, List.of()));
+        HttpMethod.GET,
+        template,
+        about,
+        Map.of(),
+        true,
+        false,
+        null,
+        new Body(0, false, List.of()));
+  }
+
+  /**
+   * A GET that changes something, because another API has defined it so. Pages of other sites
+   * cannot call it.
+   */
+  public static Plan unsafeGet(String template, String about) {
+    return new Plan(
+        HttpMethod.GET, template, about, Map.of(), true, true, null, new Body(0, false, List.of()));
   }
 
   /**
@@ -65,7 +83,7 @@ public record HttpPath(
    */
   public static Plan change(HttpMethod method, String template, String about, int bodyBytesMax) {
     Body body = new Body(bodyBytesMax, false, List.of(HttpReply.JSON));
-    return new Plan(method, template, about, Map.of(), true, null, body);
+    return new Plan(method, template, about, Map.of(), true, false, null, body);
   }
 
   /** A path without its answer. All users who have logged in may use it. */
@@ -75,6 +93,7 @@ public record HttpPath(
       String about,
       Map<String, String> options,
       boolean login,
+      boolean isUnsafeGet,
       @Nullable AclOperation right,
       Body body) {
     public Plan {
@@ -87,17 +106,17 @@ public record HttpPath(
     public Plan option(String name, String does) {
       Map<String, String> more = new TreeMap<>(options);
       more.put(name, does);
-      return new Plan(method, template, about, more, login, right, body);
+      return new Plan(method, template, about, more, login, isUnsafeGet, right, body);
     }
 
     /** Only for users who may do this on the cluster. */
     public Plan needs(AclOperation operation) {
-      return new Plan(method, template, about, options, login, operation, body);
+      return new Plan(method, template, about, options, login, isUnsafeGet, operation, body);
     }
 
     /** Also for clients that have not logged in. */
     public Plan forEveryone() {
-      return new Plan(method, template, about, options, false, right, body);
+      return new Plan(method, template, about, options, false, isUnsafeGet, right, body);
     }
 
     /** The answer is a {@link HttpReply.Dialogue}. */
@@ -111,7 +130,7 @@ public record HttpPath(
     }
 
     private Plan with(Body other) {
-      return new Plan(method, template, about, options, login, right, other);
+      return new Plan(method, template, about, options, login, isUnsafeGet, right, other);
     }
 
     /** Responds at once. */
@@ -128,6 +147,7 @@ public record HttpPath(
           about,
           options,
           login,
+          isUnsafeGet,
           right,
           body,
           call -> answer.apply(call).thenApply(reply -> reply));

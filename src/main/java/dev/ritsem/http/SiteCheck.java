@@ -1,17 +1,20 @@
 package dev.ritsem.http;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects users whose browser also shows foreign web sites. A foreign page must not read from this
- * node: neither directly, nor after its own name was resolved to the address of this node (DNS
- * rebinding).
+ * Protects users whose browser also shows foreign web sites. A foreign page must neither read from
+ * this node nor change anything: not directly, and not after its own name was resolved to the
+ * address of this node (DNS rebinding).
  *
  * @param names host names of this node, in lower case
  * @param origins other sites whose pages may call this node
@@ -22,39 +25,63 @@ import org.jspecify.annotations.Nullable;
 record SiteCheck(Set<String> names, Set<String> origins, boolean open) {
   /** Names that no foreign site can have in the public DNS. */
   private static final List<String> PRIVATE_SUFFIXES =
-      List.of(".localhost", ".local", ".internal", ".svc", ".home.arpa", ".test");
+      List.of(".localhost", ".internal", ".svc", ".cluster.local", ".home.arpa", ".test");
+
+  private static final String FETCH_SITE = "Sec-Fetch-Site";
+  private static final String REQUESTED_WITH = "X-Requested-With";
+  private static final String FOREIGN =
+      "pages of other sites may not call this node, unless ritsem.http.allowed.origins names the site";
 
   /**
-   * Why a request is refused, or null if it is not.
+   * Refuses foreign host names and origins.
    *
-   * @param host the header Host
-   * @param origin the header Origin, which browsers add for foreign pages
-   * @param fetchSite the header Sec-Fetch-Site
-   * @param fetchMode the header Sec-Fetch-Mode; links and typed addresses have {@code navigate}
+   * @throws HttpFault 403
    */
-  @Nullable String refusal(
-      @Nullable String host,
-      @Nullable String origin,
-      @Nullable String fetchSite,
-      @Nullable String fetchMode) {
-    if (host == null || host.isBlank()) {
-      return "the header Host is missing";
+  void checkSite(HttpHeaders headers) {
+    String host = headers.get(HttpHeaderNames.HOST, "");
+    String origin = headers.get(HttpHeaderNames.ORIGIN);
+    if (host.isBlank()) {
+      throw refusal("the header Host is missing");
     }
-    if (open && !isOwn(nameOf(host))) {
-      return "this node does not know the host name %s; use its address, or a name of its listeners"
-          .formatted(nameOf(host));
+    if (open && !isOwn(nameOf(host), isBrowser(headers))) {
+      throw refusal(
+          "this node does not know the host name %s; use its address, or a name of its listeners"
+              .formatted(nameOf(host)));
     }
-    if (allows(origin)) {
-      return null;
+    if (origin != null && !allows(origin) && !host.equalsIgnoreCase(authority(origin))) {
+      throw refusal(FOREIGN);
     }
+  }
+
+  /**
+   * Refuses what a foreign page causes without naming its origin: links, frames, images and forms.
+   *
+   * @param isLinkable whether the path is a page without data, to which other sites may link
+   * @throws HttpFault 403
+   */
+  void checkFetch(HttpHeaders headers, boolean isLinkable) {
     // Another port of this host is the same site, but may be anyone's.
-    boolean foreign =
-        ("cross-site".equals(fetchSite) || "same-site".equals(fetchSite))
-            && !"navigate".equals(fetchMode);
-    if (foreign || (origin != null && !host.equalsIgnoreCase(authority(origin)))) {
-      return "pages of other sites may not call this node, unless ritsem.http.allowed.origins names the site";
+    String site = headers.get(FETCH_SITE, "");
+    boolean foreign = site.equals("cross-site") || site.equals("same-site");
+    boolean isLink = isLinkable && "navigate".equals(headers.get("Sec-Fetch-Mode"));
+    if (foreign && !isLink && !allows(headers.get(HttpHeaderNames.ORIGIN))) {
+      throw refusal(FOREIGN);
     }
-    return null;
+  }
+
+  /**
+   * For a GET that changes something. Browsers say where a request comes from only over HTTPS and
+   * on loopback; elsewhere a page proves itself with a header that links and images cannot have.
+   *
+   * @throws HttpFault 403
+   */
+  static void checkDeliberate(HttpHeaders headers) {
+    if (isBrowser(headers)
+        && Stream.of(FETCH_SITE, REQUESTED_WITH, "Origin").noneMatch(headers::contains)) {
+      throw refusal(
+          "this request may come from a page of another site; add the header %s with any value"
+              .formatted(REQUESTED_WITH));
+    }
   }
 
   /**
@@ -66,9 +93,24 @@ record SiteCheck(Set<String> names, Set<String> origins, boolean open) {
     return origin != null && origins.contains(origin);
   }
 
-  /** A public site has a name with a dot. */
-  private boolean isOwn(String name) {
-    return (!name.contains(".") && !name.contains(":"))
+  private static HttpFault refusal(String reason) {
+    return new HttpFault(HttpFault.FORBIDDEN, reason);
+  }
+
+  private static boolean isBrowser(HttpHeaders headers) {
+    return headers.contains(FETCH_SITE)
+        || headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/");
+  }
+
+  /**
+   * Containers use names without a dot, but any machine of a local network can claim those, and
+   * names in .local, from a browser.
+   */
+  private boolean isOwn(String name, boolean fromBrowser) {
+    boolean isOfLocalNetwork =
+        (!name.contains(".") && !name.contains(":")) || name.endsWith(".local");
+    return (isOfLocalNetwork && !fromBrowser)
+        || name.equals("localhost")
         || NetUtil.isValidIpV4Address(name)
         || NetUtil.isValidIpV6Address(name)
         || names.contains(name)

@@ -71,6 +71,8 @@ class HttpServerTest {
                             Map.of(call.part("topic"), call.json().path("size").asInt()))),
             HttpPath.change(HttpMethod.DELETE, "/api/topics/{topic}", "Removes it.", 0)
                 .answer(call -> HttpReply.json(call.part("topic"))),
+            HttpPath.get("/page", "A page.").forEveryone().answer(call -> HttpReply.json("page")),
+            HttpPath.unsafeGet("/api/next", "Moves on.").answer(call -> HttpReply.json("moved")),
             HttpPath.get("/long", "A long text.")
                 .answer(
                     call ->
@@ -264,7 +266,10 @@ class HttpServerTest {
     }
     // A link to the console is harmless; a form that is sent here is not.
     String form = "Sec-Fetch-Site: cross-site\r\nSec-Fetch-Mode: navigate\r\n";
-    assertThat(exchange("GET / HTTP/1.1\r\nHost: localhost\r\n" + form)).startsWith("HTTP/1.1 200");
+    assertThat(exchange("GET /page HTTP/1.1\r\nHost: localhost\r\n" + form))
+        .startsWith("HTTP/1.1 200");
+    assertThat(exchange("GET /api/number HTTP/1.1\r\nHost: localhost\r\n" + form))
+        .startsWith("HTTP/1.1 403");
     assertThat(exchange("DELETE /api/topics/a HTTP/1.1\r\nHost: localhost\r\n" + form))
         .startsWith("HTTP/1.1 403");
     for (String host :
@@ -276,6 +281,26 @@ class HttpServerTest {
     assertThat(exchange("GET / HTTP/1.1\r\nHost: broker-1.example.com:8080\r\n"))
         .startsWith("HTTP/1.1 200")
         .contains("Content-Security-Policy: default-src 'none'");
+  }
+
+  @Test
+  void aBrowserWithoutFetchMetadataMustProveThatAnUnsafeGetIsDeliberate() throws Exception {
+    String request = "GET /api/next HTTP/1.1\r\nHost: 10.0.0.5\r\n";
+    String browser = "User-Agent: Mozilla/5.0\r\n";
+
+    assertThat(exchange(request)).startsWith("HTTP/1.1 200");
+    assertThat(exchange(request + browser)).startsWith("HTTP/1.1 403").contains("X-Requested-With");
+    assertThat(exchange(request + browser + "X-Requested-With: app\r\n"))
+        .startsWith("HTTP/1.1 200");
+  }
+
+  @Test
+  void browsersCannotUseNamesThatAnyMachineOfTheNetworkCanClaim() throws Exception {
+    for (String host : List.of("evil", "evil.local")) {
+      String request = "GET /page HTTP/1.1\r\nHost: " + host + "\r\n";
+      assertThat(exchange(request)).as("a container").startsWith("HTTP/1.1 200");
+      assertThat(exchange(request + "User-Agent: Mozilla/5.0\r\n")).startsWith("HTTP/1.1 403");
+    }
   }
 
   @Test

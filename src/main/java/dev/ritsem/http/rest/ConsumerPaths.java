@@ -88,7 +88,8 @@ final class ConsumerPaths {
     return switch (operation) {
       case CREATE -> plan.answerLater(call -> create(call, prefix));
       case READ ->
-          plan.option("timeout", "How many ms to wait for the first records; 1000 by default.")
+          HttpPath.unsafeGet(template, operation.about())
+              .option("timeout", "How many ms to wait for the first records; 1000 by default.")
               .answerLater(this::read);
       default -> plan.answerLater(call -> run(operation, call));
     };

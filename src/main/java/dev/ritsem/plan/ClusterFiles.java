@@ -71,6 +71,9 @@ public final class ClusterFiles {
   private final List<String> problems = new ArrayList<>();
   private int documents;
 
+  /** Of the path that is being read. */
+  private InputRoot root = new InputRoot(Path.of(""));
+
   private ClusterFiles(InputStream standardInput) {
     this.standardInput = standardInput;
   }
@@ -107,6 +110,7 @@ public final class ClusterFiles {
 
   private void readPath(String path) throws IOException {
     if (path.equals(STANDARD_INPUT)) {
+      root = InputRoot.of(Path.of(""));
       read("standard input", new InputStreamReader(standardInput, StandardCharsets.UTF_8));
       return;
     }
@@ -114,11 +118,18 @@ public final class ClusterFiles {
     if (!Files.exists(start)) {
       throw new NoSuchFileException(path);
     }
+    root = InputRoot.of(start);
     List<Path> found = Files.isDirectory(start) ? below(start) : List.of(start);
     if (found.isEmpty()) {
       problems.add("%s: has no file that ends with %s".formatted(path, String.join(", ", ENDINGS)));
     }
     for (Path file : found) {
+      if (!file.equals(start) && !root.contains(file)) {
+        problems.add(
+            "%s: is a link to a file outside of %s; name its directory with --file if you trust it"
+                .formatted(file, path));
+        continue;
+      }
       try (Reader text = Files.newBufferedReader(file)) {
         read(file.toString(), text);
       }
@@ -209,7 +220,11 @@ public final class ClusterFiles {
     if ((!schema && !api.startsWith(API)) || OTHERS.contains(kind)) {
       skipped.merge(kind + " of " + api, 1, Integer::sum);
     } else if (schema) {
-      add(schemas, SubjectDocument.read(document), WantedSchema::subject, WantedSchema::place);
+      add(
+          schemas,
+          SubjectDocument.read(document, root),
+          WantedSchema::subject,
+          WantedSchema::place);
     } else if (kind.equals(TOPIC)) {
       add(topics, ResourceReader.topic(document), WantedTopic::name, WantedTopic::place);
     } else if (kind.equals(USER)) {

@@ -11,14 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the connectors of files with those of Kafka Connect. */
 final class ConnectorComparison {
-  private static final Pattern SECRET =
-      Pattern.compile("(?i).*(password|secret|token|credential|jaas|private).*");
 
   private static final String HIDDEN = "(hidden)";
 
@@ -62,7 +59,7 @@ final class ConnectorComparison {
     // Exported files do not have them.
     before.forEach(
         (name, value) -> {
-          if (isSecret(name, value)) {
+          if (Secrets.isSecret(name, value)) {
             config.putIfAbsent(name, value);
           }
         });
@@ -96,11 +93,6 @@ final class ConnectorComparison {
   }
 
   private static @Nullable String shown(String name, @Nullable String value) {
-    return value != null && isSecret(name, value) ? HIDDEN : value;
-  }
-
-  /** Whether a value must not be shown or written into files; one like ${env:NAME} may. */
-  static boolean isSecret(String name, String value) {
-    return SECRET.matcher(name).matches() && !value.startsWith("${");
+    return value != null && Secrets.isSecret(name, value) ? HIDDEN : value;
   }
 }

@@ -93,7 +93,7 @@ final class ConnectorDocument {
     spec.put("state", connector.state().text());
     List<String> secrets =
         config.entrySet().stream()
-            .filter(setting -> ConnectorComparison.isSecret(setting.getKey(), setting.getValue()))
+            .filter(setting -> Secrets.isSecret(setting.getKey(), setting.getValue()))
             .map(Map.Entry::getKey)
             .toList();
     config.keySet().removeAll(secrets);

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,7 +34,7 @@ final class SubjectDocument {
   private SubjectDocument() {}
 
   /** Reads a document, and the file that it names for the schema. */
-  static WantedSchema read(YamlObject document) {
+  static WantedSchema read(YamlObject document, InputRoot root) {
     YamlObject metadata = document.object("metadata");
     YamlObject spec = document.object("spec");
     if (metadata == null || spec == null) {
@@ -44,7 +44,7 @@ final class SubjectDocument {
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     spec.required("schemaType");
     body.put("schemaType", spec.word("schemaType", TYPES));
-    body.put("schema", text(document, spec));
+    body.put("schema", text(document, spec, root));
     for (YamlObject reference : spec.objects("references")) {
       body.withArray("references")
           .addObject()
@@ -58,7 +58,7 @@ final class SubjectDocument {
     return new WantedSchema(metadata.required("name"), body, level, document.place());
   }
 
-  private static String text(YamlObject document, YamlObject spec) {
+  private static String text(YamlObject document, YamlObject spec, InputRoot root) {
     if (!spec.isObject("schema")) {
       return spec.required("schema");
     }
@@ -69,9 +69,9 @@ final class SubjectDocument {
     String file = schema.required("$ref");
     schema.rejectOthers();
     try {
-      return Files.readString(Path.of(document.place().file()).resolveSibling(file));
-    } catch (IOException e) {
-      throw schema.problem("$ref", "cannot be read: " + e);
+      return root.read(Path.of(document.place().file()).resolveSibling(file));
+    } catch (IOException | InvalidPathException e) {
+      throw schema.problem("$ref", "cannot be read: " + e.getMessage());
     }
   }
 

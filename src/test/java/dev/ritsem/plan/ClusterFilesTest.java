@@ -315,8 +315,8 @@ class ClusterFilesTest {
 
   @Test
   void aLinkedDirectoryIsReadOnce(@TempDir Path home) throws IOException {
-    Path shared = Files.createDirectory(home.resolve("shared"));
     Path cluster = Files.createDirectory(home.resolve("cluster"));
+    Path shared = Files.createDirectory(cluster.resolve("shared"));
     Files.writeString(shared.resolve("rides.yaml"), TOPIC + "  partitions: 1");
     Files.createSymbolicLink(cluster.resolve("topics"), shared);
     Files.createSymbolicLink(cluster.resolve("loop"), home);

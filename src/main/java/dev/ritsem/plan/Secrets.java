@@ -1,0 +1,35 @@
+package dev.ritsem.plan;
+
+import java.util.regex.Pattern;
+
+/**
+ * Recognizes the settings of connectors that must not be shown or written to files. A heuristic
+ * that rather hides too much.
+ */
+final class Secrets {
+  private static final String WORDS =
+      "pass(word|wd|phrase|code)|pwd|secret|token|credential|jaas|private|authorization|signature|user\\.?info"
+          + "|(api|app|access|account|auth|client|encryption|signing|master|licen[cs]e|shared|sas|subscription|keystore|ssl|tls)[._-]?key";
+
+  private static final Pattern NAME =
+      Pattern.compile("(?i)" + WORDS + "|(^|[._-])(pass|keyfile|keytab|pin)$");
+
+  /** A password in a URL or connection string, a header with credentials, or a private key. */
+  private static final Pattern VALUE =
+      Pattern.compile(
+          "(?i)://[^/@\\s:]*:[^@\\s]+@|oracle:\\w+:[^/@]+/[^@]+@"
+              + "|("
+              + WORDS
+              + "|[?&;](key|sig|code))[\"']?\\s*[=:]\\s*[\"']?[^\\s\"';&,]"
+              + "|\\b(bearer|basic) \\S{8}|PRIVATE KEY-----");
+
+  /** Such as ${env:NAME}, which a config provider of the worker resolves. */
+  private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^{}:]+:[^{}]*}");
+
+  private Secrets() {}
+
+  static boolean isSecret(String name, String value) {
+    String literal = REFERENCE.matcher(value).replaceAll("");
+    return (NAME.matcher(name).find() && !literal.isBlank()) || VALUE.matcher(literal).find();
+  }
+}

@@ -2,21 +2,12 @@ package dev.ritsem.plan;
 
 import java.math.BigDecimal;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Compares values of topics' settings. */
 final class ConfigValues {
-  private static final String POLICY = "cleanup.policy";
-  private static final String DELETE = "delete";
-  private static final String REMOTE = "remote.storage.enable";
-
-  /** Settings with a time or size after which records are not there any more; -1 for never. */
-  private static final Set<String> LIMITS =
-      Set.of("retention.ms", "retention.bytes", "ritsem.record.ttl.ms");
 
   private static final Pattern NUMBER = Pattern.compile("[-+]?\\d+(\\.\\d+)?");
 
@@ -37,34 +28,5 @@ final class ConfigValues {
     Set<String> members = new TreeSet<>();
     Arrays.stream(list.split(",", -1)).map(String::trim).forEach(members::add);
     return members;
-  }
-
-  /**
-   * Whether a new value can delete records.
-   *
-   * @param to null for the default, which is not known
-   * @param before the values in force
-   * @param after the values that the files name
-   */
-  static boolean deletesRecords(
-      String name, @Nullable String to, Map<String, String> before, Map<String, String> after) {
-    String from = before.get(name);
-    if (name.equals(POLICY)) {
-      return to == null || from == null || !members(from).containsAll(members(to));
-    }
-    if (name.equals(REMOTE)) {
-      return Boolean.parseBoolean(from) && !Boolean.parseBoolean(to);
-    }
-    // The policy in force stays if its change is refused.
-    String policy = before.getOrDefault(POLICY, DELETE) + "," + after.getOrDefault(POLICY, "");
-    boolean counts = !name.startsWith("retention.") || members(policy).contains(DELETE);
-    return LIMITS.contains(name) && counts && (to == null || limit(to) < limit(from));
-  }
-
-  /** Without a limit, the largest number. */
-  private static double limit(@Nullable String text) {
-    return text == null || text.startsWith("-") || !NUMBER.matcher(text).matches()
-        ? Double.MAX_VALUE
-        : Double.parseDouble(text);
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.plan;
 
+import dev.ritsem.log.config.RetentionChanges;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.plan.Change.Step;
 import dev.ritsem.plan.Planner.Verdict;
@@ -214,7 +215,7 @@ final class TopicComparison {
             return;
           }
           Set<Deletion> deletes = to == null ? Set.of(Deletion.SETTINGS) : Set.of();
-          if (ConfigValues.deletesRecords(name, to, found.inForce(), wanted)) {
+          if (RetentionChanges.deletesRecords(name, to, found.inForce(), wanted)) {
             deletes = Planner.union(deletes, Set.of(Deletion.RECORDS));
           }
           Verdict verdict = planner.verdict(deletes);

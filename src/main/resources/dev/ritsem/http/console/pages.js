@@ -109,6 +109,9 @@ export function TopicPage({ name }) {
 
 // ---- Records: live, or searched in a time range
 
+// A node ends a search after so many matches.
+const RECORDS_MAX = 1000;
+
 const RANGES = { live: 'Live', 3600: 'Last hour', 86400: 'Last day', 604800: 'Last week', all: 'Everything' };
 
 function Records({ topic }) {
@@ -131,7 +134,7 @@ function Records({ topic }) {
       records: ({ records, progress }) => {
         if (held.current) return;
         setFound(old => ({ progress, records: records.length === 0 ? old.records
-          : [...records, ...old.records].sort((a, b) => b.timestamp - a.timestamp || b.offset - a.offset).slice(0, 1000) }));
+          : [...records, ...old.records].sort((a, b) => b.timestamp - a.timestamp || b.offset - a.offset).slice(0, RECORDS_MAX) }));
       },
       end: () => stop(),
       fault: ({ error }) => { stop(); setFound(old => ({ ...old, error })); },
@@ -140,6 +143,7 @@ function Records({ topic }) {
   }, [topic, where, range, offset]);
   const { progress, records, error } = found;
   const searching = progress && !progress.done && (range !== 'live' || progress.searched < progress.total);
+  const isPartial = progress?.done && !offset && (progress.searched < progress.total || progress.found >= RECORDS_MAX);
   return html`
     <form class="search" onSubmit=${event => { event.preventDefault(); change('where', text); }}>
       <input type="search" value=${text} aria-label="Conditions" placeholder="any text, or key=42 and (value.total>500 or header.source~web)"
@@ -151,11 +155,13 @@ function Records({ topic }) {
       ${records.length > 0 && html`<button type="button" class="plain" onClick=${() => save(topic, records)}>Save</button>`}
     </form>
     ${searching && html`<progress max=${progress.total} value=${progress.searched}></progress>`}
-    <div class="status"><p class="muted small">${error ? html`<span class="bad">${error}</span>` : progress && (range === 'live' && !searching
+    <div class="status"><p class="muted small">${error ? html`<span class="bad">${error}</span>` : isPartial
+      ? html`<span class="warn">The search stopped after the first ${count(progress.found)} matches, in ${count(progress.searched)} of ${plural(progress.total, 'record')}. There may be more: narrow the conditions or the time.</span>`
+      : progress && (range === 'live' && !searching
       ? (paused ? 'Paused' : !isCurrent ? 'New records are not shown at the moment' : 'New records appear by themselves')
       : `${plural(progress.found, 'match')}`.replace('matchs', 'matches') + ` in ${count(progress.searched)} of ${plural(progress.total, 'record')}`
         + (searching && progress.secondsLeft != null ? `, ${duration(progress.secondsLeft)} left` : ''))}</p>
-      ${records.length > 0 && (where || range !== 'live') && !offset && !searching && html`<${Resend} records=${records} label=${records.length === 1 ? 'Write it again' : `Write all ${count(records.length)} again`} />`}</div>
+      ${records.length > 0 && (where || range !== 'live') && !offset && !searching && html`<${Resend} records=${records} label=${records.length === 1 ? 'Write it again' : `Write ${isPartial || progress?.missing.length > 0 ? 'these' : 'all'} ${count(records.length)} again`} />`}</div>
     ${progress && progress.missing.length > 0 && html`<p class="bad small">Some records are missing: ${progress.missing.join('; ')}</p>`}
     <div class="panel records">${records.length === 0 ? html`<p class="empty">${searching ? 'Searching…' : 'No records.'}</p>`
       : records.map(record => entry(record, !!offset))}</div>`;
@@ -188,12 +194,18 @@ function Whole({ record }) {
 
 const shown = (part, max) => part.format === 'null' ? html`<span class="muted">none</span>` : part.text.slice(0, max);
 
+// Indents JSON without reading its values: JavaScript would round 64-bit ids, and drop zeros and repeated keys.
 function pretty(value) {
   try {
-    return JSON.stringify(JSON.parse(value.text), null, 2);
+    JSON.parse(value.text);
   } catch {
     return shown(value); // no JSON, or cut
   }
+  let depth = 0;
+  const line = change => '\n' + '  '.repeat(depth += change);
+  return value.text.replace(/"(?:[^"\\]|\\.)*"|[[{]\s*[\]}]|[[\]{},:]|\s+/g, token =>
+    token[0] === '"' ? token : token.length > 1 || !token.trim() ? token.replace(/\s/g, '')
+      : token === ',' ? ',' + line(0) : token === ':' ? ': ' : '[{'.includes(token) ? token + line(1) : line(-1) + token);
 }
 
 function save(topic, records) {

@@ -73,7 +73,7 @@ export function useLive(path) {
       const before = problem;
       problem = isSilent ? `${servingNode()} does not respond.`
         : refused || (Date.now() - at > WAITING_MS ? `${servingNode()} waits for other nodes.` : undefined);
-      if (problem !== before) setState(old => ({ data: old.data, problem, at }));
+      if (problem !== before) setState(old => ({ data: old.data, problem, isRefused: !isSilent && !!refused, at }));
       if (isSilent) openAnotherNode();
     };
     const hear = (isRight, fault) => {
@@ -107,8 +107,8 @@ export const Current = createContext(true);
 
 // Shows the data of a live path, or why there are none. Data that may be wrong by now have no colours.
 export function Live({ path, children }) {
-  const { data, problem, at } = useLive(path);
-  if (!data) return html`<p class="empty">${problem || 'Reading…'}</p>${problem && html`<${OtherNodes} />`}`;
+  const { data, problem, isRefused, at } = useLive(path);
+  if (!data) return html`<p class="empty">${problem || 'Reading…'}</p>${problem && !isRefused && html`<${OtherNodes} />`}`;
   return html`${problem && html`<div class="notice" role="status"><b>This was the state at ${time(at)}.</b> ${problem} <${OtherNodes} /></div>`}
     <${Current.Provider} value=${!problem}><div class=${problem ? 'old' : ''}>${children(data)}</div><//>`;
 }

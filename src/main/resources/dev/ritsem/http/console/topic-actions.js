@@ -41,13 +41,24 @@ function Change({ topic, close }) {
   const values = changed || before;
   const set = Object.entries(values).filter(([name, value]) => before[name] !== value);
   const removed = Object.keys(before).filter(name => !(name in values));
-  return html`<${ActionDialog} title=${'Settings of ' + topic.name} verb="Save" close=${close} ready=${set.length + removed.length > 0}
-    request=${{ method: 'PATCH', path: of(topic.name) + '/settings', body: { settings: Object.fromEntries([...set, ...removed.map(name => [name, null])]) } }}
-    command=${[set.length + removed.length > 0 ? 'ritsem configs --alter' : 'ritsem configs --describe', option('--topic', topic.name),
+  const settings = Object.fromEntries([...set, ...removed.map(name => [name, null])]);
+  const isChanged = set.length + removed.length > 0;
+  const loss = useAnswer(isChanged && `${of(topic.name)}/deleting-settings?${new URLSearchParams([...set.map(one => ['set', one.join('=')]), ...removed.map(name => ['reset', name])])}`);
+  const deleting = loss.data || [];
+  return html`<${ActionDialog} title=${'Settings of ' + topic.name} verb="Save" close=${close} ready=${isChanged && !loss.isOld && !!loss.data} danger=${deleting.length > 0 && topic.name}
+    request=${{ method: 'PATCH', path: of(topic.name) + '/settings', body: { settings } }}
+    command=${[isChanged ? 'ritsem configs --alter' : 'ritsem configs --describe', option('--topic', topic.name),
       set.map(([name, value]) => ['--add-config', `${name}=${value.includes(',') ? `[${value}]` : value}`]), option('--delete-config', removed.join(','))]}>
     ${error ? html`<p class="refused" role="alert">${error}</p>` : !data ? html`<p class="muted">Reading…</p>`
       : html`<${Settings} values=${values} set=${setChanged} empty="This topic has the default settings." />`}
+    ${loss.error && html`<p class="refused" role="alert">${loss.error}</p>`}
+    ${deleting.length > 0 && html`<${PossibleLoss} topic=${topic} settings=${deleting} />`}
   <//>`;
+}
+
+function PossibleLoss({ topic, settings }) {
+  const { data } = useAnswer(of(topic.name) + '/content');
+  return html`<p class="loss">The change of ${settings.join(' and ')} can delete records forever. The topic has <b>${data ? plural(data.records, 'record') : 'an unknown number of records'}</b>.</p>`;
 }
 
 function Grow({ topic, close }) {

@@ -25,7 +25,7 @@ export function UsersPage() {
         <thead><tr><th>User</th><th class="minor">Password</th><th>May</th><th class="minor">Quotas</th></tr></thead>
         <tbody>${users.map(user => html`<tr key=${user.name}><td><a href=${'/users/' + encodeURIComponent(user.name)}>${called(user.name)}</a></td>
           <td class="minor">${user.password ? 'yes' : '–'}</td>
-          <td>${user.acls.length === 0 ? html`<span class="muted">nothing of its own</span>` : user.acls.slice(0, 3).map(aclText).join(', ') + (user.acls.length > 3 ? ` and ${user.acls.length - 3} more` : '')}</td>
+          <td>${!user.acls ? html`<span class="warn">everything: no authorizer</span>` : user.acls.length === 0 ? html`<span class="muted">nothing of its own</span>` : user.acls.slice(0, 3).map(aclText).join(', ') + (user.acls.length > 3 ? ` and ${user.acls.length - 3} more` : '')}</td>
           <td class="minor small">${quotaText(user.quotas) || '–'}</td></tr>`)}</tbody></table>`}</div>`}<//>
     <p class="muted small">Users with certificates, tokens, or passwords in files are here only with their rights and quotas. Super users may do everything.</p><//>`;
 }
@@ -37,8 +37,9 @@ export function UserPage({ name }) {
       <${Action} name="change-quotas" label="Quotas" dialog=${Quotas} user=${user} />
       ${user.password && html`<${Action} name="delete-user" label="Delete" dialog=${Delete} user=${user} />`}</div></div>
     <p>${quotaText(user.quotas) || 'No quotas.'}</p>
-    <div class="head section"><h2>Rights</h2><${Action} name="allow" label="Allow or deny" dialog=${Allow} user=${user} /></div>
-    <div class="panel table">${user.acls.length === 0 ? html`<p class="empty">Nothing is allowed or denied to ${name === EVERYBODY ? 'all users' : 'this user alone'}.</p>` : html`<table>
+    <div class="head section"><h2>Rights</h2>${user.acls && html`<${Action} name="allow" label="Allow or deny" dialog=${Allow} user=${user} />`}</div>
+    <div class="panel table">${!user.acls ? html`<p class="empty">This cluster has no authorizer, so every client may do everything. Set <code>authorizer.class.name</code> to enable ACLs.</p>`
+      : user.acls.length === 0 ? html`<p class="empty">Nothing is allowed or denied to ${name === EVERYBODY ? 'all users' : 'this user alone'}.</p>` : html`<table>
       <thead><tr><th>Right</th><th>On</th><th class="minor">From</th><th></th></tr></thead>
       <tbody>${user.acls.map(acl => html`<tr key=${JSON.stringify(acl)}><td><span class=${acl.permission === 'deny' ? 'bad' : 'ok'}>${acl.permission}</span> ${acl.operation.replace('-', ' ')}</td>
         <td>${acl.type === 'cluster' ? 'the cluster' : html`${acl.type.replace('-', ' ')} <b>${acl.name}</b>`}</td><td class="minor">${acl.host === '*' ? 'anywhere' : acl.host}</td>

@@ -160,6 +160,63 @@ class ConsoleBrowserTest {
   }
 
   @Test
+  void numbersAreShownAsWrittenAndASearchSaysThatItStopped() throws Exception {
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer())) {
+      for (int i = 0; i <= 1_000; i++) {
+        var unused =
+            producer.send(
+                new ProducerRecord<>(
+                    "ids",
+                    0,
+                    "k",
+                    "{\"id\":9007199254740993,\"amount\":10.50,\"tags\":[ ],\"text\":\"a, {b\"}"));
+      }
+    }
+
+    browser.open(url + "/topics/ids?partition=0&offset=0");
+    browser.await(
+        "document.querySelector('.record pre')?.innerText",
+        "{\n  \"id\": 9007199254740993,\n  \"amount\": 10.50,\n  \"tags\": [],\n  \"text\": \"a, {b\"\n}");
+
+    browser.open(url + "/topics/ids?range=all");
+    browser.awaitText("The search stopped after the first 1,000 matches");
+    browser.awaitText("Write these 1,000 again");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void aShorterRetentionMustBeConfirmed() throws Exception {
+    browser.open(url + "/topics/orders");
+    browser.click("Settings");
+    browser.await("!!document.querySelector('dialog option[value=\"retention.ms\"]')", "true");
+    browser.evaluate(
+        "(list => { list.value = 'retention.ms'; return list.dispatchEvent(new Event('change')); })(document.querySelector('dialog select'))");
+    browser.fill("retention.ms", "1000");
+
+    browser.awaitText("The change of retention.ms can delete records forever");
+    assertThat(browser.evaluate("document.querySelector('dialog .danger').disabled"))
+        .isEqualTo("true");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void usersAreManagedWithoutAnAuthorizer() throws Exception {
+    browser.open(url + "/users");
+    browser.awaitText("There is no such user.");
+    browser.click("Create user");
+    browser.fill("Name", "ada");
+    browser.fill("Password", "secret");
+    browser.press("Enter", false);
+
+    browser.awaitText("This cluster has no authorizer");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
   void aTopicIsCreatedEmptiedAndDeletedAndThePageShowsTheCommands() throws Exception {
     browser.open(url + "/topics");
     browser.click("Create topic");

@@ -1,6 +1,7 @@
 package dev.ritsem.http.console.action;
 
 import dev.ritsem.http.HttpCall;
+import dev.ritsem.model.ErrorCode;
 import dev.ritsem.routing.ClusterClient;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
@@ -25,11 +27,16 @@ import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 import org.apache.kafka.common.resource.PatternType;
+import org.jspecify.annotations.Nullable;
 
-/** The users of a cluster, with what they may do and use. */
+/**
+ * The users of a cluster, with what they may do and use.
+ *
+ * @param acls null if the cluster has no authorizer
+ */
 record ClusterUsers(
     Map<String, List<Byte>> mechanisms,
-    List<AclBinding> acls,
+    @Nullable List<AclBinding> acls,
     Map<String, Map<String, Double>> quotas) {
   /** Stands for all users in ACLs, and here also for those without quotas of their own. */
   static final String EVERYBODY = "*";
@@ -40,9 +47,11 @@ record ClusterUsers(
    * A user.
    *
    * @param password whether the cluster keeps a password of it
+   * @param acls null if the cluster has no authorizer
    * @param quotas by Kafka's names
    */
-  record User(String name, boolean password, List<Acl> acls, Map<String, Double> quotas) {}
+  record User(
+      String name, boolean password, @Nullable List<Acl> acls, Map<String, Double> quotas) {}
 
   /**
    * A right that a user has or is denied, in Kafka's words in lower case.
@@ -85,7 +94,8 @@ record ClusterUsers(
   private TreeSet<String> names() {
     TreeSet<String> names = new TreeSet<>(mechanisms.keySet());
     names.addAll(quotas.keySet());
-    acls.stream()
+    Stream.ofNullable(acls)
+        .flatMap(List::stream)
         .map(acl -> acl.entry().principal())
         .filter(principal -> principal.startsWith(PREFIX))
         .forEach(principal -> names.add(principal.substring(PREFIX.length())));
@@ -96,14 +106,16 @@ record ClusterUsers(
     return new User(
         name,
         mechanisms.containsKey(name),
-        acls.stream()
-            .filter(acl -> acl.entry().principal().equals(principal(name)))
-            .map(Acl::of)
-            .sorted(
-                Comparator.comparing(Acl::type)
-                    .thenComparing(Acl::name)
-                    .thenComparing(Acl::operation))
-            .toList(),
+        acls == null
+            ? null
+            : acls.stream()
+                .filter(acl -> acl.entry().principal().equals(principal(name)))
+                .map(Acl::of)
+                .sorted(
+                    Comparator.comparing(Acl::type)
+                        .thenComparing(Acl::name)
+                        .thenComparing(Acl::operation))
+                .toList(),
         quotas.getOrDefault(name, Map.of()));
   }
 
@@ -146,7 +158,7 @@ record ClusterUsers(
             });
   }
 
-  private static CompletionStage<List<AclBinding>> acls(UserCluster cluster) {
+  private static CompletionStage<@Nullable List<AclBinding>> acls(UserCluster cluster) {
     return cluster
         .client()
         .atAny(
@@ -157,6 +169,9 @@ record ClusterUsers(
             DescribeAclsResponseData.class)
         .thenApply(
             response -> {
+              if (response.errorCode() == ErrorCode.SECURITY_DISABLED.code()) {
+                return null;
+              }
               ClusterClient.throwIfFailed(
                   response.errorCode(), "the ACLs", response.errorMessage());
               return DescribeAclsResponse.aclBindings(response.resources());

@@ -101,6 +101,13 @@ public final class ConsoleActions {
                 TopicActions::content),
             actions.read(
                 HttpPath.get(
+                        "/api/topics/{topic}/deleting-settings",
+                        "Which of some changes of settings can delete records.")
+                    .option("set", "A setting as NAME=VALUE; may be repeated.")
+                    .option("reset", "A setting that returns to its default; may be repeated."),
+                TopicActions::deletingSettings),
+            actions.read(
+                HttpPath.get(
                     "/api/topics/{topic}/schema",
                     "The schema of a topic's values, with an example; an empty list without one."),
                 RecordActions::schema),

@@ -6,6 +6,7 @@ import dev.ritsem.http.HttpFault;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
+import dev.ritsem.log.config.RetentionChanges;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -199,6 +202,33 @@ final class TopicActions {
    * @param value in force
    */
   private record OwnSetting(String name, @Nullable String value) {}
+
+  /**
+   * Those of some changed settings that can delete records, for the question before they are saved.
+   */
+  static CompletionStage<?> deletingSettings(HttpCall call, UserCluster cluster) {
+    Map<String, String> given = new HashMap<>();
+    for (String assignment : call.parameters().getOrDefault("set", List.of())) {
+      String[] parts = assignment.split("=", 2);
+      given.put(parts[0], parts.length > 1 ? parts[1] : "");
+    }
+    List<String> reset = call.parameters().getOrDefault("reset", List.of());
+    return cluster
+        .admin()
+        .describeConfig(new ConfigResource(ConfigResource.Type.TOPIC, call.part("topic")))
+        .thenApply(
+            config -> {
+              Map<String, String> before =
+                  config.entries().stream()
+                      .filter(entry -> entry.value() != null)
+                      .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+              return Stream.concat(given.keySet().stream(), reset.stream())
+                  .filter(
+                      name -> RetentionChanges.deletesRecords(name, given.get(name), before, given))
+                  .sorted()
+                  .toList();
+            });
+  }
 
   /** The settings that a topic has of its own. */
   static CompletionStage<?> settings(HttpCall call, UserCluster cluster) {

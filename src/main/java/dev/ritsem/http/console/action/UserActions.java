@@ -117,7 +117,7 @@ final class UserActions {
               }
               return alter(cluster, Passwords.set(user, password));
             })
-        .thenApply(done -> Outcome.of("Created user %s, who may do nothing yet.".formatted(user)));
+        .thenApply(done -> Outcome.of("Created user %s.".formatted(user)));
   }
 
   /** Hashing it takes a while, so only for users who may use it. */

@@ -283,6 +283,9 @@ class ArchitectureTest {
               inside("plan"),
               inside("cli"),
               inside("testkit"))
+          // An extension that runs inside the worker of Kafka Connect.
+          .and()
+          .doNotHaveSimpleName("WorkerAuthentication")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.apache.kafka..");

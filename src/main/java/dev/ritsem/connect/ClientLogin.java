@@ -13,6 +13,7 @@ import java.util.Map;
  */
 public record ClientLogin(String servers, Map<String, String> security) {
   private static final String SERVERS = "bootstrap.servers";
+  private static final String JAAS = "sasl.jaas.config";
   private static final List<String> SECURITY = List.of("security.", "sasl.", "ssl.");
 
   public ClientLogin {
@@ -24,6 +25,27 @@ public record ClientLogin(String servers, Map<String, String> security) {
     Map<String, String> security = new LinkedHashMap<>(client);
     security.keySet().removeIf(name -> SECURITY.stream().noneMatch(name::startsWith));
     return new ClientLogin(client.getOrDefault(SERVERS, ""), security);
+  }
+
+  /** Whether it proves who the client is. */
+  public boolean hasCredentials() {
+    return security.keySet().stream()
+        .anyMatch(name -> name.equals(JAAS) || name.startsWith("ssl.keystore."));
+  }
+
+  /** The SASL mechanism; empty without one. */
+  public String mechanism() {
+    return security.getOrDefault("sasl.mechanism", "");
+  }
+
+  /** The same connection for the workers' user, by SCRAM. */
+  public ClientLogin as(WorkerCredentials credentials) {
+    Map<String, String> own = new LinkedHashMap<>(security);
+    own.put(
+        JAAS,
+        "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
+            .formatted(WorkerCredentials.USER, credentials.password()));
+    return new ClientLogin(servers, own);
   }
 
   /** The settings of a client, with each of these prefixes. */

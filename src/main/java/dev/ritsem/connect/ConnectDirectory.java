@@ -1,10 +1,14 @@
 package dev.ritsem.connect;
 
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,6 +20,9 @@ import java.util.stream.Stream;
 public final class ConnectDirectory {
   /** The newest version of which MirrorMaker is on Maven Central too. */
   public static final String VERSION = "4.3.2";
+
+  /** By name, because only a worker can load it. */
+  static final String AUTHENTICATION = "dev.ritsem.connect.WorkerAuthentication";
 
   private static final String LOG4J = "2.26.1";
 
@@ -60,6 +67,38 @@ public final class ConnectDirectory {
   /** A directory for each plug-in. */
   public Path plugins() {
     return root.resolve("plugins");
+  }
+
+  /** The files that connectors may read with ${file:PATH:KEY}. */
+  public Path secrets() {
+    return root.resolve("secrets");
+  }
+
+  /** The class path of the programs. */
+  public String classPath() {
+    return runtime().resolve("*") + File.pathSeparator + extension();
+  }
+
+  private Path extension() {
+    return root.resolve("extension");
+  }
+
+  /** Writes what a worker needs besides its libraries. */
+  public void prepareWorker() throws IOException {
+    Files.createDirectories(secrets());
+    String file = AUTHENTICATION.replace('.', '/') + ".class";
+    try (InputStream bytes =
+        Objects.requireNonNull(ConnectDirectory.class.getResourceAsStream("/" + file))) {
+      write(extension().resolve(file), bytes.readAllBytes());
+    }
+    write(
+        extension().resolve("META-INF/services/org.apache.kafka.connect.rest.ConnectRestExtension"),
+        AUTHENTICATION.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void write(Path file, byte[] content) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.write(file, content);
   }
 
   public boolean hasRuntime() {

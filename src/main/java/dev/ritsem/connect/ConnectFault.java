@@ -14,6 +14,11 @@ public final class ConnectFault extends RuntimeException {
     this.status = status;
   }
 
+  /** Whether the worker needs another password. */
+  public boolean isUnauthorized() {
+    return status == ConnectRest.UNAUTHORIZED;
+  }
+
   /** Whether there is no such connector or plug-in. */
   public boolean isNotFound() {
     return status == ConnectRest.NOT_FOUND;

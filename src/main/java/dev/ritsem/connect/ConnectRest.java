@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * request, and an {@link IOException} if there is no response.
  */
 public final class ConnectRest {
+  static final int UNAUTHORIZED = 401;
   static final int NOT_FOUND = 404;
   private static final int CONFLICT = 409;
   private static final int FIRST_ERROR = 400;
@@ -55,12 +56,15 @@ public final class ConnectRest {
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private final URI url;
+  private final @Nullable WorkerCredentials credentials;
   private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
 
   /**
    * @param url such as {@code http://127.0.0.1:8083}
+   * @param credentials null for a worker that needs none
    */
-  public ConnectRest(URI url) {
+  public ConnectRest(URI url, @Nullable WorkerCredentials credentials) {
+    this.credentials = credentials;
     this.url = url;
   }
 
@@ -227,8 +231,12 @@ public final class ConnectRest {
   private HttpResponse<String> response(
       String method, String path, @Nullable JsonNode body, Duration timeout)
       throws IOException, InterruptedException {
+    HttpRequest.Builder request = HttpRequest.newBuilder(url.resolve(path));
+    if (credentials != null) {
+      credentials.authorize(request);
+    }
     return http.send(
-        HttpRequest.newBuilder(url.resolve(path))
+        request
             .timeout(timeout)
             .header("Content-Type", "application/json")
             .method(

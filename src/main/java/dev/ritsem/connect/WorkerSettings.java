@@ -1,9 +1,12 @@
 package dev.ritsem.connect;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The settings of a worker where Connect has no default, or one that fails on small clusters. */
 public final class WorkerSettings {
@@ -19,10 +22,9 @@ public final class WorkerSettings {
    *
    * @param nodes how many nodes the cluster has
    * @param host where the worker listens, and where other workers reach it
-   * @param plugins the directory with a directory for each plug-in
    */
   public static Map<String, String> of(
-      ClientLogin login, int nodes, String host, int port, Path plugins) {
+      ClientLogin login, int nodes, String host, int port, ConnectDirectory directory) {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("group.id", GROUP);
     for (String topic : List.of("config", "offset", "status")) {
@@ -37,20 +39,45 @@ public final class WorkerSettings {
     settings.put("listeners", "http://%s:%d".formatted(host, port));
     settings.put("rest.advertised.host.name", host);
     settings.put("rest.advertised.port", Integer.toString(port));
-    settings.put("plugin.path", plugins.toString());
+    settings.put("plugin.path", directory.plugins().toString());
     // After the loss of a worker its tasks would stand still for five minutes, and after a crash
     // sources would repeat the records of a whole one.
     settings.put("scheduled.rebalance.max.delay.ms", "10000");
     settings.put("offset.flush.interval.ms", "10000");
-    // Settings of connectors can be ${env:SHOP_PASSWORD} or ${file:/run/secrets/shop:password}.
-    settings.put("config.providers", "env,file");
-    settings.put(
-        "config.providers.env.class",
-        "org.apache.kafka.common.config.provider.EnvVarConfigProvider");
-    settings.put(
-        "config.providers.file.class",
-        "org.apache.kafka.common.config.provider.FileConfigProvider");
+    settings.putAll(providers(directory));
     settings.putAll(login.settings(List.of("", "producer.", "consumer.", "admin.")));
     return settings;
+  }
+
+  /**
+   * Connectors can use ${env:CONNECT_NAME} and ${file:PATH:KEY}, but nothing else that the worker
+   * can read.
+   */
+  private static Map<String, String> providers(ConnectDirectory directory) {
+    String files =
+        Stream.of(directory.secrets(), Path.of("/run/secrets"))
+            .filter(Files::isDirectory)
+            .map(Path::toString)
+            .collect(Collectors.joining(","));
+    return Map.of(
+        "config.providers",
+        "env,file",
+        "config.providers.env.class",
+        "org.apache.kafka.common.config.provider.EnvVarConfigProvider",
+        "config.providers.env.param.allowlist.pattern",
+        "CONNECT_.*",
+        "config.providers.file.class",
+        "org.apache.kafka.common.config.provider.FileConfigProvider",
+        "config.providers.file.param.allowed.paths",
+        files);
+  }
+
+  /** Makes the REST API demand the password, whichever other extensions the settings name. */
+  public static void requirePassword(Map<String, String> settings, WorkerCredentials credentials) {
+    settings.put(WorkerCredentials.SETTING, credentials.password());
+    settings.merge(
+        "rest.extension.classes",
+        ConnectDirectory.AUTHENTICATION,
+        (others, own) -> others.isBlank() ? own : others + "," + own);
   }
 }

@@ -42,6 +42,9 @@ public final class ConnectCluster {
     try {
       connectors = rest.connectors();
     } catch (ConnectException | ConnectFault e) {
+      if (e instanceof ConnectFault refusal && refusal.isUnauthorized()) {
+        throw refusal;
+      }
       // The usual port may be that of another program.
       return Optional.empty();
     }

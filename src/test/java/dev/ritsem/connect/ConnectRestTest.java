@@ -32,7 +32,7 @@ class ConnectRestTest {
         });
     server.start();
     try {
-      return new ConnectRest(URI.create("http://127.0.0.1:" + server.getAddress().getPort()))
+      return new ConnectRest(URI.create("http://127.0.0.1:" + server.getAddress().getPort()), null)
           .isReady();
     } finally {
       server.stop(0);

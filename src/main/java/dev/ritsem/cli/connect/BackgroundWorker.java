@@ -3,7 +3,6 @@ package dev.ritsem.cli.connect;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connect.ConnectDirectory;
-import dev.ritsem.connect.ConnectRest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -51,9 +50,10 @@ final class BackgroundWorker {
             .start();
     out.println("Kafka Connect starts, which takes some ten seconds.");
     out.flush();
-    ConnectRest rest = new ConnectRest(url);
+
     // Until the file is new, an earlier worker can respond at this address.
-    while (ProgramFile.read(directory, ConnectWorker.NAME).equals(before) || !rest.isReady()) {
+    while (ProgramFile.read(directory, ConnectWorker.NAME).equals(before)
+        || !WorkerOption.rest(url, directory).isReady()) {
       if (process.waitFor(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
         String error = Files.readString(output).strip();
         throw new ToolException(

@@ -10,6 +10,7 @@ import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.cli.tool.ToolLog;
 import dev.ritsem.connect.ClientLogin;
 import dev.ritsem.connect.ConnectDirectory;
+import dev.ritsem.connect.WorkerCredentials;
 import dev.ritsem.connect.WorkerSettings;
 import dev.ritsem.log.disk.NioDisk;
 import java.io.IOException;
@@ -21,6 +22,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +40,8 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Workers of one cluster share their connectors, and take over those of a lost worker. Each",
-      "needs a directory, and an address that the others reach. Its REST API has no login.",
+      "needs a directory, an address that the others reach, and the same credentials.properties:",
+      "it has the password of the REST API, and of the worker's own user in a secured cluster.",
       "",
       "Failed connectors and tasks are started again, after 5 s and then after longer pauses.",
       "",
@@ -92,16 +97,39 @@ final class ConnectStartCommand extends RitsemCommand {
     }
     ToolLog.reduce();
     BootstrapCheck.run(connection);
-    Map<String, String> settings =
-        WorkerSettings.of(
-            ClientLogin.of(connection.adminProperties()),
-            ClusterSize.of(connection),
-            url.getHost(),
-            url.getPort(),
-            place.plugins());
-    settings.putAll(ClientSettingsFile.read(config));
-    settings.putAll(assignments);
+    place.prepareWorker();
+    // At the first start this creates the credentials, which the worker's watcher needs.
+    Map<String, String> settings = settings(place, url);
     return new ConnectWorker(place, url, out()).run(settings);
+  }
+
+  private Map<String, String> settings(ConnectDirectory place, URI url)
+      throws IOException, InterruptedException {
+    ClientLogin given = ClientLogin.of(connection.adminProperties());
+    int nodes = ClusterSize.of(connection);
+    Map<String, String> own = ClientSettingsFile.read(config);
+    own.putAll(assignments);
+    Function<ClientLogin, Map<String, String>> settingsWith =
+        login -> {
+          Map<String, String> settings =
+              WorkerSettings.of(login, nodes, url.getHost(), url.getPort(), place);
+          settings.putAll(own);
+          return settings;
+        };
+    try (Admin admin = Admin.create(new HashMap<>(connection.adminProperties()))) {
+      WorkerUser user = new WorkerUser(admin, place, out());
+      WorkerCredentials credentials = user.credentials(given);
+      ClientLogin named = ClientLogin.of(settingsWith.apply(given));
+      Map<String, String> settings =
+          settingsWith.apply(
+              ClientLogin.of(own).hasCredentials()
+                  ? named
+                  : user.login(given, credentials, settingsWith.apply(given)));
+      WorkerSettings.requirePassword(settings, credentials);
+      return settings;
+    } catch (ExecutionException e) {
+      throw ToolException.of(e);
+    }
   }
 
   private URI url() {

@@ -41,12 +41,12 @@ final class ConnectWorker {
    * @param url where the settings have the REST API
    * @param out for the user
    */
-  ConnectWorker(ConnectDirectory directory, URI url, PrintWriter out) {
+  ConnectWorker(ConnectDirectory directory, URI url, PrintWriter out) throws IOException {
     this.directory = directory;
     this.url = url;
     this.out = out;
     this.program = new KafkaProgram(directory, NAME, MAIN_CLASS, url.toString());
-    this.rest = new ConnectRest(url);
+    this.rest = WorkerOption.rest(url, directory);
   }
 
   /**

@@ -26,7 +26,7 @@ abstract class ConnectorSubcommand extends RitsemCommand {
     URI chosen = worker.url(directory.directory());
     WorkerReload.awaitStart(directory.directory(), chosen, err());
     try {
-      int exitCode = run(new ConnectRest(chosen));
+      int exitCode = run(worker.rest(directory.directory()));
       out().flush();
       return exitCode;
     } catch (ConnectFault e) {

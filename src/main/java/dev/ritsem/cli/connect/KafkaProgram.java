@@ -140,9 +140,7 @@ final class KafkaProgram {
     if (!options.isEmpty()) {
       command.addAll(List.of(options.split("\\s+", -1)));
     }
-    command.addAll(
-        List.of(
-            "-cp", directory.runtime().resolve("*").toString(), mainClass, settings.toString()));
+    command.addAll(List.of("-cp", directory.classPath(), mainClass, settings.toString()));
     return command;
   }
 

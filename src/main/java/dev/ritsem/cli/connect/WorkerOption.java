@@ -2,6 +2,7 @@ package dev.ritsem.cli.connect;
 
 import dev.ritsem.connect.ConnectDirectory;
 import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connect.WorkerCredentials;
 import java.io.IOException;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,22 @@ public final class WorkerOption {
 
   /** The chosen worker, or that of the default directory. */
   public ConnectRest rest() throws IOException {
-    return new ConnectRest(url(new DirectoryOption().directory()));
+    return rest(new DirectoryOption().directory());
+  }
+
+  /** Any account of the machine may listen at the default address, so that gets no password. */
+  ConnectRest rest(ConnectDirectory directory) throws IOException {
+    boolean isKnown =
+        url != null
+            || ProgramFile.read(directory, ConnectWorker.NAME)
+                .filter(worker -> !worker.running().isEmpty())
+                .isPresent();
+    return isKnown ? rest(url(directory), directory) : new ConnectRest(url(directory), null);
+  }
+
+  /** A worker with the credentials of a directory. */
+  static ConnectRest rest(URI url, ConnectDirectory directory) throws IOException {
+    return new ConnectRest(url, WorkerCredentials.read(directory).orElse(null));
   }
 
   /** The address of the chosen worker, or of that in this directory. */

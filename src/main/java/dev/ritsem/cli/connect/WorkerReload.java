@@ -33,7 +33,7 @@ final class WorkerReload {
     }
     err.println("The worker starts again to load it");
     err.flush();
-    ConnectRest rest = new ConnectRest(URI.create(before.get().address()));
+    ConnectRest rest = WorkerOption.rest(URI.create(before.get().address()), directory);
     for (int i = 0; i < POLLS_MAX; i++) {
       AnnouncedWait.pause(POLL);
       if (!ProgramFile.read(directory, ConnectWorker.NAME).equals(before) && rest.isReady()) {
@@ -51,7 +51,7 @@ final class WorkerReload {
    */
   static void awaitStart(ConnectDirectory directory, URI url, PrintWriter err)
       throws IOException, InterruptedException {
-    ConnectRest rest = new ConnectRest(url);
+    ConnectRest rest = WorkerOption.rest(url, directory);
     Path log = directory.root().resolve("worker.log");
     boolean announced = false;
     long begin = System.nanoTime();

@@ -3,6 +3,8 @@ package dev.ritsem.http.connect;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsCatalogue.Section;
+import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connect.WorkerCredentials;
 import dev.ritsem.http.HttpFault;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpReply;
@@ -19,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * The workers of Kafka Connect to which this node passes requests on. Only the node's settings name
  * them: the topics of Connect have addresses, too, but clients may write there.
  *
- * <p>A worker gets the request without the credentials of its user.
+ * <p>A worker gets the request with its own password, and not with the credentials of the user.
  */
 public final class ConnectWorkers {
   private static final Logger log = LoggerFactory.getLogger(ConnectWorkers.class);
@@ -54,6 +57,15 @@ public final class ConnectWorkers {
                   + " to the first worker that can be reached.")
           .build();
 
+  private static final Setting<String> PASSWORD =
+      Setting.ofPassword(WorkerCredentials.SETTING)
+          .dynamic()
+          .documentation(
+              "The password of these workers, from the file "
+                  + WorkerCredentials.FILE
+                  + " in their directory.")
+          .build();
+
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /** A worker itself gives up after 90 s. */
@@ -63,6 +75,7 @@ public final class ConnectWorkers {
   private static final int WAITING_OF_USER_MAX = 20;
   private static final int RESPONSE_BYTES_MAX = 10_000_000;
 
+  private static final int UNAUTHORIZED = 401;
   private static final int UNAVAILABLE = 503;
 
   private final Supplier<Settings> settings;
@@ -104,12 +117,21 @@ public final class ConnectWorkers {
 
   /** The setting with the addresses. */
   public static Section section() {
-    return new Section("Kafka Connect behind the logins of this node", "", List.of(WORKERS));
+    return new Section(
+        "Kafka Connect behind the logins of this node", "", List.of(WORKERS, PASSWORD));
   }
 
-  /** The addresses in the settings; empty if there are none. */
-  public static List<String> named(Settings settings) {
-    return settings.get(WORKERS);
+  /** Clients for the workers in the settings; none if these name none. */
+  public static List<ConnectRest> clients(Settings settings) {
+    return settings.get(WORKERS).stream()
+        .map(
+            worker ->
+                new ConnectRest(URI.create("http://" + worker), credentials(settings).orElse(null)))
+        .toList();
+  }
+
+  private static Optional<WorkerCredentials> credentials(Settings settings) {
+    return settings.optional(PASSWORD).map(WorkerCredentials::new);
   }
 
   /**
@@ -120,7 +142,7 @@ public final class ConnectWorkers {
    */
   CompletionStage<HttpReply.Document> send(
       String user, HttpMethod method, String path, byte[] body) {
-    List<String> workers = named(settings.get());
+    List<String> workers = settings.get().get(WORKERS);
     if (workers.isEmpty()) {
       throw new HttpFault(
           UNAVAILABLE,
@@ -137,8 +159,11 @@ public final class ConnectWorkers {
           "This node reaches no worker of Kafka Connect at %s. Start one with 'ritsem connect start', or correct ritsem.connect.workers"
               .formatted(String.join(", ", workers)));
     }
+    HttpRequest.Builder builder =
+        HttpRequest.newBuilder(URI.create("http://" + workers.get(index) + path));
+    credentials(settings.get()).ifPresent(known -> known.authorize(builder));
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + workers.get(index) + path))
+        builder
             .timeout(limit)
             .header("Content-Type", HttpReply.JSON)
             .header("Accept", HttpReply.JSON)
@@ -172,6 +197,13 @@ public final class ConnectWorkers {
 
   /** The type is always JSON, so that no page comes from another server. */
   private static HttpReply.Document document(HttpResponse<byte[]> response) {
+    if (response.statusCode() == UNAUTHORIZED) {
+      return new HttpFault(
+              UNAVAILABLE,
+              "The worker refuses this node's password. Set %s as in the worker's %s"
+                  .formatted(PASSWORD, WorkerCredentials.FILE))
+          .document();
+    }
     return new HttpReply.Document(
         response.statusCode(), HttpReply.JSON, ByteBuffer.wrap(response.body()), Map.of());
   }

@@ -1,6 +1,6 @@
 /**
- * The REST API of Kafka Connect behind the logins of a node. The workers know no users, so they
- * listen where only nodes reach them.
+ * The REST API of Kafka Connect behind the logins of a node. The workers have one password, which
+ * only the nodes and their administrator know.
  *
  * <p>Start reading at {@link dev.ritsem.http.connect.ConnectPaths}, which has the right for each
  * path.

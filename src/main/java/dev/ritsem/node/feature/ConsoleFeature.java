@@ -78,7 +78,7 @@ public final class ConsoleFeature implements Feature {
                 node.clock(),
                 IdleThreads.of("ritsem-console-actions", THREADS, ACTIONS_WAITING_MAX, 0),
                 () -> reader.state().thenCompose(connectors::read),
-                () -> ConnectWorkers.named(node.configuration().effective().get()),
+                () -> ConnectWorkers.clients(node.configuration().effective().get()),
                 change -> node.controller().ask(new RecordChanges(List.of(change))),
                 () ->
                     new ConfigDescriptions(node.configuration().effective(), List.of())

@@ -9,21 +9,17 @@ import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
 import dev.ritsem.insight.Connectors;
+import dev.ritsem.model.ShellWords;
 import java.io.IOException;
-import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** What users do with the connectors of Kafka Connect, whose workers know no users. */
+/** What users do with the connectors of Kafka Connect. */
 final class ConnectorActions {
   private static final int WORKER_S_MAX = 20;
   private static final int UNAVAILABLE = 503;
-
-  /** A host and a port, without a path or a user. */
-  private static final Pattern ADDRESS = Pattern.compile("([\\w.-]+|\\[[\\da-fA-F:.]+]):\\d{1,5}");
 
   private ConnectorActions() {}
 
@@ -64,14 +60,14 @@ final class ConnectorActions {
   /**
    * Sends the request to a worker.
    *
-   * @param named the addresses in the settings; without them, the connector's state has one
+   * @param workers of the settings. The connector's state has an address too, but clients can write
+   *     that
    */
-  private static Outcome restart(ConnectorStatus connector, List<String> named) {
+  private static Outcome restart(ConnectorStatus connector, List<ConnectRest> workers) {
     String name = connector.name();
-    List<String> workers = named.isEmpty() ? List.of(addressOf(connector)) : named;
-    for (String worker : workers) {
+    for (ConnectRest worker : workers) {
       try {
-        restart(connector, new ConnectRest(URI.create("http://" + worker)));
+        restart(connector, worker);
         return Outcome.recorded(
             "Started %s again.".formatted(name), "connector", name, "restarted");
       } catch (ConnectFault e) {
@@ -85,8 +81,8 @@ final class ConnectorActions {
     }
     throw new HttpFault(
         UNAVAILABLE,
-        "This node does not reach the worker %s. On the machine of the worker: ritsem connect restart %s"
-            .formatted(String.join(" or ", workers), name));
+        "This node reaches no worker in ritsem.connect.workers. On the machine of the worker: ritsem connect restart "
+            + ShellWords.quote(name));
   }
 
   private static void restart(ConnectorStatus connector, ConnectRest worker)
@@ -96,16 +92,5 @@ final class ConnectorActions {
     } else {
       worker.restartFailed(connector.name());
     }
-  }
-
-  private static String addressOf(ConnectorStatus connector) {
-    String address = connector.connector().worker();
-    // It comes from a topic, so that it may be anything.
-    if (!ADDRESS.matcher(address).matches()) {
-      throw HttpFault.badRequest(
-          "The state of %s has no address of its worker, but '%s'. On the machine of the worker: ritsem connect restart %s"
-              .formatted(connector.name(), address, connector.name()));
-    }
-    return address;
   }
 }

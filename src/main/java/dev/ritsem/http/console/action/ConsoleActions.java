@@ -1,5 +1,6 @@
 package dev.ritsem.http.console.action;
 
+import dev.ritsem.connect.ConnectRest;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpFault;
 import dev.ritsem.http.HttpPath;
@@ -54,7 +55,7 @@ public final class ConsoleActions {
    *
    * @param threads wait for schemas, and for workers of Kafka Connect
    * @param connectors reads what runs in Kafka Connect
-   * @param connectWorkers the addresses that the settings name; may be none
+   * @param connectWorkers those that the settings name; may be none
    * @param retries of requests whose errors can pass
    * @param history adds a change to the history of the cluster
    * @param topicDefaults the settings of a new topic
@@ -66,7 +67,7 @@ public final class ConsoleActions {
       Clock clock,
       Executor threads,
       Supplier<CompletionStage<Connectors>> connectors,
-      Supplier<List<String>> connectWorkers,
+      Supplier<List<ConnectRest>> connectWorkers,
       Function<RecordedChange, CompletionStage<?>> history,
       Supplier<List<Described>> topicDefaults) {}
 

@@ -386,22 +386,14 @@ class ConsoleActionsTest {
 
       call("ada", "POST", "/api/connectors/shop/restart", "", 403);
       call("root", "POST", "/api/connectors/copy/restart", "", 404);
-      assertThat(received).isEmpty();
+      call("root", "POST", "/api/connectors/shop/restart", "", 503);
+      assertThat(received).as("requests to the address in the topic").isEmpty();
+
+      nameWorker("127.0.0.1:" + worker.getAddress().getPort());
       call("root", "POST", "/api/connectors/shop/restart", "", 200);
       assertThat(received)
           .containsExactly("POST /connectors/shop/restart?includeTasks=true&onlyFailed=true");
 
-      String elsewhere = state.formatted("RUNNING").replace("\"}", "/other?\"}");
-      producer
-          .send(new ProducerRecord<>("connect-status", "status-connector-forged", elsewhere))
-          .get(LIMIT_S, TimeUnit.SECONDS);
-      assertThat(call("root", "POST", "/api/connectors/forged/restart", "", 400).toString())
-          .contains("has no address of its worker");
-      assertThat(received).hasSize(1);
-
-      nameWorker("127.0.0.1:" + worker.getAddress().getPort());
-      call("root", "POST", "/api/connectors/forged/restart", "", 200);
-      assertThat(received).hasSize(2);
       nameWorker("");
     } finally {
       worker.stop(0);

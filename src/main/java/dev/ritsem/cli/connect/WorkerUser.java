@@ -1,0 +1,188 @@
+package dev.ritsem.cli.connect;
+
+import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.Launcher;
+import dev.ritsem.cli.tool.SecureFiles;
+import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.connect.ClientLogin;
+import dev.ritsem.connect.ConnectDirectory;
+import dev.ritsem.connect.WorkerCredentials;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Chooses the user as which a worker logs in. Connectors can do all that this user can, and can
+ * read its password, so it is never an administrator.
+ */
+final class WorkerUser {
+  private static final int ITERATIONS = 8_192;
+
+  private final Admin admin;
+  private final ConnectDirectory directory;
+  private final PrintWriter out;
+
+  /**
+   * @param admin has the login of the command
+   */
+  WorkerUser(Admin admin, ConnectDirectory directory, PrintWriter out) {
+    this.admin = admin;
+    this.directory = directory;
+    this.out = out;
+  }
+
+  /** The credentials of a directory, which are created at its first start. */
+  WorkerCredentials credentials(ClientLogin given)
+      throws IOException, ExecutionException, InterruptedException {
+    Optional<WorkerCredentials> known = WorkerCredentials.read(directory);
+    if (known.isPresent()) {
+      return known.get();
+    }
+    if (isAdministrator(given) && exists()) {
+      throw new ToolException(
+          ExitCode.FAILED,
+          "the cluster has the user %s already. Copy %s from the directory of another worker to %s, or remove the user: %s"
+              .formatted(
+                  WorkerCredentials.USER,
+                  WorkerCredentials.FILE,
+                  directory.root(),
+                  Launcher.commandLine("users", "remove", WorkerCredentials.USER)));
+    }
+    String password = SecureFiles.secret();
+    SecureFiles.writeWhole(
+        directory.root().resolve(WorkerCredentials.FILE),
+        WorkerCredentials.SETTING + "=" + password + "\n");
+    return new WorkerCredentials(password);
+  }
+
+  /**
+   * The login of the worker: that of the command, unless that is an administrator's.
+   *
+   * @param settings of the worker, with the names of its topics and its group
+   */
+  ClientLogin login(ClientLogin given, WorkerCredentials credentials, Map<String, String> settings)
+      throws ExecutionException, InterruptedException {
+    if (!isAdministrator(given)) {
+      return given;
+    }
+    ScramMechanism mechanism = ScramMechanism.fromMechanismName(given.mechanism());
+    if (mechanism == ScramMechanism.UNKNOWN) {
+      throw new ToolException(
+          ExitCode.USAGE,
+          "a worker must not log in as an administrator, and this command can create a user for it only with SCRAM. Name the login of a user with fewer permissions: --command-config FILE");
+    }
+    if (!exists()) {
+      allow(settings);
+      admin
+          .alterUserScramCredentials(
+              List.of(
+                  new UserScramCredentialUpsertion(
+                      WorkerCredentials.USER,
+                      new ScramCredentialInfo(mechanism, ITERATIONS),
+                      credentials.password())))
+          .all()
+          .get();
+      out.printf(
+          "Created the user %s, which can use only the worker's own topics. Allow it those of your connectors:%n  %s%n",
+          WorkerCredentials.USER,
+          Launcher.commandLine(
+              "acls",
+              "allow",
+              "--user",
+              WorkerCredentials.USER,
+              "--create",
+              "shop.*",
+              "--write",
+              "shop.*",
+              "--read",
+              "shop.*"));
+      out.flush();
+    }
+    return given.as(credentials);
+  }
+
+  private boolean isAdministrator(ClientLogin given)
+      throws ExecutionException, InterruptedException {
+    if (!given.hasCredentials()) {
+      return false;
+    }
+    Set<AclOperation> allowed =
+        admin
+            .describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
+            .authorizedOperations()
+            .get();
+    return allowed != null && allowed.contains(AclOperation.ALTER);
+  }
+
+  private boolean exists() throws ExecutionException, InterruptedException {
+    return admin.describeUserScramCredentials().users().get().contains(WorkerCredentials.USER);
+  }
+
+  private void allow(Map<String, String> settings) throws ExecutionException, InterruptedException {
+    List<AclBinding> acls = new ArrayList<>();
+    for (String kind : List.of("config", "offset", "status")) {
+      ResourcePattern topic =
+          new ResourcePattern(
+              ResourceType.TOPIC,
+              Objects.requireNonNull(settings.get(kind + ".storage.topic")),
+              PatternType.LITERAL);
+      Stream.of(
+              AclOperation.CREATE,
+              AclOperation.READ,
+              AclOperation.WRITE,
+              AclOperation.DESCRIBE_CONFIGS)
+          .forEach(operation -> acls.add(acl(topic, operation)));
+    }
+    String group = Objects.requireNonNull(settings.get("group.id"));
+    acls.add(
+        acl(
+            new ResourcePattern(ResourceType.GROUP, group, PatternType.LITERAL),
+            AclOperation.READ));
+    // Connect names the groups of sinks, and the transactions of exactly-once sources, like this.
+    acls.add(
+        acl(
+            new ResourcePattern(ResourceType.GROUP, "connect-", PatternType.PREFIXED),
+            AclOperation.READ));
+    for (String prefix : List.of("connect-cluster-" + group, group + "-")) {
+      acls.add(
+          acl(
+              new ResourcePattern(ResourceType.TRANSACTIONAL_ID, prefix, PatternType.PREFIXED),
+              AclOperation.WRITE));
+    }
+    try {
+      admin.createAcls(acls).all().get();
+    } catch (ExecutionException e) {
+      if (!(e.getCause() instanceof SecurityDisabledException)) {
+        throw e;
+      }
+      out.println("The cluster has no authorizer, so the worker can use all topics.");
+    }
+  }
+
+  private static AclBinding acl(ResourcePattern resource, AclOperation operation) {
+    return new AclBinding(
+        resource,
+        new AccessControlEntry(
+            "User:" + WorkerCredentials.USER, "*", operation, AclPermissionType.ALLOW));
+  }
+}

@@ -1,0 +1,98 @@
+package dev.ritsem.connect;
+
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.container.ContainerRequestFilter;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.apache.kafka.connect.rest.ConnectRestExtension;
+import org.apache.kafka.connect.rest.ConnectRestExtensionContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The extension that makes a worker's REST API demand the password of {@link WorkerCredentials}, by
+ * HTTP Basic authentication (KIP-285).
+ *
+ * <p>It runs in the worker's JVM, which gets a copy of this one class. So it must have no nested
+ * classes, and use nothing of Ritsem but constants.
+ */
+public final class WorkerAuthentication implements ConnectRestExtension, ContainerRequestFilter {
+  /** Workers sign these requests with the key of their cluster (KIP-507). */
+  private static final Pattern BETWEEN_WORKERS =
+      Pattern.compile("POST /connectors/[^/]+/tasks|PUT /connectors/[^/]+/fence");
+
+  /** Health checks use these. They show no more than the names of the connectors. */
+  private static final Pattern PROBES = Pattern.compile("GET /(health|connectors)");
+
+  /** No page of another site can have such a host name. */
+  private static final Pattern ADDRESS = Pattern.compile("localhost|[\\d.]+|\\[.*]");
+
+  private static final String REFUSAL =
+      "{\"error_code\":401,\"message\":\"This worker needs the user "
+          + WorkerCredentials.USER
+          + " and the password in "
+          + WorkerCredentials.FILE
+          + " of its directory\"}";
+
+  private byte[] expected = new byte[0];
+
+  @Override
+  public void configure(Map<String, ?> settings) {
+    String login =
+        WorkerCredentials.USER
+            + ":"
+            + Objects.requireNonNull(
+                settings.get(WorkerCredentials.SETTING), WorkerCredentials.SETTING);
+    expected =
+        ("Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)))
+            .getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public void register(ConnectRestExtensionContext worker) {
+    worker.configurable().register(this);
+  }
+
+  @Override
+  public void filter(ContainerRequestContext request) {
+    if (!allows(
+        request.getMethod(),
+        request.getUriInfo().getRequestUri(),
+        request.getHeaderString(HttpHeaders.AUTHORIZATION))) {
+      request.abortWith(
+          Response.status(Response.Status.UNAUTHORIZED)
+              .type(MediaType.APPLICATION_JSON)
+              .entity(REFUSAL.getBytes(StandardCharsets.UTF_8))
+              .build());
+    }
+  }
+
+  boolean allows(String method, URI uri, @Nullable String authorization) {
+    String call = method + " " + uri.getRawPath();
+    boolean isProbe =
+        PROBES.matcher(call).matches()
+            && uri.getRawQuery() == null
+            && ADDRESS.matcher(String.valueOf(uri.getHost())).matches();
+    return isProbe
+        || BETWEEN_WORKERS.matcher(call).matches()
+        || (authorization != null
+            && MessageDigest.isEqual(expected, authorization.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  @Override
+  public String version() {
+    return "1";
+  }
+
+  @Override
+  public void close() {
+    // It holds nothing.
+  }
+}

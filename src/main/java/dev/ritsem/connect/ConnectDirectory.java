@@ -25,6 +25,7 @@ public final class ConnectDirectory {
   static final String AUTHENTICATION = "dev.ritsem.connect.WorkerAuthentication";
 
   private static final String LOG4J = "2.26.1";
+  private static final String JETTY = "12.0.39";
 
   /** Kafka's own distribution logs with Log4j, and only with it the worker's log has levels. */
   private static final List<String> RUNTIME =
@@ -32,6 +33,29 @@ public final class ConnectDirectory {
           "org.apache.kafka:connect-mirror:" + VERSION,
           "org.apache.logging.log4j:log4j-slf4j-impl:" + LOG4J,
           "org.apache.logging.log4j:log4j-core:" + LOG4J);
+
+  /** Newer patch releases than Connect has, with fixes of vulnerabilities. */
+  private static final List<String> PATCHED =
+      Stream.concat(
+              Stream.of(
+                      "jetty-alpn-client",
+                      "jetty-client",
+                      "jetty-http",
+                      "jetty-io",
+                      "jetty-security",
+                      "jetty-server",
+                      "jetty-session",
+                      "jetty-util")
+                  .map(name -> "org.eclipse.jetty:" + name + ":" + JETTY),
+              Stream.of(
+                  "org.eclipse.jetty.ee10:jetty-ee10-servlet:" + JETTY,
+                  "org.eclipse.jetty.ee10:jetty-ee10-servlets:" + JETTY,
+                  "com.github.luben:zstd-jni:1.5.7-17",
+                  "org.xerial.snappy:snappy-java:1.1.10.12"))
+          .toList();
+
+  /** Rises with each change of the libraries, so that existing directories get them. */
+  private static final int REVISION = 2;
 
   /**
    * What the worker brings. A plug-in with its own copies does not work with it: Jackson, for
@@ -61,7 +85,7 @@ public final class ConnectDirectory {
 
   /** The libraries of the worker. */
   public Path runtime() {
-    return root.resolve("runtime-" + VERSION);
+    return root.resolve("runtime-" + VERSION + "-" + REVISION);
   }
 
   /** A directory for each plug-in. */
@@ -107,7 +131,7 @@ public final class ConnectDirectory {
 
   /** Installs the libraries of the worker. */
   public void installRuntime(LibraryResolver resolver) throws IOException {
-    install(resolver.resolve(RUNTIME, Set.of()).jars(), runtime());
+    install(resolver.resolve(RUNTIME, Set.of(), PATCHED).jars(), runtime());
   }
 
   /**
@@ -118,7 +142,7 @@ public final class ConnectDirectory {
    * @return {@code artifact-version}
    */
   public String installPlugin(String coordinates, LibraryResolver resolver) throws IOException {
-    LibraryResolver.Libraries found = resolver.resolve(List.of(coordinates), PROVIDED);
+    LibraryResolver.Libraries found = resolver.resolve(List.of(coordinates), PROVIDED, List.of());
     install(found.jars(), plugins().resolve(coordinates.split(":", -1)[1]));
     return found.name();
   }

@@ -151,15 +151,18 @@ public final class LibraryResolver {
    * @param coordinates {@code group:artifact:version}, or {@code group:artifact} for the newest
    * @param provided {@code group:artifact} of libraries to leave out, with what only they need; the
    *     artifact may be {@code *}
+   * @param pinned {@code group:artifact:version} that replace the versions of what the libraries
+   *     need
    * @throws LibraryException if one cannot be found or downloaded
    */
-  public Libraries resolve(List<String> coordinates, Set<String> provided) {
+  public Libraries resolve(List<String> coordinates, Set<String> provided, List<String> pinned) {
     List<Exclusion> exclusions =
         provided.stream()
             .map(one -> one.split(":", -1))
             .map(one -> new Exclusion(one[0], one[1], ALL, ALL))
             .toList();
     CollectRequest request = new CollectRequest().addRepository(repository);
+    pinned.forEach(one -> request.addManagedDependency(new Dependency(artifact(one), "")));
     for (String one : coordinates) {
       request.addDependency(new Dependency(artifact(one), JavaScopes.RUNTIME, false, exclusions));
     }

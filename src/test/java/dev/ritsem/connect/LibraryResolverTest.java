@@ -41,7 +41,7 @@ class LibraryResolverTest {
       LibraryResolver resolver = new LibraryResolver(home, url, (file, bytes) -> {});
 
       assertThatExceptionOfType(LibraryException.class)
-          .isThrownBy(() -> resolver.resolve(List.of(coordinates), Set.of()))
+          .isThrownBy(() -> resolver.resolve(List.of(coordinates), Set.of(), List.of()))
           .satisfies(
               failure -> assertThat(failure.isUnknown()).as("%s", failure).isEqualTo(unknown))
           .withMessageContaining(coordinates);

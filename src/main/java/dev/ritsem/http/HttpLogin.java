@@ -40,9 +40,12 @@ public final class HttpLogin implements AutoCloseable {
   private static final int REMEMBERED_MAX = 1_000;
   private static final String BASIC = "Basic ";
 
+  /** The listener name that a principal builder sees for clients without a login. */
+  private static final String LISTENER = "HTTP";
+
   private final ClientProof proof;
 
-  /** The listener whose users log in; null if clients are anonymous. */
+  /** The listener that names the clients; null if they are anonymous. */
   private final @Nullable ListenerSecurity users;
 
   /** The listener whose keys are used; null without TLS. Mostly the same. */
@@ -139,9 +142,16 @@ public final class HttpLogin implements AutoCloseable {
     ListenerSecurity keys = keysOf == null ? null : keysOf.load(settings, credentials);
     ListenerSecurity users =
         choice.proof() == ClientProof.NONE
-            ? null
+            ? (keys == null ? plaintext(settings, credentials) : null)
             : choice.users().equals(keysOf) ? keys : choice.users().load(settings, credentials);
     return new HttpLogin(choice.proof(), users, keys, clock);
+  }
+
+  private static @Nullable ListenerSecurity plaintext(
+      Settings settings, ScramCredentials credentials) {
+    return ListenerSecurity.hasPrincipalBuilder(settings, LISTENER)
+        ? new ListenerSecurity(settings, LISTENER, SecurityProtocol.PLAINTEXT, credentials)
+        : null;
   }
 
   /** Whether clients need no login. */
@@ -205,6 +215,9 @@ public final class HttpLogin implements AutoCloseable {
           keys == null || session == null
               ? KafkaPrincipal.ANONYMOUS
               : keys.principal(session, client));
+    }
+    if (isOpen()) {
+      return Optional.of(users.principal(client));
     }
     if (!users.authenticates()) {
       return Optional.ofNullable(session).map(tls -> users.principal(tls, client));

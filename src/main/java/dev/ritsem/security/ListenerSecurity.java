@@ -23,6 +23,7 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.AuthenticationContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.KafkaPrincipalBuilder;
+import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
 import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
@@ -34,8 +35,7 @@ import org.apache.kafka.common.utils.internals.SecurityUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a listener that is not PLAINTEXT demands of its clients, by the settings with its prefix.
- * Thread-safe.
+ * How a listener authenticates and names its clients, by the settings with its prefix. Thread-safe.
  */
 public final class ListenerSecurity implements AutoCloseable {
   private final String listener;
@@ -89,6 +89,12 @@ public final class ListenerSecurity implements AutoCloseable {
     return names.stream()
         .map(name -> new SaslMechanism(settings, listener, name, credentials, alternatives))
         .toList();
+  }
+
+  /** Whether the settings name a principal builder for the listener or for the whole node. */
+  public static boolean hasPrincipalBuilder(Settings settings, String listener) {
+    return settings.isGiven(TlsSettings.PRINCIPAL_BUILDER)
+        || settings.isGiven(TlsSettings.PRINCIPAL_BUILDER.forListener(listener));
   }
 
   /** Whether clients have to use TLS. */
@@ -164,6 +170,15 @@ public final class ListenerSecurity implements AutoCloseable {
     return principal(new SslAuthenticationContext(session, client, listener));
   }
 
+  /**
+   * The principal of a client that uses neither TLS nor SASL.
+   *
+   * @throws RuntimeException if the principal builder rejects the client
+   */
+  public KafkaPrincipal principal(InetAddress client) {
+    return principal(new PlaintextAuthenticationContext(client, listener));
+  }
+
   KafkaPrincipal principal(SaslServer checked, InetAddress client) {
     KafkaPrincipal principal =
         principal(new SaslAuthenticationContext(checked, protocol, client, listener));
@@ -178,7 +193,7 @@ public final class ListenerSecurity implements AutoCloseable {
     KafkaPrincipalBuilder builder =
         ChannelBuilders.createPrincipalBuilder(configs, kerberosNames, principalNames);
     try {
-      return builder.build(context);
+      return Objects.requireNonNull(builder.build(context), "the principal builder returned null");
     } finally {
       close(builder);
     }

@@ -11,6 +11,13 @@ import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 
 /** Kafka's settings of TLS, with Kafka's defaults. Kafka's own classes read their values. */
 public final class TlsSettings {
+  static final Setting<?> PRINCIPAL_BUILDER =
+      kafkas(
+          BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG,
+          "The class that decides which principal a connection has, on all listeners: an implementation"
+              + " of Kafka's KafkaPrincipalBuilder. For HTTP without a login, it sees the listener"
+              + " name HTTP.");
+
   static final Setting<String> KEYSTORE_LOCATION =
       text(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)
           .documentation(
@@ -71,10 +78,7 @@ public final class TlsSettings {
                   + " RULE:pattern/replacement/ with L or U for lower or upper case, or DEFAULT"
                   + " for the whole name; several with commas. The first rule that matches"
                   + " counts, and a client without one is disconnected."),
-          kafkas(
-              BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG,
-              "The class that decides which principal a connection has: an implementation of"
-                  + " Kafka's KafkaPrincipalBuilder."),
+          PRINCIPAL_BUILDER,
           Setting.ofString(SecurityConfig.SECURITY_PROVIDERS_CONFIG)
               .documentation(
                   "Security providers to add to the JVM's: class names of Kafka's"

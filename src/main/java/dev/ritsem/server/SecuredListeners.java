@@ -20,6 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,8 @@ final class SecuredListeners implements AutoCloseable {
       Settings settings, List<Listener> listeners, ScramCredentials credentials, Clock clock) {
     checkPrefixes(settings, listeners);
     for (Listener listener : listeners) {
-      if (!listener.isPlaintext()) {
+      if (!listener.isPlaintext()
+          || ListenerSecurity.hasPrincipalBuilder(settings, listener.name())) {
         byName.put(
             listener.name(),
             new ListenerSecurity(
@@ -135,11 +137,14 @@ final class SecuredListeners implements AutoCloseable {
   void open(Listener listener, SocketConnection connection) {
     ListenerSecurity security = byName.get(listener.name());
     if (security == null || threads == null) {
-      throw new IllegalArgumentException(listener.name() + " is a PLAINTEXT listener");
+      connection.openPlaintext(client -> KafkaPrincipal.ANONYMOUS);
+    } else if (listener.isPlaintext()) {
+      connection.openPlaintext(security::principal);
+    } else {
+      connection.open(
+          security.encrypts() ? new TlsNegotiation(listener, security, threads, connection) : null,
+          security.authenticates() ? security : null);
     }
-    connection.open(
-        security.encrypts() ? new TlsNegotiation(listener, security, threads, connection) : null,
-        security.authenticates() ? security : null);
   }
 
   @Override

@@ -25,7 +25,9 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -136,7 +138,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   }
 
   /**
-   * Starts to read.
+   * Starts the TLS handshake or the SASL exchange.
    *
    * @param encryption null for a connection without TLS
    * @param security null if the client need not use SASL
@@ -148,16 +150,31 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       connection.allowFrames(settings.saslRequestBytesMax());
     }
     connection.attach(channel, encryption);
-    if (encryption == null && security == null) {
-      authenticated(KafkaPrincipal.ANONYMOUS);
-      connection.resumeReading();
-    } else {
-      memory.ofStranger(
-          claim(
-              parts.strangers(),
-              network,
-              "too many connections have not authenticated, and most of them are this client's"));
+    memory.ofStranger(
+        claim(
+            parts.strangers(),
+            network,
+            "too many connections have not authenticated, and most of them are this client's"));
+  }
+
+  /**
+   * Starts to read from a client that uses neither TLS nor SASL.
+   *
+   * @param principals names a client by its address
+   */
+  // A principal builder is a plug-in, and may fail in any way.
+  @SuppressWarnings("IllegalCatch")
+  void openPlaintext(Function<InetAddress, KafkaPrincipal> principals) {
+    connection.attach(channel, null);
+    KafkaPrincipal client;
+    try {
+      client = principals.apply(Objects.requireNonNull(remoteAddress));
+    } catch (RuntimeException e) {
+      connection.close("its principal cannot be built: " + e.getMessage());
+      return;
     }
+    authenticated(client);
+    connection.resumeReading();
   }
 
   private SharedBudget<Object>.Claim claim(

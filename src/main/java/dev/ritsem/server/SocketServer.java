@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -422,8 +423,8 @@ public final class SocketServer {
               connections.remove(connection);
               connection.events().count(Event.CLOSED);
             });
-    if (listener.isPlaintext() || secured == null) {
-      connection.open(null, null);
+    if (secured == null) {
+      connection.openPlaintext(address -> KafkaPrincipal.ANONYMOUS);
     } else {
       secured.open(listener, connection);
     }

@@ -11,6 +11,7 @@ import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
+import org.slf4j.LoggerFactory;
 
 /** What an authorizer learns about its node when it starts. */
 record AuthorizerStart(
@@ -45,6 +46,16 @@ record AuthorizerStart(
             new AuthorizerStart(
                 new ClusterResource(clusterId), self.value(), endpoints, interBroker))
         .forEach((endpoint, stage) -> ready.put(endpoint.listener(), stage.toCompletableFuture()));
+    ready.forEach(
+        (listener, stage) -> {
+          if (!stage.isDone()) {
+            LoggerFactory.getLogger(AuthorizerStart.class)
+                .info(
+                    "Listener {} waits until the authorizer {} is ready",
+                    listener,
+                    authorizer.getClass().getName());
+          }
+        });
     return ready;
   }
 

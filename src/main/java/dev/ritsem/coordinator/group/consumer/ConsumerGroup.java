@@ -54,15 +54,13 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
   /** Minimum interval at which patterns are matched again when topics change, in ms. */
   static final long PATTERNS_EVERY_MS = 1_000;
 
-  /** Interval at which patterns are matched in any case, because rights change without an event. */
-  static final long PATTERNS_RENEWED_MS = 600_000;
-
   /** The prefix of all timer names. */
   static final String TIMERS = MemberTimers.prefix(TYPE);
 
   private static final String TOPICS_TIMER = TIMERS + "topics";
 
   private final TopicMatcher matcher;
+  private final int regexRefreshIntervalMs;
   private final GroupCore core;
   private final ProtocolChange change;
   private final MemberHeartbeats heartbeats;
@@ -84,6 +82,7 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
       ClassicSide classic,
       TopicMatcher matcher) {
     this.matcher = matcher;
+    this.regexRefreshIntervalMs = settings.regexRefreshIntervalMs();
     this.core = new GroupCore(groupId, settings, timers);
     this.change = new ProtocolChange(core, settings, classicSettings.sizeMax(), classic);
     this.heartbeats = new MemberHeartbeats(core, change, settings, ids);
@@ -151,7 +150,7 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
     }
     if (!pattern.isEmpty()) {
       core.matchable(heartbeat.mayDescribe());
-      if (nowMs - patternsMatchedMs >= PATTERNS_RENEWED_MS) {
+      if (nowMs - patternsMatchedMs >= regexRefreshIntervalMs) {
         onTopics(nowMs, output);
       }
     }

@@ -13,9 +13,13 @@ import java.util.Locale;
  *
  * @param assignors names of server-side assignors; the first one is the default
  * @param migrationPolicy which protocol changes are allowed while a group has members
+ * @param regexRefreshIntervalMs how often patterns are matched again, to notice new permissions
  */
 public record ConsumerGroupSettings(
-    int maxSize, List<String> assignors, MigrationPolicy migrationPolicy) {
+    int maxSize,
+    List<String> assignors,
+    MigrationPolicy migrationPolicy,
+    int regexRefreshIntervalMs) {
   private static final List<Setting<?>> DECLARED = new ArrayList<>();
 
   public static final MemberIntervals INTERVALS = MemberIntervals.of("consumer", DECLARED);
@@ -37,6 +41,14 @@ public record ConsumerGroupSettings(
       Setting.ofString("group.consumer.migration.policy", "bidirectional")
           .oneOf("disabled", "downgrade", "upgrade", "bidirectional")
           .documentation("Which protocol changes are allowed while a group has members.")
+          .addTo(DECLARED);
+
+  public static final Setting<Integer> REGEX_REFRESH_INTERVAL_MS =
+      Setting.ofInt("group.consumer.regex.refresh.interval.ms", 600_000)
+          .atLeast(10_000)
+          .documentation(
+              "How often pattern subscriptions are matched again, so that they follow changed"
+                  + " permissions. New topics are matched at once.")
           .addTo(DECLARED);
 
   /** All configs of groups. */
@@ -72,6 +84,7 @@ public record ConsumerGroupSettings(
     return new ConsumerGroupSettings(
         settings.get(MAX_SIZE),
         settings.get(ASSIGNORS),
-        MigrationPolicy.valueOf(settings.get(MIGRATION_POLICY).toUpperCase(Locale.ROOT)));
+        MigrationPolicy.valueOf(settings.get(MIGRATION_POLICY).toUpperCase(Locale.ROOT)),
+        settings.get(REGEX_REFRESH_INTERVAL_MS));
   }
 }

@@ -37,6 +37,7 @@ final class ConsumerGroupDriver {
   static final int SESSION_MS = 45_000;
   static final int HEARTBEAT_MS = 5_000;
   static final int MAX_SIZE = 40;
+  static final int REGEX_REFRESH_MS = 120_000;
 
   final OneGroup.FakeClassicSide classic = new OneGroup.FakeClassicSide();
   final StateMachineDriver<GroupEvent, GroupRequest, OneGroup> log;
@@ -50,7 +51,7 @@ final class ConsumerGroupDriver {
 
   ConsumerGroupDriver(MigrationPolicy policy) {
     ConsumerGroupSettings settings =
-        new ConsumerGroupSettings(MAX_SIZE, List.of("uniform", "range"), policy);
+        new ConsumerGroupSettings(MAX_SIZE, List.of("uniform", "range"), policy, REGEX_REFRESH_MS);
     IdSource ids = IdSource.from(Seeds.random(7));
     log =
         new StateMachineDriver<>(

@@ -23,7 +23,7 @@ class PatternRightsTest {
 
     assertThat(group.described("a").target()).containsOnlyKeys(allowed);
 
-    for (long ms = 0; ms <= ConsumerGroup.PATTERNS_RENEWED_MS; ms += BEAT_MS) {
+    for (long ms = 0; ms <= ConsumerGroupDriver.REGEX_REFRESH_MS; ms += BEAT_MS) {
       group.log.advanceMs(BEAT_MS);
       group.beat("a", group.described("a").epoch(), null);
     }

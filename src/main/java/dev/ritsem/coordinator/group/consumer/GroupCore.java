@@ -19,6 +19,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -105,7 +106,7 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
    * Adds or updates a member.
    *
    * @param match the topics of its pattern, if that may have changed
-   * @return whether its subscription has changed
+   * @return whether its subscription or the assignor of the group has changed
    */
   boolean updateMember(
       ConsumerGroupMemberMetadata metadata,
@@ -116,6 +117,11 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
     if (before != null && before.requireMetadata().equals(metadata)) {
       return false;
     }
+    boolean votesAnew =
+        before != null
+            && !Objects.equals(
+                before.requireMetadata().serverAssignor(), metadata.serverAssignor());
+    String assignor = votesAnew ? assignorName() : null;
     output.append(metadata);
     String left = before == null ? "" : before.pattern();
     Member now = require(metadata.memberId());
@@ -128,7 +134,8 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
     }
     List<String> names =
         before == null ? List.of() : before.requireMetadata().subscribedTopicNames();
-    return !names.equals(metadata.subscribedTopicNames());
+    return !names.equals(metadata.subscribedTopicNames())
+        || (votesAnew && !assignorName().equals(assignor));
   }
 
   /** Replaces a static member by one with a new id and the same assignment. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -138,9 +139,12 @@ class SecuredRegistryTest {
           .incrementalAlterConfigs(
               Map.of(
                   topic,
-                  List.of(
-                      new AlterConfigOp(
-                          new ConfigEntry("cleanup.policy", "delete"), AlterConfigOp.OpType.SET))))
+                  Stream.of(
+                          new ConfigEntry("cleanup.policy", "delete"),
+                          new ConfigEntry("retention.ms", "-1"),
+                          new ConfigEntry("retention.bytes", "-1"))
+                      .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+                      .toList()))
           .all()
           .get(LIMIT_S, TimeUnit.SECONDS);
       String key = "{\"keytype\":\"SCHEMA\",\"subject\":\"a\",\"version\":1,\"magic\":1}";

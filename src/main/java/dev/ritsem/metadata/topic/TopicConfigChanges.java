@@ -115,6 +115,7 @@ final class TopicConfigChanges {
     TopicNames.validate(alteration.topic());
     rules.validate(after);
     rules.validateChange(present, after);
+    SchemasTopic.checkConfigs(alteration.topic(), after);
     return after;
   }
 

@@ -109,7 +109,8 @@ final class TopicCreation {
 
   private TopicImage plan(ClusterImage image, Collisions collisions, NewTopic topic) {
     checkName(image, collisions, topic.name());
-    Map<String, String> configs = checkConfigs(topic.configs());
+    Map<String, String> configs =
+        SchemasTopic.withDefaults(topic.name(), checkConfigs(topic.configs()));
     List<PartitionRegistration> partitions =
         topic.assignments().isEmpty() ? placed(image, topic) : assigned(image, topic);
     return new TopicImage(topic.name(), newId(image), partitions, configs);

@@ -49,6 +49,7 @@ final class TopicDeletion {
       try {
         TopicImage topic = request.resolve(ref);
         checkNoSegmentsAreLost(image, topic);
+        SchemasTopic.checkDeletion(topic);
         charge.partitions(topic.partitions().size());
         events.add(new TopicDeleted(topic.id()));
         results.add(

@@ -10,6 +10,7 @@ import dev.ritsem.metadata.controller.ControllerResult;
 import dev.ritsem.metadata.controller.ControllerSettings;
 import dev.ritsem.metadata.controller.ElectionSettings;
 import dev.ritsem.metadata.controller.RequestLimits;
+import dev.ritsem.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicRequest.DeleteTopics;
 import dev.ritsem.model.ErrorCode;
@@ -36,6 +37,27 @@ class TopicDeletionTest {
     assertThat(results).allMatch(TopicResult::succeeded);
     assertThat(TopicsImage.of(cluster.image).all()).isEmpty();
     assertThat(TopicsImage.of(cluster.image).find(b.id())).isNull();
+  }
+
+  @Test
+  void theTopicOfTheSchemaRegistryIsProtected() {
+    TopicImage schemas = cluster.created(TopicImage.SCHEMAS, 1, 1);
+
+    assertThat(schemas.configs()).containsEntry("cleanup.policy", "compact");
+    assertThat(delete(TopicRef.of(schemas.id())))
+        .extracting(TopicResult::error)
+        .containsExactly(ErrorCode.POLICY_VIOLATION);
+    assertThatThrownBy(
+            () ->
+                SchemasTopic.checkConfigs(
+                    schemas.name(), Map.of("cleanup.policy", "compact,delete")))
+        .hasMessageContaining("must not expire");
+
+    Map<String, String> prepared =
+        Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1");
+    SchemasTopic.checkConfigs(schemas.name(), prepared);
+    cluster.image = cluster.image.apply(new TopicConfigsChanged(schemas.id(), prepared, Set.of()));
+    assertThat(delete(TopicRef.of(schemas.id()))).allMatch(TopicResult::succeeded);
   }
 
   @Test

@@ -29,7 +29,10 @@ public record RegistryCall(
    */
   private static final int NAMES_MAX = 2_000;
 
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  /** Of a body. Each takes up to 100 bytes in a tree. */
+  static final int TOKENS_MAX = 50_000;
+
+  private static final JsonMapper JSON = JsonFragment.mapper(TOKENS_MAX);
 
   /**
    * Calls over Kafka's protocol are what a client has written.

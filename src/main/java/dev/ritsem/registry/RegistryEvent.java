@@ -1,6 +1,5 @@
 package dev.ritsem.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,7 +30,7 @@ public sealed interface RegistryEvent {
    * @param subject empty for all subjects
    * @param fields by the names of the record's value
    */
-  record SettingStored(SettingKind kind, String subject, Map<String, JsonNode> fields)
+  record SettingStored(SettingKind kind, String subject, Map<String, JsonFragment> fields)
       implements RegistryEvent {
     public SettingStored {
       fields = Collections.unmodifiableMap(new TreeMap<>(fields));

@@ -24,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,9 +42,12 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
   /** A schema of the largest size, of whose characters most are escaped. */
   static final int VALUE_BYTES_MAX = 2_500_000;
 
+  /** More than the record of any accepted request has: its references, metadata and rules. */
+  private static final int TOKENS_MAX = RegistryCall.TOKENS_MAX + 3 * JsonFragment.LENGTH_MAX;
+
   /** Made with the first record, because most nodes have no schemas. */
   private static final class Json {
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+    private static final JsonMapper MAPPER = JsonFragment.mapper(TOKENS_MAX);
 
     private Json() {}
   }
@@ -138,7 +140,7 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
       if (!stored.subject().isEmpty()) {
         value.put(SUBJECT, stored.subject());
       }
-      stored.fields().forEach(value::set);
+      stored.fields().forEach((name, field) -> field.putInto(value, name));
       return bytes(value);
     }
     if (event instanceof Respelled respelled) {
@@ -167,13 +169,13 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
       value.set("references", Json.MAPPER.valueToTree(content.references()));
     }
     if (content.metadata() != null) {
-      value.set("metadata", content.metadata());
+      content.metadata().putInto(value, "metadata");
     }
     if (content.ruleSet() != null) {
-      value.set("ruleSet", content.ruleSet());
+      content.ruleSet().putInto(value, "ruleSet");
     }
     value.put("schema", content.text()).put("deleted", version.deleted());
-    version.more().forEach(value::set);
+    version.more().forEach((name, field) -> field.putInto(value, name));
     return value;
   }
 
@@ -242,10 +244,9 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
             value.path("schemaType").asText(SchemaContent.AVRO),
             text.asText(),
             references,
-            given(value.get("metadata")),
-            given(value.get("ruleSet")));
-    Map<String, JsonNode> more = fields(value);
-    more.keySet().removeAll(KNOWN_FIELDS);
+            JsonFragment.ofField(value, "metadata"),
+            JsonFragment.ofField(value, "ruleSet"));
+
     return new SchemaVersion(
         subject,
         version,
@@ -253,7 +254,7 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
         guid(value, content),
         content,
         value.path("deleted").asBoolean(),
-        more);
+        fieldsExcept(KNOWN_FIELDS, value));
   }
 
   private static UUID guid(JsonNode value, SchemaContent content) {
@@ -269,15 +270,13 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
     if (value == null) {
       return new SettingRemoved(kind, subject);
     }
-    Map<String, JsonNode> fields = fields(value);
-    fields.remove(SUBJECT);
-    return new SettingStored(kind, subject, fields);
+    return new SettingStored(kind, subject, fieldsExcept(Set.of(SUBJECT), value));
   }
 
   private static Map<String, Integer> lastIds(@Nullable JsonNode value) {
     Map<String, Integer> last = new HashMap<>();
     if (value != null) {
-      fields(value.path(LAST_IDS)).forEach((context, id) -> last.put(context, id.asInt()));
+      value.path(LAST_IDS).properties().forEach(id -> last.put(id.getKey(), id.getValue().asInt()));
     }
     return last;
   }
@@ -290,16 +289,12 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
     return number;
   }
 
-  /** Clients and registries write null for what is not given. */
-  private static @Nullable JsonNode given(@Nullable JsonNode value) {
-    return value == null || value.isNull() ? null : value;
-  }
-
-  private static Map<String, JsonNode> fields(JsonNode object) {
-    Map<String, JsonNode> fields = new TreeMap<>();
-    for (Iterator<Map.Entry<String, JsonNode>> all = object.fields(); all.hasNext(); ) {
-      Map.Entry<String, JsonNode> field = all.next();
-      fields.put(field.getKey(), field.getValue());
+  private static Map<String, JsonFragment> fieldsExcept(Set<String> known, JsonNode object) {
+    Map<String, JsonFragment> fields = new TreeMap<>();
+    for (Map.Entry<String, JsonNode> field : object.properties()) {
+      if (!known.contains(field.getKey())) {
+        fields.put(field.getKey(), JsonFragment.of(field.getValue()));
+      }
     }
     return fields;
   }

@@ -1,6 +1,5 @@
 package dev.ritsem.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.metadata.image.PersistentMap;
 import dev.ritsem.registry.RegistryEvent.IdsUsed;
 import dev.ritsem.registry.RegistryEvent.Respelled;
@@ -48,13 +47,9 @@ public record RegistryState(
   private static final long ENTRY_BYTES = 500;
 
   /** A config or mode, with the fields of its record. */
-  record Setting(String subject, Map<String, JsonNode> fields) {
+  record Setting(String subject, Map<String, JsonFragment> fields) {
     long sizeInBytes() {
-      return entrySize(subject)
-          + fields.entrySet().stream()
-              .mapToLong(
-                  field -> (field.getKey().length() + field.getValue().toString().length()) * 2L)
-              .sum();
+      return entrySize(subject) + JsonFragment.sizeInBytes(fields);
     }
   }
 
@@ -143,8 +138,10 @@ public record RegistryState(
   private static long sizeOf(Respelled one) {
     return entrySize(one.key())
         + (one.event() instanceof SchemaStored stored
-            ? stored.schema().content().sizeInBytes()
-            : 0);
+            ? sizeOf(stored.schema(), null)
+            : one.event() instanceof SettingStored setting
+                ? JsonFragment.sizeInBytes(setting.fields())
+                : 0);
   }
 
   private List<SchemaVersion> versionsOf(String subject) {
@@ -223,6 +220,7 @@ public record RegistryState(
    */
   private static long sizeOf(SchemaVersion version, SchemaIds.@Nullable Registered others) {
     return entrySize(version.subject())
+        + JsonFragment.sizeInBytes(version.more())
         + (others != null && others.content().equals(version.content())
             ? 0
             : version.content().sizeInBytes());

@@ -1,6 +1,5 @@
 package dev.ritsem.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -22,10 +21,13 @@ public record SchemaContent(
     String type,
     String text,
     List<SchemaReference> references,
-    @Nullable JsonNode metadata,
-    @Nullable JsonNode ruleSet) {
+    @Nullable JsonFragment metadata,
+    @Nullable JsonFragment ruleSet) {
   /** The type of schemas that do not name theirs. */
   public static final String AVRO = "AVRO";
+
+  /** The objects of a reference, without their characters. */
+  private static final int REFERENCE_BYTES = 120;
 
   public SchemaContent {
     references = List.copyOf(references);
@@ -44,10 +46,10 @@ public record SchemaContent(
       digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(reference.version()).flip());
     }
     if (metadata != null) {
-      digest.update(bytes(metadata.toString()));
+      digest.update(bytes(metadata.json()));
     }
     if (ruleSet != null) {
-      digest.update(bytes(ruleSet.toString()));
+      digest.update(bytes(ruleSet.json()));
     }
     ByteBuffer hash = ByteBuffer.wrap(digest.digest());
     return new UUID(hash.getLong(), hash.getLong());
@@ -55,12 +57,12 @@ public record SchemaContent(
 
   /** An estimate of the memory that this takes. */
   long sizeInBytes() {
-    return text.length()
+    return 2L * text.length()
         + references.stream()
-            .mapToLong(one -> one.name().length() + one.subject().length() + 64)
+            .mapToLong(one -> 2L * (one.name().length() + one.subject().length()) + REFERENCE_BYTES)
             .sum()
-        + (metadata == null ? 0 : metadata.toString().length() * 2L)
-        + (ruleSet == null ? 0 : ruleSet.toString().length() * 2L);
+        + (metadata == null ? 0 : metadata.sizeInBytes())
+        + (ruleSet == null ? 0 : ruleSet.sizeInBytes());
   }
 
   private static byte[] bytes(String text) {

@@ -63,10 +63,13 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
         : found.latest(false).map(SchemaVersion::version).orElse(SchemaControl.LATEST);
   }
 
-  /** Clients write null for what is not given. */
-  private static @Nullable JsonNode given(JsonNode body, String field) {
-    JsonNode value = body.get(field);
-    return value == null || value.isNull() ? null : value;
+  private static @Nullable JsonFragment given(JsonNode body, String field) {
+    JsonFragment value = JsonFragment.ofField(body, field);
+    if (value != null && value.json().length() > JsonFragment.LENGTH_MAX) {
+      throw RegistryFault.tooLarge(
+          "'%s' has more than %,d characters.".formatted(field, JsonFragment.LENGTH_MAX));
+    }
+    return value;
   }
 
   ParsedSchema read(RegistryState state) {

@@ -1,6 +1,5 @@
 package dev.ritsem.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +24,7 @@ public record SchemaVersion(
     UUID guid,
     SchemaContent content,
     boolean deleted,
-    Map<String, JsonNode> more) {
+    Map<String, JsonFragment> more) {
   public SchemaVersion {
     more = Collections.unmodifiableMap(new TreeMap<>(more));
   }

@@ -45,10 +45,10 @@ final class SchemaViews {
       view.set("references", JSON.valueToTree(content.references()));
     }
     if (content.metadata() != null) {
-      view.set("metadata", content.metadata());
+      content.metadata().putInto(view, "metadata");
     }
     if (content.ruleSet() != null) {
-      view.set(rules, content.ruleSet());
+      content.ruleSet().putInto(view, rules);
     }
     view.put("schema", text);
   }

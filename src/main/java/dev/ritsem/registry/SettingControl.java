@@ -1,7 +1,6 @@
 package dev.ritsem.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import dev.ritsem.registry.RegistryEvent.SettingKind;
 import dev.ritsem.registry.RegistryEvent.SettingRemoved;
 import dev.ritsem.registry.RegistryEvent.SettingStored;
@@ -29,7 +28,7 @@ final class SettingControl {
       RegistryState state, String subject, Map<String, JsonNode> fields, long sizeMax) {
     new SubjectRules(state, subject).requireChanges();
     Setting before = state.configs().get(subject);
-    Map<String, JsonNode> merged = new TreeMap<>(before == null ? Map.of() : before.fields());
+    Map<String, JsonFragment> merged = new TreeMap<>(before == null ? Map.of() : before.fields());
     fields.forEach(
         (name, value) -> {
           boolean isLevel = name.equals(REQUESTED_LEVEL) || name.equals(SubjectRules.LEVEL);
@@ -37,13 +36,20 @@ final class SettingControl {
           if (value.isNull()) {
             merged.remove(stored);
           } else if (isLevel) {
-            merged.put(stored, new TextNode(SubjectRules.level(value.asText()).name()));
+            merged.put(stored, JsonFragment.ofText(SubjectRules.level(value.asText()).name()));
           } else if (stored.equals(SubjectRules.POLICY)) {
-            merged.put(stored, new TextNode(SubjectRules.policy(value.asText()).name()));
+            merged.put(stored, JsonFragment.ofText(SubjectRules.policy(value.asText()).name()));
           } else {
-            merged.put(stored, value);
+            merged.put(stored, JsonFragment.of(value));
           }
         });
+    if (merged.entrySet().stream()
+            .mapToLong(field -> field.getKey().length() + field.getValue().json().length())
+            .sum()
+        > JsonFragment.LENGTH_MAX) {
+      throw RegistryFault.tooLarge(
+          "A config has at most %,d characters.".formatted(JsonFragment.LENGTH_MAX));
+    }
     requireRoom(state, before, new Setting(subject, merged), sizeMax);
     return new Decision<>(List.of(new SettingStored(SettingKind.CONFIG, subject, merged)), fields);
   }
@@ -73,7 +79,7 @@ final class SettingControl {
       throw RegistryFault.notPermitted(
           "Mode IMPORT is for places without schemas, so that ids do not collide; force=true sets it all the same.");
     }
-    Map<String, JsonNode> fields = Map.of(SubjectRules.MODE, new TextNode(mode.name()));
+    Map<String, JsonFragment> fields = Map.of(SubjectRules.MODE, JsonFragment.ofText(mode.name()));
     requireRoom(state, state.modes().get(subject), new Setting(subject, fields), sizeMax);
     return new Decision<>(List.of(new SettingStored(SettingKind.MODE, subject, fields)), mode);
   }
@@ -91,7 +97,7 @@ final class SettingControl {
    * @return its fields
    * @throws RegistryFault if the subject has none; all subjects have the default then
    */
-  static Decision<Map<String, JsonNode>> remove(
+  static Decision<Map<String, JsonFragment>> remove(
       RegistryState state, SettingKind kind, String subject) {
     Setting before = state.settings(kind).get(subject);
     if (before == null) {

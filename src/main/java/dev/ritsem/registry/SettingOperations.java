@@ -1,7 +1,8 @@
 package dev.ritsem.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.registry.RegistryEvent.SettingKind;
 import dev.ritsem.registry.RegistryState.Setting;
 import dev.ritsem.schema.CompatibilityLevel;
@@ -104,11 +105,16 @@ final class SettingOperations {
         withLevel(own == null ? Map.of() : own.fields(), session.rules(subject).level()));
   }
 
-  private static Map<String, JsonNode> withLevel(
-      Map<String, JsonNode> fields, CompatibilityLevel level) {
-    Map<String, JsonNode> all = new TreeMap<>(fields);
-    all.putIfAbsent(SubjectRules.LEVEL, new TextNode(level.name()));
-    return all;
+  private static ObjectNode withLevel(Map<String, JsonFragment> fields, CompatibilityLevel level) {
+    Map<String, JsonFragment> all = new TreeMap<>(fields);
+    all.putIfAbsent(SubjectRules.LEVEL, JsonFragment.ofText(level.name()));
+    return view(all);
+  }
+
+  private static ObjectNode view(Map<String, JsonFragment> fields) {
+    ObjectNode view = JsonNodeFactory.instance.objectNode();
+    fields.forEach((name, field) -> field.putInto(view, name));
+    return view;
   }
 
   private static CompletionStage<RegistryReply> setConfig(RegistrySession session) {
@@ -146,7 +152,7 @@ final class SettingOperations {
         state -> SettingControl.remove(state, kind, subject),
         before ->
             kind == SettingKind.MODE
-                ? before.isEmpty() ? mode(RegistryMode.READWRITE) : before
+                ? before.isEmpty() ? mode(RegistryMode.READWRITE) : view(before)
                 : withLevel(before, CompatibilityLevel.BACKWARD));
   }
 }

@@ -35,7 +35,9 @@ record SubjectRules(RegistryState state, String subject) {
         .map(state.settings(kind)::get)
         .filter(Objects::nonNull)
         .map(setting -> setting.fields().get(field))
-        .filter(value -> value != null && !value.isNull())
+        .filter(Objects::nonNull)
+        .map(JsonFragment::tree)
+        .filter(value -> !value.isNull())
         .findFirst();
   }
 
@@ -106,19 +108,18 @@ record SubjectRules(RegistryState state, String subject) {
   }
 
   /** What a new version with these metadata has to be compatible with. */
-  Comparison comparison(@Nullable JsonNode metadata) {
+  Comparison comparison(@Nullable JsonFragment metadata) {
     CompatibilityLevel level = level();
     Subject versions = state.subject(subject);
     String group = value(SettingKind.CONFIG, GROUP).map(JsonNode::asText).orElse("");
+    String wanted = property(metadata, group);
     List<SchemaVersion> live =
         versions == null || level == CompatibilityLevel.NONE
             ? List.of()
             : versions.live().stream()
                 .filter(
                     one ->
-                        group.isEmpty()
-                            || property(one.content().metadata(), group)
-                                .equals(property(metadata, group)))
+                        group.isEmpty() || property(one.content().metadata(), group).equals(wanted))
                 .toList();
     return new Comparison(
         level,
@@ -127,7 +128,7 @@ record SubjectRules(RegistryState state, String subject) {
   }
 
   /** A property of a schema's metadata; empty if it has none. */
-  static String property(@Nullable JsonNode metadata, String name) {
-    return metadata == null ? "" : metadata.path("properties").path(name).asText("");
+  static String property(@Nullable JsonFragment metadata, String name) {
+    return metadata == null ? "" : metadata.textAt("properties", name);
   }
 }

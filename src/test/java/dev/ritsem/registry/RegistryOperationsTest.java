@@ -54,6 +54,31 @@ class RegistryOperationsTest {
   }
 
   @Test
+  void metadataAndConfigsAreLimited() {
+    String nested = "[" + "[[[[]]]],".repeat(20_000) + "0]";
+    String text = "\"" + "x".repeat(JsonFragment.LENGTH_MAX / 2) + "\"";
+    String versions = "/subjects/rides-value/versions";
+
+    assertThat(registry.post(versions, "{\"schema\":\"\\\"int\\\"\",\"metadata\":" + nested + "}"))
+        .startsWith("400 ");
+    assertThat(
+            registry.post(
+                versions, "{\"schema\":\"\\\"int\\\"\",\"ruleSet\":[%s,%1$s]}".formatted(text)))
+        .contains("42209");
+    assertThat(registry.put("/config", "{\"a\":" + text + "}")).startsWith("200 ");
+    assertThat(registry.put("/config", "{\"b\":" + text + "}")).contains("42209");
+  }
+
+  @Test
+  void aRecordWhoseTreeWouldFillTheHeapIsSkipped() {
+    registry.append(
+        "{\"keytype\":\"CONFIG\",\"subject\":null,\"magic\":0}",
+        "{\"a\":[" + "[[[[]]]],".repeat(200_000) + "0]}");
+
+    assertThat(registry.replayed().isEmpty()).isTrue();
+  }
+
+  @Test
   void schemasAreReadByIdSubjectAndGlobalId() {
     registry.register("rides-value", RIDE);
     String schema = "\"schema\":\"" + RIDE.replace("\"", "\\\"") + "\"";
@@ -354,10 +379,10 @@ class RegistryOperationsTest {
     assertThat(registry.put("/config/:.a:rides", long1)).startsWith(full).contains("'rides'");
     assertThat(registry.put("/mode/x" + long2, "{\"mode\":\"READONLY\"}")).startsWith("200 ");
     assertThat(registry.put("/mode/" + long2 + "-key", "{\"mode\":\"READONLY\"}")).startsWith(full);
-    assertThat(registry.register("rides-value", record("Ride", "k".repeat(20_000))))
+    assertThat(registry.register("rides-value", record("Ride", "k".repeat(15_000))))
         .startsWith(full);
 
-    assertThat(registry.register("trips-value", record("Trip", "k".repeat(20_000))))
+    assertThat(registry.register("trips-value", record("Trip", "k".repeat(15_000))))
         .startsWith("200 ");
     assertThat(registry.put("/mode", "{\"mode\":\"READONLY\"}")).startsWith("200 ");
   }

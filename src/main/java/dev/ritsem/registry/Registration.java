@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param id which another registry has given it; 0 for none
  * @param version the same
  * @param compatible what it was found to be compatible with; null if it was not compared
+ * @param inherited of the version that was the latest when the content was completed
  */
 record Registration(
     String subject,
@@ -19,4 +20,5 @@ record Registration(
     UUID guid,
     int id,
     int version,
-    @Nullable Comparison compatible) {}
+    @Nullable Comparison compatible,
+    DataContract inherited) {}

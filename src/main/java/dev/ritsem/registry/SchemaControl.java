@@ -50,7 +50,9 @@ final class SchemaControl {
     if (live.isPresent()) {
       return Decision.of(live);
     }
-    if (!imports && !rules.comparison(added.content().metadata()).equals(added.compatible())) {
+    if (!imports
+        && !(rules.comparison(added.content().metadata()).equals(added.compatible())
+            && DataContract.latest(state, added.subject()).equals(added.inherited()))) {
       return Decision.of(Optional.empty());
     }
     checkReferences(state, added, imports);

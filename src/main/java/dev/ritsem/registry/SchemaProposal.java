@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.schema.ParsedSchema;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * A schema that a client has sent. Fields that Ritsem does not know are ignored, because newer
@@ -20,17 +20,33 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
     String subject = session.call().subject();
     JsonNode body = session.call().json();
     JsonNode text = body.path("schema");
-    if (!text.isTextual()) {
-      throw RegistryFault.badSchema("the field 'schema' must have its text");
+    JsonFragment metadata = JsonFragment.ofField(body, "metadata");
+    JsonFragment ruleSet = JsonFragment.ofField(body, "ruleSet");
+    SchemaContent content;
+    if (text.isTextual()) {
+      content =
+          new SchemaContent(
+              body.path("schemaType").asText(SchemaContent.AVRO),
+              text.asText(),
+              references(session, subject, body.path("references")),
+              metadata,
+              ruleSet);
+    } else {
+      // A client that changes only metadata or rules leaves the schema out.
+      SchemaContent latest =
+          Optional.ofNullable(session.state().subject(subject))
+              .filter(
+                  found ->
+                      (metadata != null || ruleSet != null) && session.rights().mayRead(subject))
+              .flatMap(found -> found.latest(false))
+              .orElseThrow(() -> RegistryFault.badSchema("the field 'schema' must have its text"))
+              .content();
+      content =
+          new SchemaContent(latest.type(), latest.text(), latest.references(), metadata, ruleSet);
     }
     return new SchemaProposal(
         subject,
-        new SchemaContent(
-            body.path("schemaType").asText(SchemaContent.AVRO),
-            text.asText(),
-            references(session, subject, body.path("references")),
-            given(body, "metadata"),
-            given(body, "ruleSet")),
+        content,
         Math.max(0, body.path("id").asInt()),
         Math.max(0, body.path("version").asInt()));
   }
@@ -63,13 +79,20 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
         : found.latest(false).map(SchemaVersion::version).orElse(SchemaControl.LATEST);
   }
 
-  private static @Nullable JsonFragment given(JsonNode body, String field) {
-    JsonFragment value = JsonFragment.ofField(body, field);
-    if (value != null && value.json().length() > JsonFragment.LENGTH_MAX) {
-      throw RegistryFault.tooLarge(
-          "'%s' has more than %,d characters.".formatted(field, JsonFragment.LENGTH_MAX));
-    }
-    return value;
+  /** The same with the metadata and rules that it would get as a new version. */
+  SchemaProposal completed(SubjectRules rules) {
+    DataContract contract =
+        new DataContract(content.metadata(), content.ruleSet()).completed(rules);
+    return new SchemaProposal(
+        subject,
+        new SchemaContent(
+            content.type(),
+            content.text(),
+            content.references(),
+            contract.metadata(),
+            contract.ruleSet()),
+        id,
+        version);
   }
 
   ParsedSchema read(RegistryState state) {

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.registry.SchemaIds.Registered;
 import java.util.UUID;
 
-/** Schemas in the two forms that clients get. The set of rules has a different name in each. */
+/** Schemas in the two forms that clients get. */
 final class SchemaViews {
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -20,7 +20,7 @@ final class SchemaViews {
             .put("subject", version.subject())
             .put("version", version.version())
             .put("id", version.id());
-    addContent(view, version.guid(), version.content(), text, "ruleset");
+    addContent(view, version.guid(), version.content(), text);
     if (version.deleted()) {
       view.put("deleted", true);
     }
@@ -30,13 +30,12 @@ final class SchemaViews {
   /** What an id stands for. */
   static ObjectNode content(Registered registered, String text) {
     ObjectNode view = JsonNodeFactory.instance.objectNode();
-    addContent(view, registered.guid(), registered.content(), text, "ruleSet");
+    addContent(view, registered.guid(), registered.content(), text);
     return view;
   }
 
   /** The type is left out for Avro, because old clients do not know it. */
-  private static void addContent(
-      ObjectNode view, UUID guid, SchemaContent content, String text, String rules) {
+  private static void addContent(ObjectNode view, UUID guid, SchemaContent content, String text) {
     view.put("guid", guid.toString());
     if (!content.type().equals(SchemaContent.AVRO)) {
       view.put("schemaType", content.type());
@@ -48,7 +47,7 @@ final class SchemaViews {
       content.metadata().putInto(view, "metadata");
     }
     if (content.ruleSet() != null) {
-      content.ruleSet().putInto(view, rules);
+      content.ruleSet().putInto(view, "ruleSet");
     }
     view.put("schema", text);
   }

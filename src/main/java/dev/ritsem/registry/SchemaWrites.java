@@ -18,9 +18,6 @@ final class SchemaWrites {
   /** How often a schema is compared anew because others were registered meanwhile. */
   private static final int ATTEMPTS_MAX = 20;
 
-  /** Versions that are read to find one with another text, which may take long. */
-  private static final int READ_MAX = 100;
-
   private static final String NORMALIZE = "normalize";
   private static final String NORMALIZE_OPTION =
       "true: without differences in order that have no meaning";
@@ -60,12 +57,7 @@ final class SchemaWrites {
                 "POST",
                 "/compatibility/subjects/{subject}/versions",
                 "Whether a subject takes a schema.",
-                session ->
-                    compatible(
-                        session,
-                        session
-                            .rules(session.call().subject())
-                            .comparison(SchemaProposal.of(session).content().metadata())))
+                session -> compatible(session, withLevel(session)))
             .option("verbose", VERBOSE_OPTION),
         RegistryOperation.read(
                 "POST",
@@ -120,11 +112,14 @@ final class SchemaWrites {
     rules.requireChanges();
     ParsedSchema parsed = proposal.read(session.state());
     boolean normalize = session.call().isSet(NORMALIZE) || rules.normalizes();
-    SchemaContent content = proposal.stored(parsed, normalize);
     boolean imports = rules.mode() == RegistryMode.IMPORT;
+    // Completing also checks the size of metadata and rules.
+    SchemaProposal completed = proposal.completed(rules);
+    SchemaContent content = (imports ? proposal : completed).stored(parsed, normalize);
     Comparison comparison = rules.comparison(content.metadata());
     if (!imports && proposal.id() == 0) {
-      Optional<SchemaVersion> known = known(session, proposal, parsed, normalize, false);
+      Optional<SchemaVersion> known =
+          new VersionSearch(session.state(), proposal, parsed, normalize).find(false);
       if (known.isPresent()) {
         return CompletableFuture.completedFuture(registered(known.get()));
       }
@@ -141,7 +136,8 @@ final class SchemaWrites {
             content.guid(),
             proposal.id(),
             proposal.version(),
-            comparison);
+            comparison,
+            DataContract.latest(session.state(), proposal.subject()));
     return session
         .writer()
         .decide(state -> SchemaControl.register(state, registration, session.sizeMax()))
@@ -169,45 +165,6 @@ final class SchemaWrites {
             .put("guid", version.guid().toString()));
   }
 
-  /** The newest version of the subject with this schema, however its text was written. */
-  private static Optional<SchemaVersion> known(
-      RegistrySession session,
-      SchemaProposal proposal,
-      ParsedSchema parsed,
-      boolean normalize,
-      boolean withDeleted) {
-    SchemaContent content = proposal.stored(parsed, normalize);
-    Subject subject = session.state().subject(proposal.subject());
-    List<SchemaVersion> versions =
-        subject == null ? List.of() : withDeleted ? subject.all() : subject.live();
-    Optional<SchemaVersion> equal =
-        versions.stream()
-            .filter(one -> one.content().equals(content))
-            .reduce((before, after) -> after);
-    return equal.isPresent()
-        ? equal
-        : versions.subList(Math.max(0, versions.size() - READ_MAX), versions.size()).stream()
-            .filter(one -> one.content().references().equals(content.references()))
-            .filter(one -> isSame(session, one, proposal, content, normalize))
-            .reduce((before, after) -> after);
-  }
-
-  /** Other registries store texts that differ in spaces, or in what normalisation removes. */
-  private static boolean isSame(
-      RegistrySession session,
-      SchemaVersion version,
-      SchemaProposal proposal,
-      SchemaContent content,
-      boolean normalize) {
-    try {
-      SchemaProposal other = new SchemaProposal(proposal.subject(), version.content(), 0, 0);
-      return other.stored(other.read(session.state()), normalize).equals(content);
-    } catch (RegistryFault e) {
-      // A text that cannot be read is another one.
-      return false;
-    }
-  }
-
   private static RegistryReply find(RegistrySession session) {
     SchemaProposal proposal = SchemaProposal.of(session);
     session.rights().requireRead(proposal.subject());
@@ -218,12 +175,19 @@ final class SchemaWrites {
     }
     boolean normalize =
         session.call().isSet(NORMALIZE) || session.rules(proposal.subject()).normalizes();
-    return known(session, proposal, proposal.read(session.state()), normalize, withDeleted)
+    return new VersionSearch(session.state(), proposal, proposal.read(session.state()), normalize)
+        .find(withDeleted)
         .map(version -> RegistryReply.json(SchemaReads.view(session, version)))
         .orElseThrow(
             () ->
                 RegistryFault.noSchema(
                     "subject '%s' has no version with this text".formatted(proposal.subject())));
+  }
+
+  /** The versions that the level of the subject demands. */
+  private static Comparison withLevel(RegistrySession session) {
+    SubjectRules rules = session.rules(session.call().subject());
+    return rules.comparison(SchemaProposal.of(session).completed(rules).content().metadata());
   }
 
   /** The level of the subject with one version only. */

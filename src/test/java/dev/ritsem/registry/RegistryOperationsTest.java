@@ -79,6 +79,27 @@ class RegistryOperationsTest {
   }
 
   @Test
+  void laterVersionsInheritMetadataAndRules() {
+    String rules = "\"ruleSet\":{\"domainRules\":[{\"name\":\"adult\"}]}";
+    registry.register("rides-value", RIDE);
+    assertThat(registry.post("/subjects/rides-value/versions", "{" + rules + "}"))
+        .contains("\"version\":2");
+    registry.put(
+        "/config/rides-value",
+        """
+        {"defaultMetadata": {"properties": {"team": "a", "tier": "1"}},
+         "overrideMetadata": {"properties": {"team": "b"}}}""");
+
+    assertThat(registry.register("rides-value", LONG_RIDE)).contains("\"version\":3");
+
+    assertThat(registry.get("/subjects/rides-value/versions/3"))
+        .contains(rules, "\"properties\":{\"team\":\"b\",\"tier\":\"1\"}");
+    assertThat(registry.register("rides-value", LONG_RIDE)).contains("\"version\":3");
+    assertThat(registry.post("/subjects/rides-value", RegistryInMemory.body(LONG_RIDE)))
+        .contains("\"version\":3");
+  }
+
+  @Test
   void schemasAreReadByIdSubjectAndGlobalId() {
     registry.register("rides-value", RIDE);
     String schema = "\"schema\":\"" + RIDE.replace("\"", "\\\"") + "\"";
@@ -344,13 +365,13 @@ class RegistryOperationsTest {
             + "\"schemaTagsToAdd\":null,\"id\":null,\"version\":-1,"
             + RegistryInMemory.body(RIDE).substring(1);
     assertThat(registry.post("/subjects/rides-value/versions", body)).startsWith("200 {\"id\":1,");
-    assertThat(registry.register("rides-value", RIDE))
+    assertThat(registry.post("/subjects/rides-value/versions", body.replace("team", "owner")))
         .as("other metadata are another content")
         .startsWith("200 {\"id\":2,");
 
     assertThat(registry.get("/schemas/ids/1")).contains("\"ruleSet\":{\"domainRules\":[]}");
     assertThat(registry.get("/subjects/rides-value/versions/1"))
-        .contains("\"ruleset\":{\"domainRules\":[]}");
+        .contains("\"ruleSet\":{\"domainRules\":[]}");
     assertThat(registry.get("/subjects/rides-value/metadata?key=team&value=a"))
         .contains("\"version\":1");
     assertThat(registry.get("/subjects/rides-value/metadata?key=team&value=b")).startsWith("404 ");

@@ -45,7 +45,8 @@ final class SchemaWrites {
                 })
             .option(NORMALIZE, NORMALIZE_OPTION)
             .option(
-                FORCE, "true: also if it is not compatible; for users who may change the level"),
+                FORCE,
+                "true: also if it is not compatible or has old Avro names; for users who may change the level"),
         RegistryOperation.read(
                 "POST",
                 "/subjects/{subject}",
@@ -115,7 +116,10 @@ final class SchemaWrites {
     boolean imports = rules.mode() == RegistryMode.IMPORT;
     // Completing also checks the size of metadata and rules.
     SchemaProposal completed = proposal.completed(rules);
-    SchemaContent content = (imports ? proposal : completed).stored(parsed, normalize);
+    SchemaContent content =
+        imports
+            ? imported(session, proposal, parsed, normalize)
+            : completed.stored(parsed, normalize);
     Comparison comparison = rules.comparison(content.metadata());
     if (!imports && proposal.id() == 0) {
       Optional<SchemaVersion> known =
@@ -123,10 +127,8 @@ final class SchemaWrites {
       if (known.isPresent()) {
         return CompletableFuture.completedFuture(registered(known.get()));
       }
-      List<String> problems =
-          session.call().isSet(FORCE) ? List.of() : problems(session, parsed, comparison);
-      if (!problems.isEmpty()) {
-        throw RegistryFault.incompatible(proposal.subject(), String.join(" ", problems));
+      if (!session.call().isSet(FORCE)) {
+        checkNew(session, parsed, comparison);
       }
     }
     Registration registration =
@@ -154,6 +156,35 @@ final class SchemaWrites {
               return session.again().thenCompose(changed -> register(changed, attempts - 1));
             },
             session.workers());
+  }
+
+  /** The id may be known already, with the text as another registry has written it. */
+  private static SchemaContent imported(
+      RegistrySession session, SchemaProposal proposal, ParsedSchema parsed, boolean normalize) {
+    SchemaContent content = proposal.stored(parsed, normalize);
+    String context = SubjectName.of(proposal.subject()).context();
+    SchemaIds.Registered known = session.state().ids(context).byId().get(proposal.id());
+    if (known == null) {
+      return content;
+    }
+    ParsedSchema other = new SchemaReader(session.state()).read(context, known.content());
+    SchemaContent respelled =
+        new SchemaProposal(proposal.subject(), known.content(), 0, 0).stored(other, normalize);
+    return respelled.equals(content) ? known.content() : content;
+  }
+
+  private static void checkNew(
+      RegistrySession session, ParsedSchema parsed, Comparison comparison) {
+    parsed
+        .problemAsNewSchema()
+        .ifPresent(
+            problem -> {
+              throw RegistryFault.badSchema(problem);
+            });
+    List<String> problems = problems(session, parsed, comparison);
+    if (!problems.isEmpty()) {
+      throw RegistryFault.incompatible(session.call().subject(), String.join(" ", problems));
+    }
   }
 
   private static RegistryReply registered(SchemaVersion version) {

@@ -47,15 +47,14 @@ record VersionSearch(
   /** Other registries store texts that differ in spaces, or in what normalization removes. */
   private boolean isSame(SchemaVersion version, SchemaContent wanted) {
     SchemaContent stored = version.content();
+    boolean sameReferences = stored.references().equals(wanted.references());
     if (!Objects.equals(stored.metadata(), wanted.metadata())
         || !Objects.equals(stored.ruleSet(), wanted.ruleSet())
-        || !stored.references().equals(wanted.references())) {
+        || !(sameReferences || wanted.references().isEmpty())) {
       return false;
     }
     try {
-      ParsedSchema other = new SchemaReader(state).read(version);
-      return other.type() == parsed.type()
-          && wanted.text().equals(normalize ? other.normalizedText() : other.canonicalText());
+      return parsed.standsFor(new SchemaReader(state).read(version), normalize, sameReferences);
     } catch (RegistryFault e) {
       // A text that cannot be read is another one.
       return false;

@@ -5,13 +5,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
+import org.jspecify.annotations.Nullable;
 
 /** A schema of Apache Avro. */
 final class AvroSchema implements ParsedSchema {
@@ -19,13 +25,16 @@ final class AvroSchema implements ParsedSchema {
   private final String canonicalText;
   private final long fixedBytesMax;
   private final boolean isTooLargeForJson;
+  private final Optional<String> invalidName;
 
   /**
    * @param referenced all named types of the references
    */
   // Avro's newer formatters write all types out, also referenced ones.
   @SuppressWarnings("deprecation")
-  private AvroSchema(Schema schema, List<Schema> referenced, long fixedBytesMax) {
+  private AvroSchema(
+      Schema schema, List<Schema> referenced, long fixedBytesMax, Optional<String> invalidName) {
+    this.invalidName = invalidName;
     this.fixedBytesMax = fixedBytesMax;
     this.isTooLargeForJson = AvroGrammar.isTooLarge(schema);
     this.schema = schema;
@@ -39,14 +48,56 @@ final class AvroSchema implements ParsedSchema {
   static AvroSchema parse(String text, List<ReferencedSchema> references)
       throws InvalidSchemaException {
     AvroOutline outline = new AvroOutline();
-    Schema.Parser parser = new Schema.Parser().setValidateDefaults(false);
+    Names names = new Names();
+    Schema.Parser parser = new Schema.Parser(names).setValidateDefaults(false);
     for (ReferencedSchema reference : references) {
       String what = "The reference " + reference.name();
       var unused = parse(outline, parser, reference.text(), what);
     }
     List<Schema> referenced = List.copyOf(parser.getTypes().values());
+    names.ofReferences = Set.copyOf(names.invalid.keySet());
     Schema schema = parse(outline, parser, text, "The schema");
-    return new AvroSchema(schema, referenced, outline.fixedBytesMax());
+    return new AvroSchema(schema, referenced, outline.fixedBytesMax(), names.firstProblem());
+  }
+
+  /** Accepts all names, as Avro did before 1.12, and notes those that it refuses now. */
+  private static final class Names implements NameValidator {
+    private final Map<String, String> invalid = new LinkedHashMap<>();
+    private Set<String> ofReferences = Set.of();
+
+    @Override
+    public Result validate(@Nullable String name) {
+      Result result = UTF_VALIDATOR.validate(name);
+      if (result.isOK() || name == null || name.isEmpty()) {
+        return result;
+      }
+      invalid.putIfAbsent(name, result.getErrors());
+      return OK;
+    }
+
+    Optional<String> firstProblem() {
+      return invalid.entrySet().stream()
+          .filter(name -> !ofReferences.contains(name.getKey()))
+          .map(Map.Entry::getValue)
+          .findFirst();
+    }
+  }
+
+  @Override
+  public Optional<String> problemAsNewSchema() {
+    return invalidName.map("The schema is not valid Avro: "::concat);
+  }
+
+  /** Generated classes have their schema only with its references written out. */
+  @Override
+  public boolean standsFor(ParsedSchema stored, boolean normalize, boolean sameReferences) {
+    if (sameReferences || !(stored instanceof AvroSchema other)) {
+      return ParsedSchema.super.standsFor(stored, normalize, sameReferences);
+    }
+    String resolved = other.schema.toString();
+    return normalize
+        ? normalizedText().equals(NormalizedAvro.of(resolved))
+        : canonicalText.equals(resolved);
   }
 
   // Avro's parser throws many kinds of exceptions.

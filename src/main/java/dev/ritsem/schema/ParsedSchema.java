@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /** A schema that was read from its text. Immutable. */
 public interface ParsedSchema {
@@ -31,6 +32,29 @@ public interface ParsedSchema {
    *     canonical text, as in Confluent's registry
    */
   String text(String format);
+
+  /**
+   * What older libraries accepted, so that existing schemas may have it and new ones must not.
+   *
+   * @return empty if there is nothing
+   */
+  default Optional<String> problemAsNewSchema() {
+    return Optional.empty();
+  }
+
+  /**
+   * Whether this schema, as a client has sent it, stands for a stored one of any type.
+   *
+   * @param normalize whether differences without a meaning are ignored
+   * @param sameReferences whether both name the same references; if not, this one names none
+   */
+  default boolean standsFor(ParsedSchema stored, boolean normalize, boolean sameReferences) {
+    return sameReferences
+        && type() == stored.type()
+        && (normalize
+            ? normalizedText().equals(stored.normalizedText())
+            : canonicalText().equals(stored.canonicalText()));
+  }
 
   /**
    * What keeps data that was written with another schema from being read with this one.

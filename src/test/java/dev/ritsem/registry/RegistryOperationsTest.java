@@ -100,6 +100,43 @@ class RegistryOperationsTest {
   }
 
   @Test
+  void onlyNewSchemasNeedValidAvroNames() {
+    String old = record("db-north.Row", "n");
+    assertThat(registry.register("rows-value", old)).contains("42201", "db-north");
+
+    registry.post("/subjects/rows-value/versions?force=true", RegistryInMemory.body(old));
+
+    assertThat(registry.register("rows-value", old)).contains("\"version\":1");
+    assertThat(registry.register("rows-value", record("db_north.Row", "n")))
+        .contains("\"version\":2");
+  }
+
+  @Test
+  void anImportedIdMayBeKnownWithAnotherSpelling() {
+    registry.append(
+        "{\"keytype\":\"SCHEMA\",\"subject\":\"a\",\"version\":1,\"magic\":1}",
+        "{\"id\":7,\"schema\":\"{\\\"type\\\": \\\"int\\\"}\"}");
+    registry.restart();
+    registry.put("/mode/b", "{\"mode\":\"IMPORT\"}");
+
+    assertThat(registry.post("/subjects/b/versions", "{\"id\":7,\"schema\":\"\\\"int\\\"\"}"))
+        .startsWith("200 {\"id\":7,");
+  }
+
+  @Test
+  void anAvroSchemaIsFoundWithItsReferencesWrittenOut() {
+    registry.register("ride", RIDE);
+    registry.post(
+        "/subjects/rides/versions",
+        """
+        {"schema": "{\\"type\\":\\"array\\",\\"items\\":\\"Ride\\"}",
+         "references": [{"name": "Ride", "subject": "ride", "version": 1}]}""");
+
+    assertThat(registry.register("rides", "{\"type\":\"array\",\"items\":" + RIDE + "}"))
+        .startsWith("200 {\"id\":2,\"version\":1,");
+  }
+
+  @Test
   void schemasAreReadByIdSubjectAndGlobalId() {
     registry.register("rides-value", RIDE);
     String schema = "\"schema\":\"" + RIDE.replace("\"", "\\\"") + "\"";

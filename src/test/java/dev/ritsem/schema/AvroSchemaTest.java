@@ -85,7 +85,6 @@ class AvroSchemaTest {
           string | Unrecognized token 'string'
           {} | No type
           {"type":"strin"} | the type strin is not defined, or not before its use
-          {"type":"record","name":"Ri-de","fields":[]} | Illegal character in: Ri-de
           {"type":"record","name":"R","fields":[{"name":"a","type":"int"},{"name":"a","type":"int"}]} | Duplicate field a
           ["null","null"] | Duplicate in union
           "int" "int" | Trailing token

@@ -21,7 +21,27 @@ final class AvroGrammar {
   static boolean isTooLarge(Schema schema) {
     AvroGrammar grammar = new AvroGrammar();
     var unused = grammar.apart(schema);
-    return grammar.total >= TYPES_MAX;
+    IdentityHashMap<Schema, Boolean> finished = new IdentityHashMap<>();
+    return grammar.total >= TYPES_MAX
+        || grammar.sizes.keySet().stream().anyMatch(record -> isEndless(record, finished));
+  }
+
+  /** Whether a record contains itself without a union, array or map that could end it. */
+  private static boolean isEndless(Schema schema, IdentityHashMap<Schema, Boolean> finished) {
+    if (schema.getType() != Schema.Type.RECORD) {
+      return false;
+    }
+    Boolean known = finished.putIfAbsent(schema, false);
+    if (known != null) {
+      return !known;
+    }
+    for (Schema.Field field : schema.getFields()) {
+      if (isEndless(field.schema(), finished)) {
+        return true;
+      }
+    }
+    finished.put(schema, true);
+    return false;
   }
 
   /** The types that a schema adds to the record that has it. */

@@ -36,11 +36,15 @@ final class AvroInput {
 
   private static final int PARTS_MAX = 1_000_000;
 
+  /** Of records. The default of a field can contain its record, without end. */
+  private static final int DEPTH_MAX = 200;
+
   /** More digits take too long to compute. */
   private static final int SCALE_MAX = 1_000;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private int parts;
+  private int depth;
 
   /** The bytes of a value. */
   static ByteBuffer bytesOf(Schema schema, JsonNode value) throws IOException {
@@ -226,6 +230,9 @@ final class AvroInput {
         throw new IOException("%s has no field %s".formatted(place, name));
       }
     }
+    if (++depth > DEPTH_MAX) {
+      throw new IOException("the value has more than %d levels".formatted(DEPTH_MAX));
+    }
     for (Schema.Field field : schema.getFields()) {
       JsonNode given = value.get(field.name());
       if (given == null && !field.hasDefaultValue()) {
@@ -233,6 +240,7 @@ final class AvroInput {
       }
       write(field.schema(), given == null ? standard(field) : given, place + "." + field.name());
     }
+    depth--;
   }
 
   /** The default of a field that has one, as this class takes it. */

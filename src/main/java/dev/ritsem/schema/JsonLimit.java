@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 record JsonLimit(BigDecimal value, boolean isExcluded, boolean isMaximum) {
   /** Exponents are short to write and long to compute with. */
-  private static final int SCALE_MAX = 1_000;
+  static final int SCALE_MAX = 1_000;
 
   /** The upper end that a schema sets; null if there is none. */
   static @Nullable JsonLimit maximum(JsonNode schema) {

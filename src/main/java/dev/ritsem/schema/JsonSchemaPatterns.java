@@ -14,6 +14,9 @@ final class JsonSchemaPatterns {
   /** Characters times sizes: a second at most. */
   private static final long WORK_MAX = 100_000_000;
 
+  /** Compiling a pattern takes as long as matching it with so many characters. */
+  private static final long COMPILING_WORK = 100;
+
   private final Map<String, Compiled> patterns = new HashMap<>();
   private long work;
 
@@ -39,15 +42,25 @@ final class JsonSchemaPatterns {
     if (compiled.pattern() == null) {
       return true;
     }
-    work += (long) compiled.size() * (text.length() + 1);
-    if (work > WORK_MAX) {
-      throw new SchemaLimitException("the patterns of the schema need too much work");
-    }
+    count((long) compiled.size() * (text.length() + 1));
     return compiled.pattern().matches(text);
   }
 
   private Compiled compiled(String regex) {
-    return patterns.computeIfAbsent(regex, JsonSchemaPatterns::compile);
+    Compiled known = patterns.get(regex);
+    if (known == null) {
+      known = compile(regex);
+      patterns.put(regex, known);
+      count(COMPILING_WORK * (known.size() + regex.length()));
+    }
+    return known;
+  }
+
+  private void count(long more) {
+    work += more;
+    if (work > WORK_MAX) {
+      throw new SchemaLimitException("the patterns of the schema need too much work");
+    }
   }
 
   private static Compiled compile(String regex) {

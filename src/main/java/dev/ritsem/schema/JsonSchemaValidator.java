@@ -25,6 +25,15 @@ final class JsonSchemaValidator {
   private static final int NAMES_PER_STEP = 8;
   private static final int CHARACTERS_PER_STEP = 64;
 
+  /** A key is made by sorting objects and simplifying numbers. */
+  private static final int KEY_CHARACTERS_PER_STEP = 8;
+
+  /** Dividing a number takes the square of its digits. */
+  private static final int SQUARED_DIGITS_PER_STEP = 256;
+
+  /** Of a name or pattern in a message. Most messages are made for alternatives, and dropped. */
+  private static final int SHOWN_MAX = 100;
+
   private final LinkedJsonSchema schema;
   private final JsonSchemaPatterns patterns = new JsonSchemaPatterns();
 
@@ -74,8 +83,21 @@ final class JsonSchemaValidator {
 
   private String key(JsonNode value) {
     String key = JsonText.key(value);
-    countSteps(key.length() / CHARACTERS_PER_STEP);
+    countSteps(key.length() / KEY_CHARACTERS_PER_STEP);
     return key;
+  }
+
+  private void countDigits(JsonNode number) {
+    if (number.isBigDecimal() || number.isBigInteger()) {
+      BigDecimal value = number.decimalValue();
+      long digits =
+          value.precision() + Math.min(JsonLimit.SCALE_MAX, Math.abs((long) value.scale()));
+      countSteps(digits * digits / SQUARED_DIGITS_PER_STEP);
+    }
+  }
+
+  private static String shown(String text) {
+    return text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "…";
   }
 
   private boolean accepts(JsonNode part, JsonNode value) {
@@ -93,6 +115,8 @@ final class JsonSchemaValidator {
         return problem;
       }
     }
+    countDigits(value);
+    countDigits(part.path("multipleOf"));
     String problem = type(part, value);
     if (problem.isEmpty()) {
       problem =
@@ -156,7 +180,7 @@ final class JsonSchemaValidator {
       return "has a length of " + length;
     }
     return part.has("pattern") && !patterns.matches(part.get("pattern").textValue(), value)
-        ? "does not match the pattern " + part.get("pattern")
+        ? "does not match the pattern \"" + shown(part.get("pattern").textValue()) + '"'
         : "";
   }
 
@@ -203,6 +227,7 @@ final class JsonSchemaValidator {
     }
     countSteps((long) value.size() * (1 + part.path("patternProperties").size()) / NAMES_PER_STEP);
     for (Map.Entry<String, JsonNode> property : value.properties()) {
+      countSteps(property.getKey().length() / CHARACTERS_PER_STEP);
       for (JsonNode one : JsonSchemaParts.property(part, property.getKey(), patterns, false)) {
         String problem = problem(one, property.getValue());
         if (!problem.isEmpty()) {
@@ -220,6 +245,7 @@ final class JsonSchemaValidator {
   private String dependencies(JsonNode part, JsonNode value) {
     for (String keyword : new String[] {"dependencies", "dependentRequired", "dependentSchemas"}) {
       for (Map.Entry<String, JsonNode> dependency : counted(part.path(keyword)).properties()) {
+        countSteps(dependency.getKey().length() / CHARACTERS_PER_STEP);
         if (value.has(dependency.getKey())) {
           String problem =
               dependency.getValue().isArray()
@@ -236,8 +262,9 @@ final class JsonSchemaValidator {
 
   private String missing(JsonNode names, JsonNode value) {
     for (JsonNode name : counted(names)) {
+      countSteps(name.textValue().length() / CHARACTERS_PER_STEP);
       if (!value.has(name.textValue())) {
-        return "has no property " + name.textValue();
+        return "has no property " + shown(name.textValue());
       }
     }
     return "";
@@ -282,6 +309,6 @@ final class JsonSchemaValidator {
   }
 
   private static String at(Object place, String problem) {
-    return "/" + place + (problem.startsWith("/") ? "" : " ") + problem;
+    return "/" + shown(place.toString()) + (problem.startsWith("/") ? "" : " ") + problem;
   }
 }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -94,6 +95,30 @@ class ValueCheckTest {
       assertThat(found).contains(problem);
     }
     assertThat(bytes.remaining()).isEqualTo(value.length);
+  }
+
+  @Test
+  @Timeout(20)
+  void longNamesAndNumbersCountAsWork() throws Exception {
+    for (String last :
+        List.of(
+            "{\"required\":[\"€" + "x".repeat(900_000) + "\"]}",
+            "{\"not\":{},\"multipleOf\":1." + "3".repeat(990) + "}")) {
+      StringBuilder schema = new StringBuilder("{\"$ref\":\"#/d/0\",\"d\":{");
+      for (int i = 0; i < 40; i++) {
+        schema.append(
+            "\"%d\":{\"anyOf\":[{\"$ref\":\"#/d/%d\"},{\"$ref\":\"#/d/%2$d\"}]},"
+                .formatted(i, i + 1));
+      }
+      schema.append("\"40\":").append(last).append("}}");
+      String value = last.contains("required") ? "{}" : "1" + "0".repeat(990);
+
+      check(
+          SchemaType.JSON,
+          schema.toString(),
+          value.getBytes(StandardCharsets.UTF_8),
+          "too much work");
+    }
   }
 
   /** A short schema and a short value can stand for any amount of work. */

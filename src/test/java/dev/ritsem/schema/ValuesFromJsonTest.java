@@ -134,6 +134,18 @@ class ValuesFromJsonTest {
   }
 
   @Test
+  void aRecordThatContainsItselfHasNoValue() throws Exception {
+    ParsedSchema schema =
+        SchemaType.AVRO.parse(
+            """
+        {"type":"record","name":"R","fields":[{"name":"r","type":"R","default":{}}]}""",
+            List.of());
+
+    assertThatThrownBy(() -> schema.bytesOf("{}")).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> schema.readJson(JSON.readTree("{}"))).isInstanceOf(IOException.class);
+  }
+
+  @Test
   void avrosOwnReaderGetsNoHugeFixed() throws Exception {
     ParsedSchema schema =
         SchemaType.AVRO.parse("{\"type\":\"fixed\",\"name\":\"F\",\"size\":2000000000}", List.of());

@@ -15,9 +15,9 @@ final class JsonSchema implements ParsedSchema {
   private final LinkedJsonSchema schema;
   private final String canonicalText;
 
-  private JsonSchema(LinkedJsonSchema schema) {
+  private JsonSchema(String canonicalText, LinkedJsonSchema schema) {
     this.schema = schema;
-    this.canonicalText = JsonText.write(schema.root());
+    this.canonicalText = canonicalText;
   }
 
   /** See {@link SchemaType#parse}. */
@@ -29,10 +29,16 @@ final class JsonSchema implements ParsedSchema {
           reference.name(), read(reference.text(), "The reference " + reference.name()));
     }
     JsonNode root = read(text, "The schema");
-    String draft = root.path("$schema").asText();
-    boolean refStandsAlone = !draft.contains("2019-09") && !draft.contains("2020-12");
-    return new JsonSchema(
-        new LinkedJsonSchema(root, JsonSchemaLinker.link(root, others), refStandsAlone));
+    return new JsonSchema(JsonText.write(root), JsonSchemaLinker.link(root, others));
+  }
+
+  /** The schema as its author wrote it, before it was linked. */
+  private JsonNode written() {
+    try {
+      return JsonText.read(canonicalText);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("it was written as JSON", e);
+    }
   }
 
   private static JsonNode read(String text, String what) throws InvalidSchemaException {
@@ -60,7 +66,7 @@ final class JsonSchema implements ParsedSchema {
 
   @Override
   public String normalizedText() {
-    return JsonText.write(JsonText.sorted(schema.root()));
+    return JsonText.write(JsonText.sorted(written()));
   }
 
   @Override
@@ -118,6 +124,6 @@ final class JsonSchema implements ParsedSchema {
 
   @Override
   public JsonNode example() {
-    return JsonExample.of(schema.root());
+    return JsonExample.of(written());
   }
 }

@@ -231,6 +231,12 @@ final class JsonSchemaKeywordComparison {
     for (String keyword : List.of("contains", "minContains", "maxContains", "unevaluatedItems")) {
       isAccepted &= isKept(now, before, place, keyword);
     }
+    if (now.has("unevaluatedItems")
+        && !now.get("unevaluatedItems").booleanValue()
+        && before.stream().noneMatch(schema -> comparison.areSame(now, comparison.whole(schema)))) {
+      // Which items it applies to depends on the value.
+      isAccepted = problem(place, "a schema with unevaluatedItems was changed");
+    }
     int positions = JsonSchemaParts.positions(now);
     for (JsonNode schema : before) {
       positions = Math.max(positions, JsonSchemaParts.positions(schema));

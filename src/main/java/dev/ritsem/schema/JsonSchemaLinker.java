@@ -29,6 +29,7 @@ final class JsonSchemaLinker {
   private final Map<String, JsonNode> named = new HashMap<>();
 
   private final IdentityHashMap<JsonNode, Boolean> found = new IdentityHashMap<>();
+  private final List<JsonNode> schemas = new ArrayList<>();
   private final Deque<Place> open = new ArrayDeque<>();
   private final List<Place> references = new ArrayList<>();
   private final IdentityHashMap<JsonNode, JsonNode> targets = new IdentityHashMap<>();
@@ -39,10 +40,10 @@ final class JsonSchemaLinker {
    * Links a schema.
    *
    * @param others the schemas that it uses, by their names
-   * @return by each schema with a {@code $ref}, by identity, the schema that this means
+   * @return with the trees of the arguments, which it changes: see {@link UnevaluatedKeywords}
    * @throws InvalidSchemaException if a keyword has a wrong value, or a reference no target
    */
-  static Map<JsonNode, JsonNode> link(JsonNode schema, Map<String, JsonNode> others)
+  static LinkedJsonSchema link(JsonNode schema, Map<String, JsonNode> others)
       throws InvalidSchemaException {
     JsonSchemaLinker linker = new JsonSchemaLinker();
     linker.named.put("", schema);
@@ -54,11 +55,18 @@ final class JsonSchemaLinker {
       linker.add(other.getValue(), withoutFragment(other.getKey()));
     }
     linker.run();
-    return linker.targets;
+    String draft = schema.path("$schema").asText();
+    boolean isOldDraft = !draft.contains("2019-09") && !draft.contains("2020-12");
+    LinkedJsonSchema linked = new LinkedJsonSchema(schema, linker.targets, isOldDraft);
+    if (!isOldDraft) {
+      UnevaluatedKeywords.rewrite(linked, linker.schemas);
+    }
+    return linked;
   }
 
   private void add(JsonNode schema, String base) {
     if (found.put(schema, true) == null) {
+      schemas.add(schema);
       open.add(new Place(schema, base));
     }
   }

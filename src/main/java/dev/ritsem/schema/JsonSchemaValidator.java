@@ -13,8 +13,8 @@ import java.util.stream.StreamSupport;
 
 /**
  * Decides whether a JSON Schema accepts a value. The work is limited, because a short schema can
- * stand for any amount of it. Not checked are {@code format}, {@code unevaluatedProperties}, {@code
- * unevaluatedItems}, and patterns that RE2 does not know, such as those that look ahead.
+ * stand for any amount of it. Not checked are {@code format}, what {@link UnevaluatedKeywords}
+ * cannot rewrite, and patterns that RE2 does not know, such as those that look ahead.
  */
 final class JsonSchemaValidator {
   /** Pairs of a schema and a part of the value. */

@@ -315,7 +315,8 @@ class ArchitectureTest {
           .resideOutsideOfPackage(inside("schema"))
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("org.apache.avro..", "com.squareup..", "okio..", "kotlin..");
+          .resideInAnyPackage(
+              "org.apache.avro..", "com.squareup..", "com.google.protobuf..", "okio..", "kotlin..");
 
   @ArchTest
   static final ArchRule maven_stays_behind_connect =

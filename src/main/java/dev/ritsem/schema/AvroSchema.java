@@ -167,7 +167,7 @@ final class AvroSchema implements ParsedSchema {
 
   @Override
   public String problemOf(ByteBuffer value) {
-    return ValueCheck.problem(this, value);
+    return ValueCheck.problem(value, this::writeJson);
   }
 
   @Override

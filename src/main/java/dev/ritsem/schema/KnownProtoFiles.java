@@ -1,20 +1,43 @@
 package dev.ritsem.schema;
 
+import com.google.protobuf.AnyProto;
+import com.google.protobuf.ApiProto;
+import com.google.protobuf.DescriptorProtos;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DurationProto;
+import com.google.protobuf.EmptyProto;
+import com.google.protobuf.FieldMaskProto;
+import com.google.protobuf.SourceContextProto;
+import com.google.protobuf.StructProto;
+import com.google.protobuf.TimestampProto;
+import com.google.protobuf.TypeProto;
+import com.google.protobuf.WrappersProto;
 import com.squareup.wire.schema.CoreLoader;
 import com.squareup.wire.schema.ErrorCollector;
 import com.squareup.wire.schema.Loader;
 import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.ProtoFile;
+import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Files that schemas may import without a reference to them, as with Confluent's registry. Those of
- * {@code google/protobuf} are in Wire's library.
+ * {@code google/protobuf} come with protobuf-java.
  */
 final class KnownProtoFiles implements Loader {
   private static final String GOOGLE_TYPE = "google/type/";
+
+  /** Wire's linker loads this file by itself. */
+  private static final String WIRE_OPTIONS = "wire/extensions.proto";
 
   private static final Map<String, String> CONFLUENT =
       Map.of(
@@ -98,23 +121,56 @@ final class KnownProtoFiles implements Loader {
                       """
                           + file[1]));
 
-  /** Reads a file's text. */
-  static ProtoFile parse(String path, String text) {
-    return ProtoFile.Companion.get(ProtoParser.Companion.parse(Location.get(path), text));
+  /** The files of {@code google/protobuf}, by their paths. */
+  static final Map<String, FileDescriptor> STANDARD =
+      Stream.of(
+              AnyProto.getDescriptor(),
+              ApiProto.getDescriptor(),
+              DescriptorProtos.getDescriptor(),
+              DurationProto.getDescriptor(),
+              EmptyProto.getDescriptor(),
+              FieldMaskProto.getDescriptor(),
+              SourceContextProto.getDescriptor(),
+              StructProto.getDescriptor(),
+              TimestampProto.getDescriptor(),
+              TypeProto.getDescriptor(),
+              WrappersProto.getDescriptor())
+          .collect(Collectors.toUnmodifiableMap(FileDescriptor::getName, file -> file));
+
+  private static final Map<String, ProtoFileElement> PARSED = new ConcurrentHashMap<>();
+
+  /**
+   * A file that needs no reference.
+   *
+   * @throws IllegalStateException if there is none with this path
+   */
+  static ProtoFileElement element(String path) {
+    return PARSED.computeIfAbsent(
+        path, first -> ProtoParser.Companion.parse(Location.get(path), text(path)));
+  }
+
+  private static String text(String path) {
+    String text = CONFLUENT.getOrDefault(path, GOOGLE_TYPES.get(path));
+    if (text != null) {
+      return text;
+    }
+    if (!STANDARD.containsKey(path)) {
+      throw new IllegalStateException(
+          path + " is imported, but there is no reference of this name");
+    }
+    try (InputStream source = DescriptorProtos.class.getResourceAsStream("/" + path)) {
+      return new String(
+          Objects.requireNonNull(source, path).readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot read " + path + " from protobuf-java", e);
+    }
   }
 
   @Override
   public ProtoFile load(String path) {
-    String text = CONFLUENT.getOrDefault(path, GOOGLE_TYPES.get(path));
-    if (text != null) {
-      return parse(path, text);
-    }
-    try {
-      return CoreLoader.INSTANCE.load(path);
-    } catch (IllegalStateException e) {
-      throw new IllegalStateException(
-          path + " is imported, but there is no reference of this name", e);
-    }
+    return path.equals(WIRE_OPTIONS)
+        ? CoreLoader.INSTANCE.load(path)
+        : ProtoFile.Companion.get(element(path));
   }
 
   @Override

@@ -89,7 +89,7 @@ final class ProtobufComparison {
 
   private void messages(List<Type> types) {
     for (Type type : types) {
-      if (type instanceof MessageType) {
+      if (type instanceof MessageType && !isMapEntry(type)) {
         compareLater(type.getType());
       }
     }
@@ -125,8 +125,8 @@ final class ProtobufComparison {
   }
 
   private void field(MessageType message, Field now, Field before) {
-    ProtoType type = Objects.requireNonNull(now.getType());
-    ProtoType old = Objects.requireNonNull(before.getType());
+    ProtoType type = typeOf(reader, now);
+    ProtoType old = typeOf(writer, before);
     if (type.isMap() && old.isMap()) {
       type(message, now, key(type), key(old));
       type(message, now, value(type), value(old));
@@ -140,6 +140,23 @@ final class ProtobufComparison {
     if (now.isRequired() && !before.isRequired()) {
       problem(message, now, "is now required");
     }
+  }
+
+  /** A map is the same if the text spells out its entry type. */
+  private static ProtoType typeOf(Schema schema, Field field) {
+    ProtoType type = Objects.requireNonNull(field.getType());
+    if (schema.getType(type) instanceof MessageType entry
+        && isMapEntry(entry)
+        && entry.field(1) != null
+        && entry.field(2) != null) {
+      return ProtoType.get(
+          "map<%s, %s>".formatted(entry.field(1).getType(), entry.field(2).getType()));
+    }
+    return type;
+  }
+
+  private static boolean isMapEntry(Type type) {
+    return ProtobufDescriptorWriter.isMapEntry(type.getOptions().getElements());
   }
 
   private static ProtoType key(ProtoType map) {

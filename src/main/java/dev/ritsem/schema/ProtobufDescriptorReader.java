@@ -1,13 +1,15 @@
 package dev.ritsem.schema;
 
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.OneofDescriptorProto;
+import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
+import com.google.protobuf.TextFormat;
 import com.squareup.wire.Syntax;
-import com.squareup.wire.schema.EnumType;
 import com.squareup.wire.schema.Field;
 import com.squareup.wire.schema.Location;
-import com.squareup.wire.schema.MessageType;
-import com.squareup.wire.schema.Options;
-import com.squareup.wire.schema.ProtoType;
-import com.squareup.wire.schema.Schema;
 import com.squareup.wire.schema.internal.parser.EnumConstantElement;
 import com.squareup.wire.schema.internal.parser.EnumElement;
 import com.squareup.wire.schema.internal.parser.ExtendElement;
@@ -15,361 +17,257 @@ import com.squareup.wire.schema.internal.parser.ExtensionsElement;
 import com.squareup.wire.schema.internal.parser.FieldElement;
 import com.squareup.wire.schema.internal.parser.MessageElement;
 import com.squareup.wire.schema.internal.parser.OneOfElement;
-import com.squareup.wire.schema.internal.parser.OptionElement;
-import com.squareup.wire.schema.internal.parser.OptionElement.Kind;
-import com.squareup.wire.schema.internal.parser.OptionElement.OptionPrimitive;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ReservedElement;
 import com.squareup.wire.schema.internal.parser.RpcElement;
 import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import kotlin.ranges.IntRange;
-import okio.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a {@code FileDescriptorProto}, which clients without the text of their schema send. The
- * result has the same elements as if the text had been parsed.
+ * Turns a {@code FileDescriptorProto} into the elements of its text.
+ *
+ * <p>Records name nested messages by their indexes, and the entry type of a {@code map} field has
+ * one too. So an entry type that stands before another message is spelled out in the text.
  */
 final class ProtobufDescriptorReader {
-  /** The type of the descriptor. */
-  static final String FILE = "google.protobuf.FileDescriptorProto";
-
   private static final Location NOWHERE = Location.get("");
 
-  /** Knows the types of {@code google/protobuf/descriptor.proto}, and options that others add. */
-  private final Schema known;
+  private final boolean isProto3;
 
-  private final Map<ProtoType, Map<String, Field>> fieldsByName = new HashMap<>();
-
-  private ProtobufDescriptorReader(Schema known) {
-    this.known = known;
+  private ProtobufDescriptorReader(boolean isProto3) {
+    this.isProto3 = isProto3;
   }
 
   /**
    * Reads a descriptor.
    *
-   * @param known has the files that define options; others are left out
-   * @throws IOException or a runtime exception, if the bytes are none
+   * @throws RuntimeException if it is not valid
    */
-  static ProtoFileElement read(byte[] descriptor, Schema known) throws IOException {
-    Object file = known.protoAdapter(FILE, false).decode(descriptor);
-    return new ProtobufDescriptorReader(known).file(new Part((Map<?, ?>) file));
-  }
-
-  /** A message of the descriptor, by the names of its fields. */
-  private record Part(Map<?, ?> members) {
-    String text(String name) {
-      return String.valueOf(members.containsKey(name) ? members.get(name) : "");
-    }
-
-    @Nullable String textOrNull(String name) {
-      return members.containsKey(name) ? text(name) : null;
-    }
-
-    int number(String name) {
-      return members.get(name) instanceof Integer number ? number : 0;
-    }
-
-    boolean is(String name) {
-      return Boolean.TRUE.equals(members.get(name));
-    }
-
-    Part part(String name) {
-      return new Part(members.get(name) instanceof Map<?, ?> part ? part : Map.of());
-    }
-
-    List<?> list(String name) {
-      return members.get(name) instanceof List<?> list ? list : List.of();
-    }
-
-    Stream<Part> parts(String name) {
-      return list(name).stream().map(part -> new Part((Map<?, ?>) part));
-    }
-  }
-
-  private ProtoFileElement file(Part file) {
-    List<String> imports = new ArrayList<>();
-    file.list("dependency").forEach(path -> imports.add((String) path));
-    List<String> publicImports = selected(imports, file.list("public_dependency"));
-    List<String> weakImports = selected(imports, file.list("weak_dependency"));
-    imports.removeAll(publicImports);
-    imports.removeAll(weakImports);
+  static ProtoFileElement read(FileDescriptorProto file) {
     // protoc names only the newer one.
-    String syntax = file.members().containsKey("syntax") ? file.text("syntax") : "proto2";
-    boolean isProto3 = syntax.equals("proto3");
+    Syntax syntax = Syntax.Companion.get(file.getSyntax().isEmpty() ? "proto2" : file.getSyntax());
+    ProtobufDescriptorReader reader = new ProtobufDescriptorReader(syntax == Syntax.PROTO_3);
+    List<String> publicImports =
+        file.getPublicDependencyList().stream().map(file::getDependency).toList();
+    List<String> weakImports =
+        file.getWeakDependencyList().stream().map(file::getDependency).toList();
+    Set<String> imports = new LinkedHashSet<>(file.getDependencyList());
+    publicImports.forEach(imports::remove);
+    weakImports.forEach(imports::remove);
     return new ProtoFileElement(
         NOWHERE,
-        file.textOrNull("package"),
-        Syntax.Companion.get(syntax),
-        imports,
+        file.getPackage().isEmpty() ? null : file.getPackage(),
+        syntax,
+        List.copyOf(imports),
         publicImports,
         weakImports,
-        types(file, "message_type", isProto3),
-        file.parts("service").map(this::service).toList(),
-        extensions(file, isProto3),
-        options(file, Options.FILE_OPTIONS));
+        reader.types(file.getMessageTypeList(), file.getEnumTypeList(), file.getPackage()),
+        file.getServiceList().stream().map(ProtobufDescriptorReader::service).toList(),
+        reader.extensions(file.getExtensionList()),
+        ProtobufOptions.elements(file.getOptions()));
   }
 
-  private static List<String> selected(List<String> paths, List<?> positions) {
-    return positions.stream().map(position -> paths.get((Integer) position)).toList();
-  }
-
-  private List<TypeElement> types(Part owner, String messages, boolean isProto3) {
+  private List<TypeElement> types(
+      List<DescriptorProto> messages, List<EnumDescriptorProto> enums, String scope) {
     return Stream.<TypeElement>concat(
-            owner
-                .parts(messages)
-                .filter(message -> !message.part("options").is("map_entry"))
-                .map(message -> message(message, isProto3)),
-            owner.parts("enum_type").map(this::enumeration))
+            messages.stream().map(message -> message(message, scope)),
+            enums.stream().map(ProtobufDescriptorReader::enumeration))
         .toList();
   }
 
-  private MessageElement message(Part message, boolean isProto3) {
-    Map<String, Part> maps = new LinkedHashMap<>();
-    message
-        .parts("nested_type")
-        .filter(nested -> nested.part("options").is("map_entry"))
-        .forEach(nested -> maps.put(nested.text("name"), nested));
-    List<Part> oneOfs = message.parts("oneof_decl").toList();
-    List<List<FieldElement>> members = new ArrayList<>();
-    oneOfs.forEach(oneOf -> members.add(new ArrayList<>()));
+  private MessageElement message(DescriptorProto message, String outer) {
+    String scope = ProtobufScopes.inside(outer, message.getName());
+    int declared = message.getNestedTypeCount();
+    Map<String, DescriptorProto> maps = new HashMap<>();
+    while (declared > 0 && message.getNestedType(declared - 1).getOptions().getMapEntry()) {
+      DescriptorProto entry = message.getNestedType(--declared);
+      maps.put('.' + scope + '.' + entry.getName(), entry);
+    }
     List<FieldElement> fields = new ArrayList<>();
-    message
-        .parts("field")
-        .forEach(
-            field -> {
-              boolean isMember =
-                  field.members().containsKey("oneof_index") && !field.is("proto3_optional");
-              (isMember ? members.get(field.number("oneof_index")) : fields)
-                  .add(field(field, maps, isMember, isProto3));
-            });
+    Map<Integer, List<FieldElement>> oneOfs = new TreeMap<>();
+    for (FieldDescriptorProto field : message.getFieldList()) {
+      if (field.hasOneofIndex() && !field.getProto3Optional()) {
+        oneOfs
+            .computeIfAbsent(field.getOneofIndex(), first -> new ArrayList<>())
+            .add(field(field, null, typeName(field)));
+      } else {
+        DescriptorProto entry =
+            maps.get(
+                field.getTypeName().startsWith(".")
+                    ? field.getTypeName()
+                    : '.' + scope + '.' + field.getTypeName());
+        fields.add(
+            entry == null
+                ? field(field)
+                : field(
+                    field,
+                    null,
+                    "map<%s, %s>"
+                        .formatted(typeName(entry.getField(0)), typeName(entry.getField(1)))));
+      }
+    }
     return new MessageElement(
         NOWHERE,
-        message.text("name"),
+        message.getName(),
         "",
-        types(message, "nested_type", isProto3),
-        options(message, Options.MESSAGE_OPTIONS),
-        reserved(message, 1),
+        types(message.getNestedTypeList().subList(0, declared), message.getEnumTypeList(), scope),
+        ProtobufOptions.elements(message.getOptions()),
+        reserved(
+            message.getReservedRangeList().stream()
+                .map(range -> range(range.getStart(), range.getEnd() - 1))
+                .toList(),
+            message.getReservedNameList()),
         fields,
-        IntStream.range(0, oneOfs.size())
-            .filter(index -> !members.get(index).isEmpty())
-            .mapToObj(
-                index ->
-                    new OneOfElement(
-                        oneOfs.get(index).text("name"),
-                        "",
-                        members.get(index),
-                        List.of(),
-                        options(oneOfs.get(index), Options.ONEOF_OPTIONS),
-                        NOWHERE))
+        oneOfs.entrySet().stream()
+            .map(oneOf -> oneOf(message.getOneofDecl(oneOf.getKey()), oneOf.getValue()))
             .toList(),
-        message
-            .parts("extension_range")
-            .map(range -> new ExtensionsElement(NOWHERE, "", List.of(range(range, 1)), List.of()))
+        message.getExtensionRangeList().stream()
+            .map(
+                range ->
+                    new ExtensionsElement(
+                        NOWHERE,
+                        "",
+                        List.of(range(range.getStart(), range.getEnd() - 1)),
+                        ProtobufOptions.elements(range.getOptions())))
             .toList(),
         List.of(),
-        extensions(message, isProto3));
+        extensions(message.getExtensionList()));
+  }
+
+  private static OneOfElement oneOf(OneofDescriptorProto oneOf, List<FieldElement> fields) {
+    return new OneOfElement(
+        oneOf.getName(),
+        "",
+        fields,
+        List.of(),
+        ProtobufOptions.elements(oneOf.getOptions()),
+        NOWHERE);
   }
 
   /** An {@link IntRange}, or a single number. */
-  private static Object range(Part range, int endIsBehindBy) {
-    int first = range.number("start");
-    int last = range.number("end") - endIsBehindBy;
+  private static Object range(int first, int last) {
     return first == last ? (Object) first : new IntRange(first, last);
   }
 
-  private static List<ReservedElement> reserved(Part owner, int endIsBehindBy) {
-    List<Object> values =
-        owner.parts("reserved_range").map(range -> range(range, endIsBehindBy)).toList();
-    List<ReservedElement> reserved = new ArrayList<>();
-    if (!values.isEmpty()) {
-      reserved.add(new ReservedElement(NOWHERE, "", values));
-    }
-    if (!owner.list("reserved_name").isEmpty()) {
-      reserved.add(new ReservedElement(NOWHERE, "", owner.list("reserved_name")));
-    }
-    return reserved;
+  private static List<ReservedElement> reserved(List<?> ranges, List<String> names) {
+    return Stream.of(ranges, names)
+        .filter(values -> !values.isEmpty())
+        .map(values -> new ReservedElement(NOWHERE, "", values))
+        .toList();
   }
 
-  private FieldElement field(
-      Part field, Map<String, Part> maps, boolean isMember, boolean isProto3) {
-    String name = field.text("type_name");
-    Part map = maps.get(name.substring(name.lastIndexOf('.') + 1));
-    boolean isRepeated = field.text("label").equals("LABEL_REPEATED");
-    Field.Label label = Field.Label.valueOf(field.text("label").replace("LABEL_", ""));
-    if (map != null || isMember || (isProto3 && !isRepeated && !field.is("proto3_optional"))) {
-      label = null;
-    }
-    String type =
-        map == null
-            ? typeName(field)
-            : "map<%s, %s>"
-                .formatted(
-                    typeName(map.parts("field").toList().get(0)),
-                    typeName(map.parts("field").toList().get(1)));
-    String defaultValue = field.textOrNull("default_value");
+  private FieldElement field(FieldDescriptorProto field) {
+    Field.Label label =
+        switch (field.getLabel()) {
+          case LABEL_REPEATED -> Field.Label.REPEATED;
+          case LABEL_REQUIRED -> Field.Label.REQUIRED;
+          case LABEL_OPTIONAL ->
+              isProto3 && !field.getProto3Optional() ? null : Field.Label.OPTIONAL;
+        };
+    return field(field, label, typeName(field));
+  }
+
+  private static FieldElement field(
+      FieldDescriptorProto field, Field.@Nullable Label label, String type) {
+    boolean hasOwnJsonName =
+        field.hasJsonName()
+            && !field.getJsonName().equals(ProtobufScopes.jsonName(field.getName()));
     return new FieldElement(
         NOWHERE,
         label,
         type,
-        field.text("name"),
-        defaultValue,
-        field.text("json_name").equals(jsonName(field.text("name")))
-            ? null
-            : field.textOrNull("json_name"),
-        field.number("number"),
+        field.getName(),
+        field.hasDefaultValue() ? defaultValue(field) : null,
+        hasOwnJsonName ? field.getJsonName() : null,
+        field.getNumber(),
         "",
-        options(field, Options.FIELD_OPTIONS));
+        ProtobufOptions.elements(field.getOptions()));
   }
 
-  private static String typeName(Part field) {
-    return field.text("type_name").isEmpty()
-        ? field.text("type").replace("TYPE_", "").toLowerCase(Locale.ROOT)
-        : field.text("type_name");
-  }
-
-  /** The name in JSON that a field has if its schema gives none. */
-  private static String jsonName(String name) {
-    StringBuilder json = new StringBuilder();
-    for (int i = 0; i < name.length(); i++) {
-      if (name.charAt(i) != '_') {
-        boolean isUpper = i > 0 && name.charAt(i - 1) == '_';
-        json.append(isUpper ? Character.toUpperCase(name.charAt(i)) : name.charAt(i));
-      }
+  private static String defaultValue(FieldDescriptorProto field) {
+    try {
+      return field.getType() == FieldDescriptorProto.Type.TYPE_BYTES
+          ? TextFormat.unescapeBytes(field.getDefaultValue()).toString(StandardCharsets.ISO_8859_1)
+          : field.getDefaultValue();
+    } catch (TextFormat.InvalidEscapeSequenceException e) {
+      throw new IllegalArgumentException("the default of " + field.getName() + " is not valid", e);
     }
-    return json.toString();
   }
 
-  private EnumElement enumeration(Part constants) {
+  private static String typeName(FieldDescriptorProto field) {
+    if (field.getType() == FieldDescriptorProto.Type.TYPE_GROUP) {
+      throw new IllegalArgumentException("'group' is not supported");
+    }
+    return field.getTypeName().isEmpty()
+        ? field.getType().name().replace("TYPE_", "").toLowerCase(Locale.ROOT)
+        : field.getTypeName();
+  }
+
+  private static EnumElement enumeration(EnumDescriptorProto constants) {
     return new EnumElement(
         NOWHERE,
-        constants.text("name"),
+        constants.getName(),
         "",
-        options(constants, Options.ENUM_OPTIONS),
-        constants
-            .parts("value")
+        ProtobufOptions.elements(constants.getOptions()),
+        constants.getValueList().stream()
             .map(
                 constant ->
                     new EnumConstantElement(
                         NOWHERE,
-                        constant.text("name"),
-                        constant.number("number"),
+                        constant.getName(),
+                        constant.getNumber(),
                         "",
-                        options(constant, Options.ENUM_VALUE_OPTIONS)))
+                        ProtobufOptions.elements(constant.getOptions())))
             .toList(),
-        reserved(constants, 0));
+        reserved(
+            constants.getReservedRangeList().stream()
+                .map(range -> range(range.getStart(), range.getEnd()))
+                .toList(),
+            constants.getReservedNameList()));
   }
 
-  private List<ExtendElement> extensions(Part owner, boolean isProto3) {
-    Map<String, List<FieldElement>> byType = new LinkedHashMap<>();
-    owner
-        .parts("extension")
-        .forEach(
-            field ->
-                byType
-                    .computeIfAbsent(field.text("extendee"), type -> new ArrayList<>())
-                    .add(field(field, Map.of(), false, isProto3)));
+  private List<ExtendElement> extensions(List<FieldDescriptorProto> fields) {
+    Map<String, List<FieldElement>> byType = new TreeMap<>();
+    fields.forEach(
+        field ->
+            byType
+                .computeIfAbsent(field.getExtendee(), type -> new ArrayList<>())
+                .add(field(field)));
     return byType.entrySet().stream()
         .map(extend -> new ExtendElement(NOWHERE, extend.getKey(), "", extend.getValue()))
         .toList();
   }
 
-  private ServiceElement service(Part service) {
+  private static ServiceElement service(ServiceDescriptorProto service) {
     return new ServiceElement(
         NOWHERE,
-        service.text("name"),
+        service.getName(),
         "",
-        service
-            .parts("method")
+        service.getMethodList().stream()
             .map(
                 method ->
                     new RpcElement(
                         NOWHERE,
-                        method.text("name"),
+                        method.getName(),
                         "",
-                        method.text("input_type"),
-                        method.text("output_type"),
-                        method.is("client_streaming"),
-                        method.is("server_streaming"),
-                        options(method, Options.METHOD_OPTIONS)))
+                        method.getInputType(),
+                        method.getOutputType(),
+                        method.getClientStreaming(),
+                        method.getServerStreaming(),
+                        ProtobufOptions.elements(method.getOptions())))
             .toList(),
-        options(service, Options.SERVICE_OPTIONS));
-  }
-
-  private List<OptionElement> options(Part owner, ProtoType type) {
-    MessageType known = (MessageType) Objects.requireNonNull(this.known.getType(type));
-    List<OptionElement> options = new ArrayList<>();
-    owner
-        .part("options")
-        .members()
-        .forEach(
-            (name, value) -> {
-              Field field = field(known, (String) name);
-              String fullName = field.isExtension() ? field.getQualifiedName() : field.getName();
-              // Each member of a list is an option of its own.
-              for (Object one : value instanceof List<?> members ? members : List.of(value)) {
-                Object option = value(field.getType(), one);
-                options.add(
-                    option instanceof OptionPrimitive primitive
-                        ? new OptionElement(
-                            fullName,
-                            primitive.getKind(),
-                            primitive.getValue(),
-                            field.isExtension())
-                        : new OptionElement(fullName, Kind.MAP, option, field.isExtension()));
-              }
-            });
-    return options;
-  }
-
-  private Field field(MessageType message, String name) {
-    Map<String, Field> fields =
-        fieldsByName.computeIfAbsent(
-            message.getType(),
-            type ->
-                message.getFieldsAndOneOfFields().stream()
-                    .collect(Collectors.toMap(Field::getName, field -> field, (a, b) -> a)));
-    return Objects.requireNonNull(fields.get(name), name);
-  }
-
-  private Object value(ProtoType type, Object value) {
-    if (value instanceof Map<?, ?> members && known.getType(type) instanceof MessageType message) {
-      Map<String, Object> values = new LinkedHashMap<>();
-      members.forEach(
-          (name, member) -> {
-            Field field = field(message, (String) name);
-            values.put(
-                (String) name,
-                member instanceof List<?> list
-                    ? list.stream().map(one -> value(field.getType(), one)).toList()
-                    : value(field.getType(), member));
-          });
-      return values;
-    }
-    if (value instanceof ByteString bytes) {
-      return new OptionPrimitive(Kind.STRING, bytes.string(StandardCharsets.ISO_8859_1));
-    }
-    if (value instanceof Boolean) {
-      return new OptionPrimitive(Kind.BOOLEAN, value.toString());
-    }
-    if (value instanceof Number) {
-      return new OptionPrimitive(Kind.NUMBER, value.toString());
-    }
-    return known.getType(type) instanceof EnumType
-        ? new OptionPrimitive(Kind.ENUM, value.toString())
-        : new OptionPrimitive(Kind.STRING, value.toString());
+        ProtobufOptions.elements(service.getOptions()));
   }
 }

@@ -3,13 +3,9 @@ package dev.ritsem.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.squareup.wire.schema.EnumType;
-import com.squareup.wire.schema.Field;
-import com.squareup.wire.schema.MessageType;
-import com.squareup.wire.schema.ProtoType;
-import com.squareup.wire.schema.Schema;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.HashSet;
-import java.util.Objects;
 import java.util.Set;
 
 /** A message of Protobuf in JSON, made of empty texts and zeros. */
@@ -19,47 +15,50 @@ final class ProtobufExample {
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-  private final Schema schema;
-
   /** The messages around the present place; a type can contain itself. */
-  private final Set<ProtoType> open = new HashSet<>();
+  private final Set<Descriptor> open = new HashSet<>();
 
   private int parts;
 
-  ProtobufExample(Schema schema) {
-    this.schema = schema;
-  }
-
   /** The message; lacks fields if it would be too large. */
-  JsonNode message(MessageType type) {
+  JsonNode message(Descriptor type) {
     ObjectNode message = JSON.objectNode();
-    open.add(type.getType());
-    for (Field field : type.getDeclaredFields()) {
+    open.add(type);
+    for (FieldDescriptor field : type.getFields()) {
       if (++parts > PARTS_MAX) {
         break;
       }
-      ProtoType own = Objects.requireNonNull(field.getType());
-      if (own.isMap()) {
-        message.set(field.getName(), JSON.objectNode());
-      } else if (!open.contains(own)) {
-        JsonNode value = value(own);
-        message.set(field.getName(), field.isRepeated() ? JSON.arrayNode().add(value) : value);
+      boolean isOpen =
+          field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+              && open.contains(field.getMessageType());
+      if (field.isMapField()) {
+        message.putObject(field.getName());
+      } else if (!isOpen && field.getRealContainingOneof() == null) {
+        JsonNode value = value(field);
+        message.set(
+            field.getName(),
+            field.isRepeated() && !value.isNull() ? JSON.arrayNode().add(value) : value);
       }
     }
-    open.remove(type.getType());
+    open.remove(type);
     return message;
   }
 
-  private JsonNode value(ProtoType type) {
-    if (schema.getType(type) instanceof MessageType message) {
-      return message(message);
-    }
-    if (schema.getType(type) instanceof EnumType constants) {
-      return JSON.textNode(constants.getConstants().get(0).getName());
-    }
-    if (type.equals(ProtoType.STRING) || type.equals(ProtoType.BYTES)) {
-      return JSON.textNode("");
-    }
-    return type.equals(ProtoType.BOOL) ? JSON.booleanNode(false) : JSON.numberNode(0);
+  private JsonNode value(FieldDescriptor field) {
+    return switch (field.getJavaType()) {
+      case MESSAGE ->
+          switch (field.getMessageType().getFullName()) {
+            case "google.protobuf.Timestamp" -> JSON.textNode("2026-01-31T12:00:00Z");
+            case "google.protobuf.Duration" -> JSON.textNode("0s");
+            default ->
+                ProtobufValues.isWellKnown(field.getMessageType())
+                    ? JSON.nullNode()
+                    : message(field.getMessageType());
+          };
+      case ENUM -> JSON.textNode(field.getEnumType().getValues().get(0).getName());
+      case STRING, BYTE_STRING -> JSON.textNode("");
+      case BOOLEAN -> JSON.booleanNode(false);
+      case INT, LONG, FLOAT, DOUBLE -> JSON.numberNode(0);
+    };
   }
 }

@@ -2,18 +2,20 @@ package dev.ritsem.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.ExtensionRegistry;
+import com.google.protobuf.util.JsonFormat;
 import com.squareup.wire.schema.ErrorCollector;
 import com.squareup.wire.schema.Linker;
 import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.ProtoFile;
-import com.squareup.wire.schema.ProtoType;
 import com.squareup.wire.schema.Schema;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -21,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A file of Protobuf. Groups and editions are not supported, because Wire does not know them. */
 final class ProtobufSchema implements ParsedSchema {
@@ -30,19 +32,36 @@ final class ProtobufSchema implements ParsedSchema {
   /** Never a valid text, because that has spaces and semicolons. */
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]+=*");
 
-  private final Schema schema;
+  private final Schema linked;
   private final ProtoFile file;
-  private final ProtoFileElement element;
-  private final String canonicalText;
+  private final ProtobufFiles compiled;
   private final ProtobufValues values;
+  private final String canonicalText;
+  private final boolean isFromDescriptor;
 
+  // Wire throws many kinds of exceptions for texts that are not valid.
+  @SuppressWarnings("IllegalCatch")
   private ProtobufSchema(
-      Schema schema, ProtoFile file, ProtoFileElement element, String canonicalText) {
-    this.schema = schema;
-    this.file = file;
-    this.element = element;
-    this.canonicalText = canonicalText;
-    this.values = new ProtobufValues(schema, file);
+      String text, Map<String, ProtoFileElement> references, boolean isFromDescriptor)
+      throws InvalidSchemaException {
+    String path = "schema.proto";
+    while (references.containsKey(path)) {
+      path = '_' + path;
+    }
+    ProtoFileElement element = element(path, text, "The schema");
+    try {
+      Map<String, ProtoFileElement> sources = withImports(references, path, element);
+      this.linked =
+          new Linker(new KnownProtoFiles(), new ErrorCollector(), true, false)
+              .link(sources.values().stream().map(ProtoFile.Companion::get).toList());
+      this.compiled = new ProtobufFiles(linked, sources, path);
+    } catch (DescriptorValidationException | RuntimeException e) {
+      throw invalid("The schema", e);
+    }
+    this.file = Objects.requireNonNull(linked.protoFile(path));
+    this.values = new ProtobufValues(compiled);
+    this.canonicalText = ProtobufText.canonical(element);
+    this.isFromDescriptor = isFromDescriptor;
   }
 
   /**
@@ -52,25 +71,15 @@ final class ProtobufSchema implements ParsedSchema {
    */
   static ProtobufSchema parse(String text, List<ReferencedSchema> references)
       throws InvalidSchemaException {
-    Map<String, ProtoFile> files = new LinkedHashMap<>();
+    Map<String, ProtoFileElement> files = new LinkedHashMap<>();
     for (ReferencedSchema reference : references) {
-      String what = "The reference " + reference.name();
       files.putIfAbsent(
           reference.name(),
-          ProtoFile.Companion.get(element(reference.name(), reference.text(), what)));
+          element(reference.name(), reference.text(), "The reference " + reference.name()));
     }
-    String name = "schema.proto";
-    while (files.containsKey(name)) {
-      name = '_' + name;
-    }
-    String written = BASE64.matcher(text).matches() ? textOf(text, name, files) : text;
-    ProtoFileElement element = element(name, written, "The schema");
-    Schema schema = link(files, name, element);
-    return new ProtobufSchema(
-        schema,
-        Objects.requireNonNull(schema.protoFile(name)),
-        element,
-        ProtobufText.canonical(element));
+    return BASE64.matcher(text).matches()
+        ? ofDescriptor(text, files)
+        : new ProtobufSchema(text, files, false);
   }
 
   // Wire throws many kinds of exceptions for texts that are not valid.
@@ -87,23 +96,25 @@ final class ProtobufSchema implements ParsedSchema {
     }
   }
 
+  /** Custom options can be read only when the files that define them are compiled. */
   @SuppressWarnings("IllegalCatch")
-  private static String textOf(String base64, String name, Map<String, ProtoFile> references)
-      throws InvalidSchemaException {
+  private static ProtobufSchema ofDescriptor(
+      String base64, Map<String, ProtoFileElement> references) throws InvalidSchemaException {
     try {
-      byte[] descriptor = Base64.getDecoder().decode(base64);
-      ProtoFileElement file =
-          ProtobufDescriptorReader.read(
-              descriptor, link(references, name, ProtoFileElement.empty(name)));
-      if (file.getImports().contains(DESCRIPTOR_FILE)) {
-        // The file may define options itself, and use them.
-        ProtoFileElement options = element(name, ProtobufText.canonical(file), "The schema");
-        file = ProtobufDescriptorReader.read(descriptor, link(references, name, options));
-      }
-      return ProtobufText.canonical(file);
+      byte[] bytes = Base64.getDecoder().decode(base64);
+      ProtobufSchema draft =
+          new ProtobufSchema(textOf(bytes, ExtensionRegistry.getEmptyRegistry()), references, true);
+      return new ProtobufSchema(textOf(bytes, draft.compiled.extensions()), references, true);
     } catch (IOException | RuntimeException e) {
       throw invalid("The schema", e);
     }
+  }
+
+  private static String textOf(byte[] descriptor, ExtensionRegistry options) throws IOException {
+    new ProtobufBudget(options, JsonFormat.TypeRegistry.getEmptyTypeRegistry())
+        .addMessage(FileDescriptorProto.getDescriptor(), ByteBuffer.wrap(descriptor));
+    return ProtobufText.canonical(
+        ProtobufDescriptorReader.read(FileDescriptorProto.parseFrom(descriptor, options)));
   }
 
   private static InvalidSchemaException invalid(String what, Exception e) {
@@ -112,38 +123,25 @@ final class ProtobufSchema implements ParsedSchema {
         e);
   }
 
-  /** Resolves all names. */
-  @SuppressWarnings("IllegalCatch")
-  private static Schema link(
-      Map<String, ProtoFile> references, String name, ProtoFileElement element)
-      throws InvalidSchemaException {
-    Map<String, ProtoFile> files = new LinkedHashMap<>(references);
-    KnownProtoFiles known = new KnownProtoFiles();
-    try {
-      files.put(name, ProtoFile.Companion.get(element));
-      files.computeIfAbsent(DESCRIPTOR_FILE, known::load);
-      addImports(files, known);
-      return new Linker(known, new ErrorCollector(), true, false).link(files.values());
-    } catch (RuntimeException e) {
-      throw invalid("The schema", e);
-    }
-  }
-
-  /** Without this, messages of imported files would have no fields. */
-  private static void addImports(Map<String, ProtoFile> files, KnownProtoFiles known) {
-    Deque<ProtoFile> open = new ArrayDeque<>(files.values());
+  /** A file, its references, and the known files that these import. */
+  private static Map<String, ProtoFileElement> withImports(
+      Map<String, ProtoFileElement> references, String path, ProtoFileElement element) {
+    Map<String, ProtoFileElement> files = new LinkedHashMap<>(references);
+    files.put(path, element);
+    files.computeIfAbsent(DESCRIPTOR_FILE, KnownProtoFiles::element);
+    Deque<ProtoFileElement> open = new ArrayDeque<>(files.values());
     while (!open.isEmpty()) {
-      ProtoFile file = open.remove();
-      List<String> paths = new ArrayList<>(file.getImports());
-      paths.addAll(file.getPublicImports());
-      for (String path : paths) {
-        if (!files.containsKey(path)) {
-          ProtoFile imported = known.load(path);
-          files.put(path, imported);
-          open.add(imported);
+      ProtoFileElement file = open.remove();
+      for (String imported :
+          Stream.concat(file.getImports().stream(), file.getPublicImports().stream()).toList()) {
+        if (!files.containsKey(imported)) {
+          ProtoFileElement known = KnownProtoFiles.element(imported);
+          files.put(imported, known);
+          open.add(known);
         }
       }
     }
+    return files;
   }
 
   @Override
@@ -156,48 +154,52 @@ final class ProtobufSchema implements ParsedSchema {
     return canonicalText;
   }
 
+  /** A descriptor has one form for all the spellings of a text. */
   @Override
   public String normalizedText() {
-    return ProtobufText.normalized(
-        element, schema.getTypes().stream().map(ProtoType::toString).collect(Collectors.toSet()));
+    return ProtobufText.sorted(ProtobufDescriptorReader.read(compiled.descriptor()));
+  }
+
+  /** A descriptor does not know how its text was spelled. */
+  @Override
+  public boolean standsFor(ParsedSchema stored, boolean normalize, boolean sameReferences) {
+    return ParsedSchema.super.standsFor(stored, normalize || isFromDescriptor, sameReferences);
   }
 
   @Override
   public String text(String format) {
     return format.equals("serialized")
-        ? ProtobufDescriptorWriter.write(schema, file, element).base64()
+        ? Base64.getEncoder().encodeToString(compiled.descriptor().toByteArray())
         : canonicalText;
   }
 
   @Override
   public List<String> problemsReading(ParsedSchema writer, CompatibilityPolicy policy) {
     return writer instanceof ProtobufSchema other
-        ? ProtobufComparison.problems(schema, file, other.schema, other.file)
+        ? ProtobufComparison.problems(linked, file, other.linked, other.file)
         : List.of("it is " + writer.type() + ", and not " + type());
   }
 
   @Override
   public void writeJson(ByteBuffer value, JsonGenerator out) throws IOException {
-    values.write(value, out);
+    values.writeReadable(values.decode(value), out);
   }
 
   @Override
   public byte[] bytesOf(String json) throws IOException {
-    ByteBuffer value = readJson(JsonText.read(json));
-    byte[] bytes = new byte[value.remaining()];
-    value.get(bytes);
-    return bytes;
+    JsonText.check(json);
+    return values.encode(json);
   }
 
   @Override
   public String problemOf(ByteBuffer value) {
-    return ValueCheck.problem(this, value);
+    return ValueCheck.problem(value, (bytes, nowhere) -> values.decode(bytes));
   }
 
   /** The first message of the file. */
   @Override
   public ByteBuffer readJson(JsonNode value) throws IOException {
-    return values.read(value);
+    return ByteBuffer.wrap(values.encode(value.toString()));
   }
 
   @Override

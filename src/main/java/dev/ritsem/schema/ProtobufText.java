@@ -1,7 +1,6 @@
 package dev.ritsem.schema;
 
 import com.squareup.wire.schema.Field;
-import com.squareup.wire.schema.ProtoType;
 import com.squareup.wire.schema.internal.parser.EnumConstantElement;
 import com.squareup.wire.schema.internal.parser.EnumElement;
 import com.squareup.wire.schema.internal.parser.ExtendElement;
@@ -20,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kotlin.ranges.IntRange;
@@ -35,36 +33,31 @@ final class ProtobufText {
 
   private final StringBuilder text = new StringBuilder();
 
-  /** The full names of all types, or null to leave names as they are, and options unsorted. */
-  private final @Nullable Set<String> types;
+  /** Whether imports and options are sorted. */
+  private final boolean sorts;
 
   private int depth;
 
-  private ProtobufText(@Nullable Set<String> types) {
-    this.types = types;
+  private ProtobufText(boolean sorts) {
+    this.sorts = sorts;
   }
 
   /** The text that is stored. */
   static String canonical(ProtoFileElement file) {
-    return new ProtobufText(null).file(file);
+    return new ProtobufText(false).file(file);
   }
 
-  /**
-   * The text with sorted imports and options, and with full names of types.
-   *
-   * @param types the full names of all types that the file knows
-   */
-  static String normalized(ProtoFileElement file, Set<String> types) {
-    return new ProtobufText(types).file(file);
+  /** The text with sorted imports and options. */
+  static String sorted(ProtoFileElement file) {
+    return new ProtobufText(true).file(file);
   }
 
   private String file(ProtoFileElement file) {
     if (file.getSyntax() != null) {
       line("syntax = \"" + file.getSyntax() + "\";");
     }
-    String scope = file.getPackageName() == null ? "" : file.getPackageName();
-    if (!scope.isEmpty()) {
-      line("package " + scope + ";");
+    if (file.getPackageName() != null) {
+      line("package " + file.getPackageName() + ";");
     }
     List<String> imports = new ArrayList<>();
     sorted(file.getImports()).forEach(path -> imports.add("import \"" + path + "\";"));
@@ -77,16 +70,16 @@ final class ProtobufText {
         || !file.getServices().isEmpty()) {
       text.append('\n');
     }
-    types(file.getTypes(), scope);
-    file.getExtendDeclarations().forEach(extend -> extend(extend, scope));
-    file.getServices().forEach(service -> service(service, scope));
+    types(file.getTypes());
+    file.getExtendDeclarations().forEach(this::extend);
+    file.getServices().forEach(this::service);
     return text.toString();
   }
 
-  private void types(List<TypeElement> types, String scope) {
+  private void types(List<TypeElement> types) {
     for (TypeElement type : types) {
       if (type instanceof MessageElement message) {
-        message(message, scope);
+        message(message);
       }
     }
     for (TypeElement type : types) {
@@ -96,24 +89,24 @@ final class ProtobufText {
     }
   }
 
-  private void message(MessageElement message, String outer) {
-    String scope = outer.isEmpty() ? message.getName() : outer + '.' + message.getName();
+  private void message(MessageElement message) {
+
     open("message " + message.getName());
     message.getReserveds().forEach(this::reserved);
     declarations(message.getOptions()).forEach(this::line);
-    byNumber(message.getFields()).forEach(field -> field(field, scope));
+    byNumber(message.getFields()).forEach(this::field);
     for (OneOfElement oneOf : message.getOneOfs()) {
       separate();
       open("oneof " + oneOf.getName());
       declarations(oneOf.getOptions()).forEach(this::line);
-      byNumber(oneOf.getFields()).forEach(field -> field(field, scope));
+      byNumber(oneOf.getFields()).forEach(this::field);
       close();
     }
     message.getExtensions().forEach(this::extensions);
-    message.getExtendDeclarations().forEach(extend -> extend(extend, scope));
+    message.getExtendDeclarations().forEach(this::extend);
     if (!message.getNestedTypes().isEmpty()) {
       separate();
-      types(message.getNestedTypes(), scope);
+      types(message.getNestedTypes());
     }
     close();
   }
@@ -122,7 +115,7 @@ final class ProtobufText {
     return fields.stream().sorted(Comparator.comparingInt(FieldElement::getTag)).toList();
   }
 
-  private void field(FieldElement field, String scope) {
+  private void field(FieldElement field) {
     Field.Label label = field.getLabel();
     List<String> options = new ArrayList<>();
     String defaultValue = field.getDefaultValue();
@@ -143,7 +136,7 @@ final class ProtobufText {
         (label == null || label == Field.Label.ONE_OF
                 ? ""
                 : label.name().toLowerCase(Locale.ROOT) + ' ')
-            + typeName(field.getType(), scope)
+            + field.getType()
             + ' '
             + field.getName()
             + " = "
@@ -193,13 +186,13 @@ final class ProtobufText {
         .collect(Collectors.joining(", "));
   }
 
-  private void extend(ExtendElement extend, String scope) {
-    open("extend " + typeName(extend.getName(), scope));
-    byNumber(extend.getFields()).forEach(field -> field(field, scope));
+  private void extend(ExtendElement extend) {
+    open("extend " + extend.getName());
+    byNumber(extend.getFields()).forEach(this::field);
     close();
   }
 
-  private void service(ServiceElement service, String scope) {
+  private void service(ServiceElement service) {
     open("service " + service.getName());
     declarations(service.getOptions()).forEach(this::line);
     for (RpcElement rpc : service.getRpcs()) {
@@ -208,9 +201,9 @@ final class ProtobufText {
               .formatted(
                   rpc.getName(),
                   rpc.getRequestStreaming() ? "stream " : "",
-                  typeName(rpc.getRequestType(), scope),
+                  rpc.getRequestType(),
                   rpc.getResponseStreaming() ? "stream " : "",
-                  typeName(rpc.getResponseType(), scope));
+                  rpc.getResponseType());
       if (rpc.getOptions().isEmpty()) {
         line(call + ';');
       } else {
@@ -229,9 +222,9 @@ final class ProtobufText {
   /** Options of one name keep their order: they are the members of a list. */
   private List<String> options(List<OptionElement> options) {
     Stream<OptionElement> ordered =
-        types == null
-            ? options.stream()
-            : options.stream().sorted(Comparator.comparing(OptionElement::getName));
+        sorts
+            ? options.stream().sorted(Comparator.comparing(OptionElement::getName))
+            : options.stream();
     return ordered.map(ProtobufText::option).toList();
   }
 
@@ -243,12 +236,14 @@ final class ProtobufText {
         : name + " = " + value(option.getKind(), option.getValue());
   }
 
-  private static String value(OptionElement.@Nullable Kind kind, @Nullable Object value) {
+  /** The value of an option, which is also valid in Protobuf's text format. */
+  static String value(OptionElement.@Nullable Kind kind, @Nullable Object value) {
     if (value instanceof OptionElement.OptionPrimitive primitive) {
       return value(primitive.getKind(), primitive.getValue());
     }
     if (value instanceof OptionElement element) {
-      return "{ " + element.getName() + ": " + value(element.getKind(), element.getValue()) + " }";
+      String name = element.isParenthesized() ? '[' + element.getName() + ']' : element.getName();
+      return "{ " + name + ": " + value(element.getKind(), element.getValue()) + " }";
     }
     if (value instanceof Map<?, ?> members) {
       return members.entrySet().stream()
@@ -285,27 +280,8 @@ final class ProtobufText {
     return quoted.append('"').toString();
   }
 
-  private String typeName(String written, String scope) {
-    if (types == null || written.startsWith(".") || ProtoType.get(written).isScalar()) {
-      return written;
-    }
-    if (written.startsWith("map<")) {
-      int comma = written.indexOf(',');
-      String value = written.substring(comma + 1, written.length() - 1).strip();
-      return written.substring(0, comma) + ", " + typeName(value, scope) + '>';
-    }
-    String enclosing = scope;
-    while (!enclosing.isEmpty()) {
-      if (types.contains(enclosing + '.' + written)) {
-        return '.' + enclosing + '.' + written;
-      }
-      enclosing = enclosing.substring(0, Math.max(0, enclosing.lastIndexOf('.')));
-    }
-    return '.' + written;
-  }
-
   private List<String> sorted(List<String> paths) {
-    return types == null ? paths : paths.stream().sorted().toList();
+    return sorts ? paths.stream().sorted().toList() : paths;
   }
 
   private void paragraph(List<String> lines) {

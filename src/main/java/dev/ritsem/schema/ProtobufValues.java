@@ -3,161 +3,179 @@ package dev.ritsem.schema;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.squareup.wire.ProtoAdapter;
-import com.squareup.wire.schema.EnumType;
-import com.squareup.wire.schema.Field;
-import com.squareup.wire.schema.MessageType;
-import com.squareup.wire.schema.ProtoFile;
-import com.squareup.wire.schema.ProtoType;
-import com.squareup.wire.schema.Schema;
-import com.squareup.wire.schema.Type;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.ExtensionRegistry;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import okio.ByteString;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Protobuf messages. In front of a message stands which one of the schema's it is: the number of
- * indexes, and the index at each level; 0 alone for the first message.
+ * The messages of one file. In front of a message stands which one of the file's it is: the number
+ * of indexes, and the index at each level; 0 alone for the first message.
  */
 final class ProtobufValues {
   private static final int NESTED_MAX = 100;
 
-  private final Schema schema;
-  private final List<Type> types;
+  private final List<Descriptor> topLevel;
+  private final JsonFormat.TypeRegistry types;
+  private final long largestBytes;
 
-  /** By the name of the message. */
-  private final Map<ProtoType, ProtoAdapter<Object>> adapters = new ConcurrentHashMap<>();
-
-  /**
-   * For the messages of a file.
-   *
-   * @param schema has the file with its imports
-   */
-  ProtobufValues(Schema schema, ProtoFile file) {
-    this.schema = schema;
-    this.types = file.getTypes();
+  ProtobufValues(ProtobufFiles files) {
+    this.topLevel = files.main().getMessageTypes();
+    this.types = JsonFormat.TypeRegistry.newBuilder().add(files.messages()).build();
+    this.largestBytes = ProtobufBudget.sizeOfLargest(files.messages());
   }
 
-  /** The bytes of the first message of the file; see {@link ParsedSchema#readJson}. */
-  ByteBuffer read(JsonNode value) throws IOException {
-    MessageType message = message(types, 0);
-    byte[] bytes =
-        adapter(message).encode(new ProtobufInput(schema).message(message, value, "the value"));
-    return ByteBuffer.allocate(1 + bytes.length).put((byte) 0).put(bytes).flip();
+  private ProtobufBudget budget() {
+    return new ProtobufBudget(ExtensionRegistry.getEmptyRegistry(), types);
   }
 
-  JsonNode example() {
-    return types.stream()
-        .filter(MessageType.class::isInstance)
-        .map(MessageType.class::cast)
-        .findFirst()
-        .map(message -> new ProtobufExample(schema).message(message))
-        .orElseGet(JsonNodeFactory.instance::objectNode);
+  /** The bytes of the first message of the file, for a value in Protobuf's JSON mapping. */
+  byte[] encode(String json) throws IOException {
+    DynamicMessage.Builder message = DynamicMessage.newBuilder(at(topLevel, 0));
+    try {
+      budget().addText(json, largestBytes);
+    } catch (SchemaLimitException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    JsonFormat.parser().usingTypeRegistry(types).merge(json, message);
+    if (!message.isInitialized()) {
+      throw new IOException("the value lacks " + message.getInitializationErrorString());
+    }
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    bytes.write(0);
+    message.buildPartial().writeTo(bytes);
+    return bytes.toByteArray();
   }
 
-  private ProtoAdapter<Object> adapter(MessageType message) {
-    return adapters.computeIfAbsent(
-        message.getType(), type -> schema.protoAdapter(type.toString(), false));
-  }
-
-  /** Writes a value as JSON; see {@link ParsedSchema#writeJson}. */
-  void write(ByteBuffer value, JsonGenerator out) throws IOException {
-    MessageType message = message(value);
-    byte[] bytes = new byte[value.remaining()];
-    value.get(bytes);
-    write(message.getType(), adapter(message).decode(bytes), out);
-  }
-
-  private MessageType message(ByteBuffer value) throws IOException {
+  /** Reads all that is left of a value. */
+  Message decode(ByteBuffer value) throws IOException {
     int depth = ZigZag.readInt(value);
     if (depth < 0 || depth > NESTED_MAX) {
       throw new IOException("the value does not name a message of its schema");
     }
-    MessageType message = message(types, depth == 0 ? 0 : ZigZag.readInt(value));
+    Descriptor type = at(topLevel, depth == 0 ? 0 : ZigZag.readInt(value));
     for (int level = 1; level < depth; level++) {
-      message = message(message.getNestedTypes(), ZigZag.readInt(value));
+      type = at(type.getNestedTypes(), ZigZag.readInt(value));
     }
-    return message;
+    try {
+      budget().addMessage(type, value);
+      return DynamicMessage.parseFrom(type, ByteString.copyFrom(value));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IOException(
+          "the value is no %s: %s".formatted(type.getFullName(), e.getMessage()), e);
+    }
   }
 
-  private static MessageType message(List<Type> types, int index) throws IOException {
-    return types.stream()
-        .filter(MessageType.class::isInstance)
-        .map(MessageType.class::cast)
-        .skip(Math.max(0, index))
-        .findFirst()
-        .orElseThrow(() -> new IOException("the schema has no message %d".formatted(index)));
+  private static Descriptor at(List<Descriptor> messages, int index) throws IOException {
+    if (index < 0 || index >= messages.size()) {
+      throw new IOException("the schema has no message %d".formatted(index));
+    }
+    return messages.get(index);
   }
 
-  /** Writes what Wire has decoded: messages as maps, and the other values as objects of Java. */
-  private void write(ProtoType type, @Nullable Object value, JsonGenerator out) throws IOException {
-    if (value instanceof Map<?, ?> members) {
+  JsonNode example() {
+    return topLevel.isEmpty()
+        ? JsonNodeFactory.instance.objectNode()
+        : new ProtobufExample().message(topLevel.get(0));
+  }
+
+  /** Writes a message in Protobuf's JSON mapping, with the fields that have their defaults. */
+  void writeStandard(Message message, JsonGenerator out) throws IOException {
+    LimitedJson json = new LimitedJson();
+    try (Writer text = new OutputStreamWriter(json, StandardCharsets.UTF_8)) {
+      JsonFormat.printer()
+          .usingTypeRegistry(types)
+          .alwaysPrintFieldsWithNoPresence()
+          .omittingInsignificantWhitespace()
+          .appendTo(message, text);
+    }
+    json.copyTo(out);
+  }
+
+  /** Writes a message for people: with the names of the schema, and all numbers as numbers. */
+  void writeReadable(Message message, JsonGenerator out) throws IOException {
+    Descriptor type = message.getDescriptorForType();
+    if (isWellKnown(type) && !holdsUnknownType(message)) {
+      writeStandard(message, out);
+      return;
+    }
+    boolean isProto3 = type.getFile().toProto().getSyntax().equals("proto3");
+    out.writeStartObject();
+    for (FieldDescriptor field : type.getFields()) {
+      if (field.isRepeated()
+          ? message.getRepeatedFieldCount(field) > 0
+          : message.hasField(field) || !field.hasPresence()) {
+        out.writeFieldName(field.getName());
+        writeField(field, message.getField(field), out);
+      } else if (isProto3 && !field.isRepeated() && field.getContainingOneof() == null) {
+        out.writeNullField(field.getName());
+      }
+    }
+    out.writeEndObject();
+  }
+
+  /** Whether JSON has a form of its own for a type, such as a text for a {@code Timestamp}. */
+  static boolean isWellKnown(Descriptor type) {
+    return KnownProtoFiles.STANDARD.containsKey(type.getFile().getName());
+  }
+
+  private boolean holdsUnknownType(Message message) {
+    Descriptor type = message.getDescriptorForType();
+    if (!type.getFullName().equals(ProtobufBudget.ANY)) {
+      return false;
+    }
+    String url = (String) message.getField(type.findFieldByName("type_url"));
+    return types.find(url.substring(url.lastIndexOf('/') + 1)) == null;
+  }
+
+  private void writeField(FieldDescriptor field, Object value, JsonGenerator out)
+      throws IOException {
+    if (field.isMapField()) {
+      List<FieldDescriptor> parts = field.getMessageType().getFields();
       out.writeStartObject();
-      if (schema.getType(type) instanceof MessageType message) {
-        for (Field field : message.getFieldsAndOneOfFields()) {
-          Object member = members.get(field.getName());
-          if (member != null || field.getEncodeMode() == Field.EncodeMode.OMIT_IDENTITY) {
-            out.writeFieldName(field.getName());
-            write(field.getType(), member == null ? missing(field.getType()) : member, out);
-          }
-        }
-      } else {
-        for (Map.Entry<?, ?> member : members.entrySet()) {
-          out.writeFieldName(String.valueOf(member.getKey()));
-          write(type.isMap() ? valueOf(type) : type, member.getValue(), out);
-        }
+      for (Object entry : (List<?>) value) {
+        out.writeFieldName(
+            String.valueOf(plain(parts.get(0), ((Message) entry).getField(parts.get(0)))));
+        writeField(parts.get(1), ((Message) entry).getField(parts.get(1)), out);
       }
       out.writeEndObject();
     } else if (value instanceof List<?> members) {
       out.writeStartArray();
       for (Object member : members) {
-        write(type, member, out);
+        writeField(field, member, out);
       }
       out.writeEndArray();
-    } else if (value instanceof ByteString bytes) {
-      out.writeBinary(bytes.toByteArray());
-    } else if (value instanceof Integer number && isUnsigned(type)) {
-      out.writeNumber(Integer.toUnsignedLong(number));
-    } else if (value instanceof Long number && isUnsigned(type)) {
-      out.writeNumber(Long.toUnsignedString(number));
-    } else if (value instanceof Number || value instanceof Boolean) {
-      out.writeObject(value);
-    } else if (value == null) {
-      out.writeNull();
+    } else if (value instanceof Message message) {
+      writeReadable(message, out);
     } else {
-      out.writeString(value.toString());
+      out.writeObject(plain(field, value));
     }
   }
 
-  private static ProtoType valueOf(ProtoType map) {
-    return Objects.requireNonNull(map.getValueType());
-  }
-
-  private static boolean isUnsigned(ProtoType type) {
-    return type.equals(ProtoType.UINT32)
-        || type.equals(ProtoType.FIXED32)
-        || type.equals(ProtoType.UINT64)
-        || type.equals(ProtoType.FIXED64);
-  }
-
-  /** In proto3, a field with its default value is not in the message. */
-  private @Nullable Object missing(ProtoType type) {
-    if (type.equals(ProtoType.STRING) || type.equals(ProtoType.BYTES)) {
-      return "";
-    }
-    if (type.equals(ProtoType.BOOL)) {
-      return false;
-    }
-    if (type.isScalar()) {
-      return 0;
-    }
-    return schema.getType(type) instanceof EnumType constants
-        ? constants.getConstants().get(0).getName()
-        : null;
+  private static Object plain(FieldDescriptor field, Object value) {
+    return switch (field.getType()) {
+      case UINT32, FIXED32 -> Integer.toUnsignedLong((Integer) value);
+      case UINT64, FIXED64 -> new BigInteger(Long.toUnsignedString((Long) value));
+      case BYTES -> ((ByteString) value).toByteArray();
+      case ENUM -> {
+        int number = ((EnumValueDescriptor) value).getNumber();
+        EnumValueDescriptor known = field.getEnumType().findValueByNumber(number);
+        yield known == null ? number : known.getName();
+      }
+      default -> value;
+    };
   }
 }

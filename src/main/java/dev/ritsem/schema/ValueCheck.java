@@ -18,15 +18,21 @@ final class ValueCheck {
               StreamWriteConstraints.builder().maxNestingDepth(NESTED_MAX).build())
           .build();
 
+  /** Reads a value, and may write it as JSON. */
+  @FunctionalInterface
+  interface Reader {
+    void read(ByteBuffer value, JsonGenerator out) throws IOException;
+  }
+
   private ValueCheck() {}
 
   /** What is wrong with a value; empty if all its bytes fit. */
   // Bytes that do not fit make the libraries throw many kinds of exceptions.
   @SuppressWarnings("IllegalCatch")
-  static String problem(ParsedSchema schema, ByteBuffer value) {
+  static String problem(ByteBuffer value, Reader reader) {
     ByteBuffer left = value.slice();
     try (JsonGenerator nowhere = JSON.createGenerator(Writer.nullWriter())) {
-      schema.writeJson(left, nowhere);
+      reader.read(left, nowhere);
     } catch (IOException | RuntimeException e) {
       return e.getMessage() == null ? "the value ends too early" : e.getMessage();
     }

@@ -3,8 +3,17 @@ package dev.ritsem.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -135,8 +144,100 @@ class ProtobufSchemaTest {
   void descriptorsAreReadAsTheirText() throws Exception {
     ParsedSchema schema = protobuf(DESCRIPTOR, UNIT);
 
-    assertThat(schema.canonicalText()).isEqualTo(protobuf(RIDE, UNIT).normalizedText());
+    // The entry type of the map stands before Stop, and keeps its index.
+    String spelledOut =
+        RIDE.replace("map<string, Unit> units", "repeated UnitsEntry units")
+            .replace(
+                "message Stop",
+                "message UnitsEntry { option map_entry = true; string key = 1; Unit value = 2; }"
+                    + " message Stop");
+    assertThat(schema.canonicalText()).isEqualTo(protobuf(spelledOut, UNIT).normalizedText());
+    assertThat(schema.problemsReading(protobuf(RIDE, UNIT))).isEmpty();
+    assertThat(protobuf(RIDE, UNIT).problemsReading(schema)).isEmpty();
     assertThat(schema.normalizedText()).isEqualTo(schema.canonicalText());
+  }
+
+  @Test
+  void aNestedMessageBehindAMapKeepsItsIndex() throws Exception {
+    ParsedSchema stored = protobuf(protobuf(DESCRIPTOR, UNIT).canonicalText(), UNIT);
+    ParsedSchema served = protobuf(stored.text("serialized"), UNIT);
+
+    for (ParsedSchema schema : List.of(stored, served)) {
+      StringWriter text = new StringWriter();
+      try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
+        schema.writeJson(ByteBuffer.wrap(HexFormat.of().parseHex("0400020a0161")), json);
+      }
+      assertThat(text).hasToString("{\"name\":\"a\"}");
+    }
+  }
+
+  @Test
+  void allStandardFilesCanBeImported() throws Exception {
+    assertThat(KnownProtoFiles.STANDARD).hasSize(11);
+    for (String path : KnownProtoFiles.STANDARD.keySet()) {
+      assertThat(
+              protobuf("import \"%s\"; message M {}".formatted(path), List.of()).normalizedText())
+          .contains(path);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      int32 a = 1 [(rule).most = 9]; | int32 a = 1 [(p.rule) = { most: 9 }];
+      int32 a = 1 [(rule).most = 9, (rule).longest.seconds = 3]; | int32 a = 1 [(rule) = { longest { seconds: 3 } most: 0x9 }];
+      int32 a = 1 [(rule) = { notes: { key: "k", value: "v" } }]; | int32 a = 1 [(rule) = { notes: [{ value: "v", key: "k" }] }];
+      reserved "old"; reserved 4; reserved 5; | reserved 4, 5; reserved "old";
+      """)
+  void allSpellingsHaveOneNormalizedText(String one, String other) throws Exception {
+    String file =
+        """
+        syntax = "proto3"; package p;
+        import "google/protobuf/descriptor.proto"; import "google/protobuf/duration.proto";
+        message Rule { uint32 most = 1; google.protobuf.Duration longest = 2; map<string, string> notes = 3; }
+        extend google.protobuf.FieldOptions { Rule rule = 50001; }
+        message M {
+        """;
+    ParsedSchema schema = protobuf(file + one + "}", List.of());
+
+    assertThat(schema.normalizedText())
+        .isEqualTo(protobuf(file + other + "}", List.of()).normalizedText())
+        .isEqualTo(protobuf(schema.normalizedText(), List.of()).normalizedText());
+    assertThat(protobuf(schema.text("serialized"), List.of()).standsFor(schema, false, true))
+        .isTrue();
+  }
+
+  @Test
+  @Timeout(30)
+  void valuesAreLimitedInDepthAndMemory() throws Exception {
+    ParsedSchema schema =
+        protobuf(
+            "syntax = \"proto3\"; message M { map<int32, M> inner = 1; repeated M all = 2; uint64 n = 3; }",
+            List.of());
+    ByteString deep = ByteString.EMPTY;
+    for (int level = 0; level < 1_000; level++) {
+      deep =
+          UnknownFieldSet.newBuilder()
+              .addField(
+                  2 - level % 2,
+                  UnknownFieldSet.Field.newBuilder().addLengthDelimited(deep).build())
+              .build()
+              .toByteString();
+    }
+
+    assertThat(
+            schema.problemOf(ByteString.copyFrom(new byte[1]).concat(deep).asReadOnlyByteBuffer()))
+        .contains("levels");
+    assertThat(
+            schema.problemOf(
+                ByteBuffer.wrap(HexFormat.of().parseHex("00" + "1200".repeat(400_000)))))
+        .contains("memory");
+    assertThatThrownBy(() -> schema.bytesOf("{\"all\":[" + "{},".repeat(400_000) + "{}]}"))
+        .hasMessageContaining("memory");
+    assertThatThrownBy(() -> schema.bytesOf("{\"n\":\"1e500000000\"}"))
+        .isInstanceOf(IOException.class);
   }
 
   @Test

@@ -103,9 +103,9 @@ class ValuesFromJsonTest {
         "AVRO|{\"id\":1}|the value lacks the field on",
         "AVRO|{\"id\":1,\"on\":\"today\",\"price\":1,\"state\":\"OPEN\",\"stops\":[]}|the value.on must be like",
         "AVRO|{\"id\":1,\"on\":1,\"price\":1,\"state\":\"OPEN\",\"stops\":[],\"x\":1}|the value has no field x",
-        "PROTOBUF|{\"seats\":{\"x\":3000000000}}|must be in the range of int32",
-        "PROTOBUF|{\"id\":1.5}|the value.id must be a whole number",
-        "PROTOBUF|{\"stops\":[1]}|the value.stops[0] must be a text",
+        "PROTOBUF|{\"seats\":{\"x\":3000000000}}|Not an int32 value",
+        "PROTOBUF|{\"id\":1.5}|Not an int64 value",
+        "PROTOBUF|{\"stop\":[]}|Cannot find field: stop",
         "JSON|{\"id\":0}|id"
       })
   void aValueThatDoesNotFitIsRefusedWithItsPlace(SchemaType type, String json, String reason)

@@ -119,6 +119,11 @@ public record HttpPath(
       return new Plan(method, template, about, options, false, isUnsafeGet, right, body);
     }
 
+    /** Takes a body of JSON although its method is GET, because another API has defined it so. */
+    public Plan withBody(int bytesMax) {
+      return with(new Body(bytesMax, false, List.of(HttpReply.JSON)));
+    }
+
     /** The answer is a {@link HttpReply.Dialogue}. */
     public Plan receivedInParts() {
       return with(new Body(body.bytesMax(), true, body.types()));

@@ -36,7 +36,7 @@ final class ConsumedRecords {
 
   /**
    * @param schemas decode keys and values; null if they are as they are
-   * @param bytesMax ends with the record that reaches this size
+   * @param bytesMax of the response, unless its first record is larger
    */
   ConsumedRecords(EmbeddedFormat format, @Nullable SchemaDecoder schemas, int bytesMax) {
     this.format = format;
@@ -50,7 +50,7 @@ final class ConsumedRecords {
   }
 
   boolean isFull() {
-    return room() <= 0;
+    return !isEmpty() && room() <= 0;
   }
 
   int room() {
@@ -74,14 +74,19 @@ final class ConsumedRecords {
   /**
    * Adds a record.
    *
-   * @return false if it cannot be written in this format, so the response ends before it
-   * @throws HttpFault if it is the first one
+   * @return false if it does not fit or cannot be written in this format, so the response ends
+   *     before it
+   * @throws HttpFault if the first one cannot be written
    */
   boolean add(TopicPartition partition, ReadRecord one) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     String problem = one.isWhole() ? write(partition, one.record(), text) : "is too large for HTTP";
     if (problem == null) {
       if (!isEmpty()) {
+        // A comma comes before it, and a bracket behind.
+        if (text.size() + 2 > room()) {
+          return false;
+        }
         bytes.write(',');
       }
       bytes.writeBytes(text.toByteArray());

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.http.HttpFault;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +51,7 @@ record ConsumerBody(JsonNode json) {
 
   /** How a new consumer works. Both of the names that proxies have for its commits are known. */
   HttpConsumer.Options options() {
-    String format = json.path("format").asText("binary");
+    String format = json.path("format").asText("binary").toLowerCase(Locale.ROOT);
     String start = json.path("auto.offset.reset").asText("latest");
     if (!start.equals("earliest") && !start.equals("latest")) {
       throw HttpFault.badRequest("auto.offset.reset is earliest or latest, not " + start);
@@ -106,15 +107,25 @@ record ConsumerBody(JsonNode json) {
     return partitions;
   }
 
-  /** Next offsets; empty if the body has none. */
-  Map<TopicPartition, Long> offsets() {
+  /** The offsets to read next. */
+  Map<TopicPartition, Long> positions() {
+    return offsets(0);
+  }
+
+  /** The offsets to commit: each follows the last handled record, which the body names. */
+  Map<TopicPartition, Long> commits() {
+    return offsets(1);
+  }
+
+  private Map<TopicPartition, Long> offsets(int added) {
     Map<TopicPartition, Long> offsets = new HashMap<>();
     for (JsonNode one : items("offsets", PARTITIONS_MAX)) {
       JsonNode offset = one.path("offset");
-      if (!offset.canConvertToLong() || offset.asLong() < 0) {
-        throw HttpFault.badRequest("an offset is a number from 0, not " + offset);
+      if (!offset.canConvertToLong() || offset.asLong() + added < 0) {
+        throw HttpFault.badRequest(
+            "an offset is a number from %d, not %s".formatted(-added, offset));
       }
-      offsets.put(partition(one), offset.asLong());
+      offsets.put(partition(one), offset.asLong() + added);
     }
     return offsets;
   }

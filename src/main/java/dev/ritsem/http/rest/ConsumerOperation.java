@@ -18,6 +18,7 @@ enum ConsumerOperation {
   ASSIGNMENT(HttpMethod.GET, "/assignments", "The partitions that the consumer reads."),
   READ(HttpMethod.GET, "/records", "The next records; waits for them if there are none."),
   COMMIT(HttpMethod.POST, "/offsets", "Commits offsets, or all that was read."),
+  COMMITTED(HttpMethod.GET, "/offsets", "The committed offsets of the partitions in the body."),
   SEEK(HttpMethod.POST, "/positions", "Continues at other offsets."),
   SEEK_START(HttpMethod.POST, "/positions/beginning", "Continues at the start of partitions."),
   SEEK_END(HttpMethod.POST, "/positions/end", "Continues at the end of partitions.");

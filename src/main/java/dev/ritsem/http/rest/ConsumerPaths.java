@@ -90,7 +90,11 @@ final class ConsumerPaths {
       case READ ->
           HttpPath.unsafeGet(template, operation.about())
               .option("timeout", "How many ms to wait for the first records; 1000 by default.")
+              .option(
+                  HttpConsumers.MAX_BYTES,
+                  "The size of the response, unless its first record is larger.")
               .answerLater(this::read);
+      case COMMITTED -> plan.withBody(BODY_BYTES_MAX).answerLater(call -> run(operation, call));
       default -> plan.answerLater(call -> run(operation, call));
     };
   }
@@ -100,7 +104,13 @@ final class ConsumerPaths {
     return new RegistryCall(
         operation.text(),
         values,
-        Map.of(HttpConsumers.ACCEPTED, List.of(call.header("Accept").orElse(""))),
+        Map.of(
+            HttpConsumers.ACCEPTED,
+            List.of(call.header("Accept").orElse("")),
+            HttpConsumers.MAX_BYTES,
+            List.of(
+                Long.toString(
+                    call.number(HttpConsumers.MAX_BYTES, Long.MAX_VALUE, Long.MAX_VALUE)))),
         call.text());
   }
 

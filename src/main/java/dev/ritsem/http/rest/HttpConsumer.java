@@ -248,7 +248,7 @@ final class HttpConsumer {
     long position = positions.getOrDefault(partition, 0L);
     return parts
         .reader()
-        .read(partition, position, records.room())
+        .read(partition, position, Math.max(1, records.room()))
         .thenCompose(read -> records.prepare(read).thenApply(prepared -> read))
         .thenCompose(
             read -> {
@@ -349,6 +349,11 @@ final class HttpConsumer {
    */
   CompletionStage<Boolean> commit(Map<TopicPartition, Long> offsets) {
     return inTurn(() -> offsets.isEmpty() ? commitReceived() : commitNow(offsets));
+  }
+
+  /** What the group has committed; partitions without an offset are missing. */
+  CompletionStage<Map<TopicPartition, Long>> committed(Set<TopicPartition> partitions) {
+    return inTurn(() -> parts.groups().committed(group, partitions));
   }
 
   private CompletionStage<Boolean> commitReceived() {

@@ -61,6 +61,9 @@ final class HttpConsumers implements ForwardedCalls {
   /** The parameter with the header Accept of the client. */
   static final String ACCEPTED = "accepted";
 
+  /** The parameter with the size of response that the client wants. */
+  static final String MAX_BYTES = "max_bytes";
+
   private static final int NOT_ACCEPTABLE = 406;
   private static final int WRONG_FORMAT = 40_601;
   private static final int NO_CONTENT = 204;
@@ -214,10 +217,16 @@ final class HttpConsumers implements ForwardedCalls {
               .handle((next, failure) -> true)
               .thenCompose(beaten -> read(consumer, call, user));
       case COMMIT -> {
-        requireRead(body.offsets().keySet(), user);
-        yield consumer.commit(body.offsets()).thenApply(HttpConsumers::done);
+        requireRead(body.commits().keySet(), user);
+        yield consumer.commit(body.commits()).thenApply(HttpConsumers::done);
       }
-      case SEEK -> consumer.seek(body.offsets()).thenApply(HttpConsumers::done);
+      case COMMITTED -> {
+        requireRead(body.partitions(), user);
+        yield consumer
+            .committed(body.partitions())
+            .thenApply(offsets -> json(Map.of("offsets", described(offsets))));
+      }
+      case SEEK -> consumer.seek(body.positions()).thenApply(HttpConsumers::done);
       case SEEK_START -> seek(consumer, body, ClusterReader.START, user);
       case SEEK_END -> seek(consumer, body, ClusterReader.END, user);
       case CREATE, DELETE -> throw new IllegalStateException(operation + " is no request to one");
@@ -227,6 +236,22 @@ final class HttpConsumers implements ForwardedCalls {
   private static List<Map<String, Object>> described(Collection<TopicPartition> partitions) {
     return partitions.stream()
         .map(one -> Map.<String, Object>of("topic", one.topic(), "partition", one.partition()))
+        .toList();
+  }
+
+  private static List<Map<String, Object>> described(Map<TopicPartition, Long> offsets) {
+    return offsets.entrySet().stream()
+        .map(
+            one ->
+                Map.<String, Object>of(
+                    "topic",
+                    one.getKey().topic(),
+                    "partition",
+                    one.getKey().partition(),
+                    "offset",
+                    one.getValue(),
+                    "metadata",
+                    ""))
         .toList();
   }
 
@@ -262,12 +287,15 @@ final class HttpConsumers implements ForwardedCalls {
       throw new HttpFault(
           NOT_ACCEPTABLE, WRONG_FORMAT, "This consumer sends %s, not %s".formatted(type, accepted));
     }
+    long wantedBytes =
+        Long.parseLong(
+            call.parameters().getOrDefault(MAX_BYTES, List.of(Integer.toString(BYTES_MAX))).get(0));
     return consumer
         .partitions()
         .thenCompose(
             partitions -> {
               requireRead(partitions, user);
-              return consumer.read(BYTES_MAX);
+              return consumer.read((int) Math.max(1, Math.min(BYTES_MAX, wantedBytes)));
             })
         .thenApply(records -> new RegistryReply(OK, ByteBuffer.wrap(records.json())));
   }

@@ -9,10 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Topics and their partitions, as REST Proxy v2 has them. */
+/** Brokers, topics and partitions, as REST Proxy v2 has them. */
 record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader) {
   private static final int NOT_FOUND = 404;
   private static final int PARTITION_NOT_FOUND = 40_402;
@@ -34,6 +38,7 @@ record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader)
                                         .map(MetadataResponseTopic::name)
                                         .sorted()
                                         .toList()))),
+        HttpPath.get(prefix + "/brokers", "The ids of the brokers.").answerLater(this::brokers),
         HttpPath.get(topic, "A topic with its settings and partitions.").answerLater(this::topic),
         HttpPath.get(topic + "/partitions", "The partitions with their replicas.")
             .answerLater(
@@ -43,6 +48,24 @@ record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader)
                 call -> partition(call).thenApply(found -> HttpReply.json(describe(found)))),
         HttpPath.get(partition + "/offsets", "The first offset, and the next one.")
             .answerLater(this::offsets));
+  }
+
+  private CompletionStage<HttpReply> brokers(HttpCall call) {
+    return cluster
+        .send(
+            call,
+            ApiKeys.METADATA,
+            new MetadataRequestData().setTopics(List.of()),
+            MetadataResponseData.class)
+        .thenApply(
+            found ->
+                HttpReply.json(
+                    Map.of(
+                        "brokers",
+                        found.brokers().stream()
+                            .map(MetadataResponseBroker::nodeId)
+                            .sorted()
+                            .toList())));
   }
 
   private CompletionStage<HttpReply> topic(HttpCall call) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -61,6 +62,32 @@ class RestConsumersTest {
     post(two + "/subscription", "{\"topic_pattern\":\"ord.*\"}");
     assertThat(read(two, 5)).containsExactlyInAnyOrderElementsOf(values(10, 15));
     rest.delete(next(), two);
+  }
+
+  @Test
+  void aCommitNamesTheLastRecordThatWasHandled() throws Exception {
+    rest.cluster().createTopic("handled", 3, 3, Map.of());
+    write("handled", 0, 30);
+    String one = create("handlers", "one", "\"auto.commit.enable\":\"false\"");
+    String partition = "{\"topic\":\"handled\",\"partition\":0";
+    post(one + "/assignments", "{\"partitions\":[" + partition + "}]}");
+
+    assertThat(get(one + "/records?timeout=10000&max_bytes=300").body()).hasSizeBetween(100, 300);
+    for (int last : List.of(4, -1)) {
+      assertThat(
+              post(one + "/offsets", "{\"offsets\":[%s,\"offset\":%d}]}".formatted(partition, last))
+                  .statusCode())
+          .isEqualTo(204);
+      HttpResponse<String> committed =
+          RestCluster.send(
+              rest.request(next(), one + "/offsets")
+                  .method("GET", BodyPublishers.ofString("{\"partitions\":[" + partition + "}]}")));
+      assertThat(JSON.readTree(committed.body()).at("/offsets/0/offset").asInt(-5))
+          .as(committed.body())
+          .isEqualTo(last + 1);
+    }
+    assertThat(JSON.readTree(get("/brokers").body()).path("brokers")).hasSize(3);
+    rest.delete(next(), one);
   }
 
   @Test

@@ -12,10 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.DecoderFactory;
+import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -146,6 +148,36 @@ final class AvroSchema implements ParsedSchema {
   }
 
   @Override
+  public void writeStandardJson(ByteBuffer value, JsonGenerator out) throws IOException {
+    checkGrammar();
+    // Avro's reader allocates what the lengths in a value claim.
+    String problem = problemOf(value);
+    if (!problem.isEmpty()) {
+      throw new IOException(problem);
+    }
+    byte[] bytes = new byte[value.remaining()];
+    value.get(bytes);
+    Object read = reader().read(null, DecoderFactory.get().binaryDecoder(bytes, null));
+    LimitedJson json = new LimitedJson();
+    Encoder encoder = EncoderFactory.get().jsonEncoder(schema, json);
+    new GenericDatumWriter<>(schema).write(read, encoder);
+    encoder.flush();
+    json.copyTo(out);
+  }
+
+  /** Without the fast reader, which caches each schema outside of our limits. */
+  private GenericDatumReader<Object> reader() {
+    return new GenericDatumReader<>(schema, schema, new GenericData().setFastReaderEnabled(false));
+  }
+
+  private void checkGrammar() throws IOException {
+    if (isTooLargeForJson) {
+      throw new IOException(
+          "written out, its schema has more than %,d types".formatted(AvroGrammar.TYPES_MAX));
+    }
+  }
+
+  @Override
   public byte[] bytesOf(String json) throws IOException {
     // Avro's reader allocates this size before it looks at the value.
     if (fixedBytesMax > AvroInput.BYTES_MAX) {
@@ -153,12 +185,8 @@ final class AvroSchema implements ParsedSchema {
           "its type fixed has %,d bytes; the limit is %,d"
               .formatted(fixedBytesMax, AvroInput.BYTES_MAX));
     }
-    if (isTooLargeForJson) {
-      throw new IOException(
-          "written out, its schema has more than %,d types".formatted(AvroGrammar.TYPES_MAX));
-    }
-    Object value =
-        new GenericDatumReader<>(schema).read(null, DecoderFactory.get().jsonDecoder(schema, json));
+    checkGrammar();
+    Object value = reader().read(null, DecoderFactory.get().jsonDecoder(schema, json));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     BinaryEncoder encoder = EncoderFactory.get().directBinaryEncoder(bytes, null);
     new GenericDatumWriter<>(schema).write(value, encoder);

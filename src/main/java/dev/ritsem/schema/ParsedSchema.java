@@ -69,7 +69,7 @@ public interface ParsedSchema {
   }
 
   /**
-   * Writes a value of this schema as JSON.
+   * Writes a value of this schema as JSON for people: with plain unions, dates and numbers.
    *
    * @param value the bytes behind the id of the schema. With Protobuf they begin with the message's
    *     place in the file: the number of indexes, and the index at each level; 0 alone for the
@@ -77,6 +77,14 @@ public interface ParsedSchema {
    * @throws IOException or a runtime exception, if the bytes do not have the format
    */
   void writeJson(ByteBuffer value, JsonGenerator out) throws IOException;
+
+  /**
+   * As {@link #writeJson}, in the JSON encoding of the type's specification, which {@link #bytesOf}
+   * takes.
+   */
+  default void writeStandardJson(ByteBuffer value, JsonGenerator out) throws IOException {
+    writeJson(value, out);
+  }
 
   /**
    * The bytes behind the id of the schema, for a value in JSON.

@@ -186,6 +186,11 @@ final class ProtobufSchema implements ParsedSchema {
   }
 
   @Override
+  public void writeStandardJson(ByteBuffer value, JsonGenerator out) throws IOException {
+    values.writeStandard(values.decode(value), out);
+  }
+
+  @Override
   public byte[] bytesOf(String json) throws IOException {
     JsonText.check(json);
     return values.encode(json);

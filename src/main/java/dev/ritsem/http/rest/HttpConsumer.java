@@ -92,7 +92,7 @@ final class HttpConsumer {
   private int tasks;
 
   HttpConsumer(String group, Options options, Parts parts, RequestAccess user) {
-    this.schemas = options.withSchemas() ? parts.schemas().apply(user) : null;
+    this.schemas = options.withSchemas() ? parts.schemas().apply(user).inStandardJson() : null;
     this.group = group;
     this.options = options;
     this.parts = parts;

@@ -62,6 +62,11 @@ public final class SchemaDecoder {
   private final @Nullable ReaderRights rights;
 
   /**
+   * Whether values are in the JSON encodings of the specifications, and not in those for people.
+   */
+  private final boolean standard;
+
+  /**
    * A value.
    *
    * @param format for example {@code avro}
@@ -71,10 +76,12 @@ public final class SchemaDecoder {
   public record Decoded(int schema, String format, @Nullable String json, String problem) {}
 
   SchemaDecoder(KnownSchemas schemas, boolean certain) {
-    this(schemas, certain, null);
+    this(schemas, certain, null, false);
   }
 
-  private SchemaDecoder(KnownSchemas schemas, boolean certain, @Nullable ReaderRights rights) {
+  private SchemaDecoder(
+      KnownSchemas schemas, boolean certain, @Nullable ReaderRights rights, boolean standard) {
+    this.standard = standard;
     this.rights = rights;
     this.schemas = schemas;
     this.certain = certain;
@@ -136,7 +143,12 @@ public final class SchemaDecoder {
    * @param registry checks the rights of that reader
    */
   public SchemaDecoder forReader(RemoteRegistry registry, Clock clock) {
-    return new SchemaDecoder(schemas, certain, new ReaderRights(registry, clock));
+    return new SchemaDecoder(schemas, certain, new ReaderRights(registry, clock), standard);
+  }
+
+  /** The same for programs: see {@link ParsedSchema#writeStandardJson}. */
+  public SchemaDecoder inStandardJson() {
+    return new SchemaDecoder(schemas, certain, rights, true);
   }
 
   /** The id of the schema of a key or value; 0 if it has none. */
@@ -187,7 +199,7 @@ public final class SchemaDecoder {
 
   // Bytes that do not fit the schema make the libraries throw many kinds of exceptions.
   @SuppressWarnings("IllegalCatch")
-  private static Decoded decode(int id, ParsedSchema schema, ByteBuffer value) {
+  private Decoded decode(int id, ParsedSchema schema, ByteBuffer value) {
     String format = schema.type().name().toLowerCase(Locale.ROOT);
     LimitedText text =
         new LimitedText(
@@ -195,7 +207,11 @@ public final class SchemaDecoder {
                 JSON_LENGTH_MAX,
                 JSON_LENGTH_BASE + (long) JSON_LENGTH_PER_BYTE * value.remaining()));
     try (JsonGenerator json = JSON.createGenerator(text)) {
-      schema.writeJson(value, json);
+      if (standard) {
+        schema.writeStandardJson(value, json);
+      } else {
+        schema.writeJson(value, json);
+      }
       if (value.hasRemaining()) {
         throw new IOException("%d more bytes follow".formatted(value.remaining()));
       }

@@ -3,11 +3,12 @@ package dev.ritsem.schema;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.squareup.wire.schema.internal.parser.MessageElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +30,8 @@ public final class RecordNames {
    * The names of a schema.
    *
    * @param text in its canonical form
-   * @return empty if the schema has none, as an Avro schema without a record
+   * @return in the order of the text; empty if the schema has none, as an Avro schema without a
+   *     record
    */
   public static Set<String> of(SchemaType type, String text) {
     try {
@@ -56,7 +58,7 @@ public final class RecordNames {
   }
 
   private static Set<String> ofProtobuf(ProtoFileElement file) {
-    Set<String> names = new HashSet<>();
+    Set<String> names = new LinkedHashSet<>();
     String inPackage = file.getPackageName() == null ? "" : file.getPackageName() + ".";
     add(inPackage, file.getTypes(), names);
     return names;
@@ -64,9 +66,11 @@ public final class RecordNames {
 
   private static void add(String before, List<? extends TypeElement> types, Set<String> names) {
     for (TypeElement type : types) {
-      String name = before + type.getName();
-      names.add(name);
-      add(name + ".", type.getNestedTypes(), names);
+      if (type instanceof MessageElement) {
+        String name = before + type.getName();
+        names.add(name);
+        add(name + ".", type.getNestedTypes(), names);
+      }
     }
   }
 

@@ -11,6 +11,7 @@ import dev.ritsem.schema.SchemaType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -86,30 +87,53 @@ record ProducePaths(
 
   private CompletionStage<HttpReply> writeEncoded(
       HttpCall call, @Nullable Integer partition, SchemaType type) {
-    SchemaFields schemas = SchemaFields.of(call.body());
-    List<RecordToWrite> records = ProduceBody.parse(call.body(), EmbeddedFormat.JSON, partition);
-    // First the topic: encoding may register a schema for it.
+    SchemaFields schemas = SchemaFields.of(call.body(), type);
+    List<TypedRecord> records =
+        ProduceBody.parse(call.body(), EmbeddedFormat.JSON, partition).stream()
+            .map(schemas::typed)
+            .toList();
+    return encode(call, records, call.body().length)
+        .thenCompose(
+            encoded -> {
+              encoded.stream()
+                  .map(EncodedRecord::fault)
+                  .filter(Objects::nonNull)
+                  .findFirst()
+                  .ifPresent(
+                      fault -> {
+                        throw fault;
+                      });
+              EncodedRecord first = encoded.get(0);
+              return write(
+                      call,
+                      encoded.stream().map(EncodedRecord::record).toList(),
+                      call.body().length)
+                  .thenApply(
+                      written ->
+                          ProduceReply.of(
+                              OK,
+                              EmbeddedFormat.PLAIN_TYPE,
+                              written,
+                              idOf(first.keySchema()),
+                              idOf(first.valueSchema())));
+            });
+  }
+
+  private static @Nullable Integer idOf(EncodedRecord.@Nullable Version schema) {
+    return schema == null ? null : schema.id();
+  }
+
+  /** Applies the schemas of records, if the user may write them: this may register a schema. */
+  CompletionStage<List<EncodedRecord>> encode(
+      HttpCall call, List<TypedRecord> records, int sentBytes) {
     return topics
         .toWrite(call.access(), call.part("topic"))
         .thenCompose(
             topic ->
                 waiting.during(
                     call.owner(),
-                    call.body().length,
-                    () ->
-                        encoder.encode(
-                            call.access(), call.owner(), topic.name(), type, schemas, records)))
-        .thenCompose(
-            encoded ->
-                write(call, encoded.records(), call.body().length)
-                    .thenApply(
-                        written ->
-                            ProduceReply.of(
-                                OK,
-                                EmbeddedFormat.PLAIN_TYPE,
-                                written,
-                                encoded.keySchema(),
-                                encoded.valueSchema())));
+                    sentBytes,
+                    () -> encoder.encode(call.access(), call.owner(), topic.name(), records)));
   }
 
   private static List<RecordToWrite> events(HttpCall call) {

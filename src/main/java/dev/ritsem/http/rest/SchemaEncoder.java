@@ -1,32 +1,28 @@
 package dev.ritsem.http.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.http.HttpFault;
-import dev.ritsem.http.rest.SchemaFields.Field;
+import dev.ritsem.http.rest.EncodedRecord.Version;
+import dev.ritsem.insight.schema.ValueEncoder;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.registry.RemoteRegistry;
 import dev.ritsem.routing.BrokerClient;
-import dev.ritsem.schema.InvalidSchemaException;
 import dev.ritsem.schema.ParsedSchema;
-import dev.ritsem.schema.SchemaType;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.forwarding.UserBrokers;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,9 +46,7 @@ final class SchemaEncoder {
   private static final int TOO_LONG = 413;
   private static final int UNPROCESSABLE = 422;
 
-  /** The codes of REST proxies. */
-  private static final int MISSING_SCHEMA = 42_201;
-
+  /** The code of REST Proxy. */
   private static final int BAD_VALUE = 42_203;
 
   private final BrokerClient brokers;
@@ -67,164 +61,159 @@ final class SchemaEncoder {
     this.clock = clock;
   }
 
-  /** A schema with its id. */
-  private record Known(int id, ParsedSchema schema) {}
-
   /**
-   * Encoded records.
+   * The result of looking a schema up.
    *
-   * @param keySchema the id of its schema; null without keys
+   * @param fault why it cannot be used; if null, the schema is there unless none was chosen
    */
-  record Encoded(
-      List<RecordToWrite> records, @Nullable Integer keySchema, @Nullable Integer valueSchema) {}
-
-  /**
-   * Encodes records whose keys and values are JSON.
-   *
-   * @param owner whose turns it takes
-   * @return fails with an {@link HttpFault} if a schema is missing, or something does not fit it
-   */
-  CompletionStage<Encoded> encode(
-      RequestAccess user,
-      Object owner,
-      String topic,
-      SchemaType type,
-      SchemaFields fields,
-      List<RecordToWrite> records) {
-    RemoteRegistry registry =
-        new RemoteRegistry(new UserBrokers(brokers, self, user, "http"), self);
-    Executor threads = task -> turns.place(owner).execute(task);
-    boolean hasKeys = records.stream().anyMatch(record -> record.key() != null);
-    boolean hasValues = records.stream().anyMatch(record -> record.value() != null);
-    return find(registry, topic + "-key", type, fields.key(), hasKeys, threads)
-        .thenCombine(
-            find(registry, topic + "-value", type, fields.value(), hasValues, threads),
-            (key, value) -> new Encoding(records, key, value, threads))
-        .thenCompose(Encoding::next);
+  private record Lookup(
+      @Nullable SchemaChoice choice,
+      @Nullable Version version,
+      @Nullable ParsedSchema schema,
+      @Nullable HttpFault fault) {
+    static final Lookup NONE = new Lookup(null, null, null, null);
   }
 
-  /** The records of one request, in several turns if they take long. */
+  /**
+   * Encodes the keys and values that have a schema.
+   *
+   * @param owner whose turns it takes
+   * @return fails with an {@link HttpFault} if it takes too long
+   */
+  CompletionStage<List<EncodedRecord>> encode(
+      RequestAccess user, Object owner, String topic, List<TypedRecord> records) {
+    if (records.stream()
+        .allMatch(one -> one.key().schema() == null && one.value().schema() == null)) {
+      return CompletableFuture.completedFuture(
+          records.stream()
+              .map(one -> new EncodedRecord(one, one.record(), null, null, null))
+              .toList());
+    }
+    RemoteRegistry registry =
+        new RemoteRegistry(new UserBrokers(brokers, self, user, "http"), self);
+    return new Encoding(
+            records, new SchemaFinder(registry, topic, task -> turns.place(owner).execute(task)))
+        .next();
+  }
+
+  /**
+   * The records of one request, in several turns if they take long. Only the schemas of the current
+   * record are in memory.
+   */
   private final class Encoding {
-    private final List<RecordToWrite> given;
-    private final @Nullable Known key;
-    private final @Nullable Known value;
-    private final Executor threads;
-    private final List<RecordToWrite> done = new ArrayList<>();
+    private final List<TypedRecord> given;
+    private final SchemaFinder finder;
+    private final List<EncodedRecord> done = new ArrayList<>();
+    private Lookup key = Lookup.NONE;
+    private Lookup value = Lookup.NONE;
     private long workedNanos;
 
-    Encoding(
-        List<RecordToWrite> given, @Nullable Known key, @Nullable Known value, Executor threads) {
+    Encoding(List<TypedRecord> given, SchemaFinder finder) {
       this.given = given;
-      this.key = key;
-      this.value = value;
-      this.threads = threads;
+      this.finder = finder;
     }
 
-    CompletionStage<Encoded> next() {
+    CompletionStage<List<EncodedRecord>> next() {
       if (done.size() == given.size()) {
-        return CompletableFuture.completedFuture(new Encoded(done, idOf(key), idOf(value)));
+        return CompletableFuture.completedFuture(done);
       }
       if (workedNanos > WORK_NANOS) {
         throw new HttpFault(
             TOO_LONG,
             "encoding these records with their schema takes too long: send fewer at once");
       }
-      return CompletableFuture.runAsync(this::turn, threads).thenCompose(ended -> next());
+      TypedRecord record = given.get(done.size());
+      return lookUp(key, record.key().schema(), "key")
+          .thenAccept(found -> key = found)
+          .thenCompose(found -> lookUp(value, record.value().schema(), "value"))
+          .thenAccept(found -> value = found)
+          .thenRunAsync(this::turn, finder.threads())
+          .thenCompose(ended -> next());
+    }
+
+    private CompletionStage<Lookup> lookUp(
+        Lookup last, @Nullable SchemaChoice choice, String part) {
+      if (fits(last, choice)) {
+        return CompletableFuture.completedFuture(last);
+      }
+      return finder
+          .find(Objects.requireNonNull(choice), part)
+          .thenApplyAsync(found -> parse(choice, found), finder.threads())
+          .exceptionally(failure -> new Lookup(choice, null, null, HttpFault.logged(failure)));
+    }
+
+    private static boolean fits(Lookup last, @Nullable SchemaChoice choice) {
+      return choice == null || choice.equals(last.choice());
+    }
+
+    private Lookup parse(SchemaChoice choice, JsonNode found) {
+      long begun = clock.nanoTime();
+      try {
+        ValueEncoder read = ValueEncoder.read(found, finder.registry());
+        return new Lookup(
+            choice,
+            new Version(
+                read.schema().type(),
+                found.path("subject").asText(),
+                found.path("version").asInt(),
+                read.id()),
+            read.schema(),
+            null);
+      } catch (IllegalArgumentException | UncheckedIOException e) {
+        throw SchemaFinder.unusable(
+            "schema %s cannot be used: %s".formatted(found.path("id"), e.getMessage()));
+      } finally {
+        workedNanos += clock.nanoTime() - begun;
+      }
     }
 
     private void turn() {
       long begun = clock.nanoTime();
       long nanos = 0;
       while (done.size() < given.size() && nanos <= TURN_NANOS) {
-        RecordToWrite record = given.get(done.size());
+        TypedRecord record = given.get(done.size());
+        if (!fits(key, record.key().schema()) || !fits(value, record.value().schema())) {
+          break;
+        }
         done.add(
-            new RecordToWrite(
-                record.partition(),
-                encoded(key, record.key()),
-                encoded(value, record.value()),
-                record.headers(),
-                record.timestampMs()));
+            encoded(
+                record,
+                record.key().schema() == null ? Lookup.NONE : key,
+                record.value().schema() == null ? Lookup.NONE : value));
         nanos = clock.nanoTime() - begun;
       }
       workedNanos += nanos;
     }
   }
 
-  private static @Nullable Integer idOf(@Nullable Known known) {
-    return known == null ? null : known.id();
-  }
-
-  private static CompletionStage<@Nullable Known> find(
-      RemoteRegistry registry,
-      String subject,
-      SchemaType type,
-      Field field,
-      boolean isNeeded,
-      Executor threads) {
-    if (field.isMissing()) {
-      if (isNeeded) {
-        throw new HttpFault(
-            UNPROCESSABLE,
-            MISSING_SCHEMA,
-            "%s has no schema: send %s_schema_id, or the schema itself as %s_schema"
-                .formatted(subject, partOf(subject), partOf(subject)));
-      }
-      return CompletableFuture.completedFuture(null);
-    }
-    Integer id = field.id();
-    return id == null
-        ? register(registry, subject, type, field, threads)
-        : get(registry, id, threads);
-  }
-
-  private static String partOf(String subject) {
-    return subject.substring(subject.lastIndexOf('-') + 1);
-  }
-
-  private static CompletionStage<@Nullable Known> register(
-      RemoteRegistry registry, String subject, SchemaType type, Field field, Executor threads) {
-    String text = String.valueOf(field.text());
-    ObjectNode body =
-        JsonNodeFactory.instance.objectNode().put("schema", text).put("schemaType", type.name());
-    return registry
-        .call("POST /subjects/{subject}/versions", Map.of("subject", subject), Map.of(), body)
-        .thenApplyAsync(
-            response -> new Known(response.path("id").asInt(), parsed(type, text)), threads);
-  }
-
-  private static CompletionStage<@Nullable Known> get(
-      RemoteRegistry registry, int id, Executor threads) {
-    return registry
-        .call(
-            "GET /schemas/ids/{id}",
-            Map.of("id", Integer.toString(id)),
-            Map.of(),
-            NullNode.instance)
-        .thenApplyAsync(response -> new Known(id, parsed(response)), threads);
-  }
-
-  private static ParsedSchema parsed(JsonNode schema) {
-    if (!schema.path("references").isEmpty()) {
-      throw new HttpFault(
-          UNPROCESSABLE, MISSING_SCHEMA, "schemas with references cannot be used over HTTP");
-    }
-    return parsed(
-        SchemaType.valueOf(schema.path("schemaType").asText(SchemaType.AVRO.name())),
-        schema.path("schema").asText());
-  }
-
-  private static ParsedSchema parsed(SchemaType type, String text) {
+  private static EncodedRecord encoded(TypedRecord sent, Lookup key, Lookup value) {
+    RecordToWrite record = sent.record();
     try {
-      return type.parse(text, List.of());
-    } catch (InvalidSchemaException e) {
-      throw new HttpFault(UNPROCESSABLE, MISSING_SCHEMA, String.valueOf(e.getMessage()));
+      return new EncodedRecord(
+          sent,
+          new RecordToWrite(
+              record.partition(),
+              encoded(key, record.key()),
+              encoded(value, record.value()),
+              record.headers(),
+              record.timestampMs()),
+          key.version(),
+          value.version(),
+          null);
+    } catch (HttpFault fault) {
+      return new EncodedRecord(sent, record, null, null, fault);
     }
   }
 
   // Values that do not fit make the libraries throw many kinds of exceptions.
   @SuppressWarnings("IllegalCatch")
-  private static @Nullable ByteBuffer encoded(@Nullable Known known, @Nullable ByteBuffer json) {
-    if (known == null || json == null) {
+  private static @Nullable ByteBuffer encoded(Lookup found, @Nullable ByteBuffer json) {
+    if (found.fault() != null) {
+      throw found.fault();
+    }
+    ParsedSchema schema = found.schema();
+    Version known = found.version();
+    if (schema == null || known == null || json == null) {
       return json;
     }
     if (json.remaining() > JSON_BYTES_MAX) {
@@ -233,8 +222,7 @@ final class SchemaEncoder {
           "a value with a schema has at most %,d bytes as JSON".formatted(JSON_BYTES_MAX));
     }
     try {
-      byte[] value =
-          known.schema().bytesOf(StandardCharsets.UTF_8.decode(json.duplicate()).toString());
+      byte[] value = schema.bytesOf(StandardCharsets.UTF_8.decode(json.duplicate()).toString());
       return ByteBuffer.allocate(PREFIX_BYTES + value.length)
           .put((byte) 0)
           .putInt(known.id())

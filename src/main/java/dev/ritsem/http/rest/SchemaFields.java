@@ -2,31 +2,27 @@ package dev.ritsem.http.rest;
 
 import com.fasterxml.jackson.core.JsonToken;
 import dev.ritsem.http.HttpFault;
+import dev.ritsem.schema.SchemaType;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The schemas that stand beside the records of a request: {@code
  * {"value_schema_id":1,"records":[…]}}, or their texts.
  */
-record SchemaFields(Field key, Field value) {
-  /** One of the schemas; without an id it is registered by its text. */
-  record Field(@Nullable Integer id, @Nullable String text) {
-    boolean isMissing() {
-      return id == null && text == null;
-    }
-  }
+record SchemaFields(@Nullable SchemaChoice key, @Nullable SchemaChoice value) {
 
   /**
    * Reads the fields.
    *
    * @throws HttpFault if the body is no JSON object
    */
-  static SchemaFields of(byte[] body) {
-    return BodyParser.read(body, SchemaFields::read);
+  static SchemaFields of(byte[] body, SchemaType type) {
+    return BodyParser.read(body, json -> read(json, type));
   }
 
-  private static SchemaFields read(BodyParser json) throws IOException {
+  private static SchemaFields read(BodyParser json, SchemaType type) throws IOException {
     Integer keyId = null;
     Integer valueId = null;
     String keyText = null;
@@ -48,6 +44,27 @@ record SchemaFields(Field key, Field value) {
         default -> json.skipChildren();
       }
     }
-    return new SchemaFields(new Field(keyId, keyText), new Field(valueId, valueText));
+    return new SchemaFields(
+        SchemaChoice.of(type, keyId, keyText), SchemaChoice.of(type, valueId, valueText));
+  }
+
+  /**
+   * A record of a request in the form of REST Proxy v2, with these schemas.
+   *
+   * @throws HttpFault if it has a key or value without a schema
+   */
+  TypedRecord typed(RecordToWrite record) {
+    return new TypedRecord(
+        record, form("key", key, record.key()), form("value", value, record.value()));
+  }
+
+  private static TypedRecord.Form form(
+      String part, @Nullable SchemaChoice schema, @Nullable ByteBuffer bytes) {
+    if (schema == null && bytes != null) {
+      throw SchemaFinder.unusable(
+          "the %s has no schema: send %1$s_schema_id, or the schema itself as %1$s_schema"
+              .formatted(part));
+    }
+    return new TypedRecord.Form(null, schema);
   }
 }

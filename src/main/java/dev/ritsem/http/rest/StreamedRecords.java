@@ -11,7 +11,9 @@ import dev.ritsem.http.HttpReply.BodyPart;
 import dev.ritsem.http.HttpReply.Turn;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -59,17 +61,39 @@ record StreamedRecords(ProducePaths produce, ClusterPaths cluster) {
       return CompletableFuture.completedFuture(
           new Turn(ByteBuffer.allocate(0), objects.heldBytes(), part.isLast()));
     }
-    List<TypedRecord> records = TypedBody.parse(whole);
     return produce
-        .write(call, records.stream().map(TypedRecord::record).toList(), whole.length)
+        .encode(call, TypedBody.parse(whole), whole.length)
+        .thenCompose(records -> write(call, records, whole.length))
+        .thenApply(results -> new Turn(results, objects.heldBytes(), part.isLast()));
+  }
+
+  /** Writes the records without a fault. Each record gets a line with a status of its own. */
+  private CompletionStage<ByteBuffer> write(
+      HttpCall call, List<EncodedRecord> records, int sentBytes) {
+    List<RecordToWrite> valid =
+        records.stream().filter(one -> one.fault() == null).map(EncodedRecord::record).toList();
+    return produce
+        .write(call, valid, sentBytes)
         .thenApply(
-            written ->
-                new Turn(
-                    ByteBuffer.wrap(
-                        TypedRecord.results(
-                            cluster.clusterId().get(), call.part("topic"), records, written)),
-                    objects.heldBytes(),
-                    part.isLast()));
+            written -> {
+              Iterator<WrittenRecord> results = written.iterator();
+              ByteArrayOutputStream lines = new ByteArrayOutputStream();
+              for (EncodedRecord record : records) {
+                HttpFault fault = record.fault();
+                lines.writeBytes(
+                    HttpReply.jsonBytes(
+                        fault == null
+                            ? record.result(
+                                cluster.clusterId().get(), call.part("topic"), results.next())
+                            : Map.of(
+                                "error_code",
+                                fault.status(),
+                                "message",
+                                String.valueOf(fault.getMessage()))));
+                lines.write('\n');
+              }
+              return ByteBuffer.wrap(lines.toByteArray());
+            });
   }
 
   /** The status was sent before, so the last object has the reason. */

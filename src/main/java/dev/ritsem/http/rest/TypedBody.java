@@ -3,12 +3,17 @@ package dev.ritsem.http.rest;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.ritsem.http.HttpFault;
 import dev.ritsem.record.RecordHeader;
+import dev.ritsem.schema.SchemaType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,12 +21,16 @@ import org.jspecify.annotations.Nullable;
  * {"key":{"type":"STRING","data":"42"},"value":{"type":"JSON","data":{"km":5}}}}.
  */
 final class TypedBody {
+  /** Of a key or value, besides its data. */
+  private static final Set<String> FIELDS =
+      Set.of("type", "subject", "subject_name_strategy", "schema", "schema_id", "schema_version");
+
   private final BodyParser json;
   private final ProduceBody common;
 
   /** A key or value. */
-  private record Part(@Nullable String type, @Nullable ByteBuffer bytes) {
-    static final Part NONE = new Part(null, null);
+  private record Part(TypedRecord.Form form, @Nullable ByteBuffer bytes) {
+    static final Part NONE = new Part(TypedRecord.Form.NONE, null);
   }
 
   private TypedBody(BodyParser json) {
@@ -76,8 +85,8 @@ final class TypedBody {
     }
     return new TypedRecord(
         new RecordToWrite(partition, key.bytes(), value.bytes(), headers, timestampMs),
-        key.type(),
-        value.type());
+        key.form(),
+        value.form());
   }
 
   private static long time(String text) {
@@ -94,38 +103,73 @@ final class TypedBody {
       throw HttpFault.badRequest(
           "key and value are objects with type and data: {\"type\":\"JSON\",\"data\":…}");
     }
-    String type = null;
+    Map<String, String> fields = new HashMap<>();
     ByteBuffer data = null;
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
-      json.nextToken();
-      if (name.equals("type")) {
-        type = json.getText();
-      } else if (name.equals("data") && !json.hasToken(JsonToken.VALUE_NULL)) {
+      JsonToken value = json.nextToken();
+      if (name.equals("data") && value != JsonToken.VALUE_NULL) {
         data = json.value();
-      } else {
-        json.skipChildren();
+      } else if (FIELDS.contains(name) && value != JsonToken.VALUE_NULL) {
+        fields.put(name, json.getText());
       }
+      json.skipChildren();
     }
-    return data == null ? Part.NONE : new Part(type, decoded(type, data));
+    return data == null ? Part.NONE : part(fields, data);
   }
 
-  private ByteBuffer decoded(@Nullable String type, ByteBuffer data) {
-    EmbeddedFormat format =
-        switch (type == null ? "" : type) {
-          case "BINARY" -> EmbeddedFormat.BINARY;
-          case "STRING" -> EmbeddedFormat.TEXT;
-          case "JSON" -> EmbeddedFormat.JSON;
-          default ->
-              throw HttpFault.badRequest("the type of data is BINARY, JSON or STRING, not " + type);
-        };
-    return format == EmbeddedFormat.JSON
-        ? data
-        : BodyParser.read(
-            data,
-            part -> {
-              part.nextToken();
-              return format.read(part);
-            });
+  private static Part part(Map<String, String> fields, ByteBuffer data) {
+    String type = fields.getOrDefault("type", "");
+    return switch (type) {
+      case "BINARY" ->
+          new Part(new TypedRecord.Form(type, null), read(EmbeddedFormat.BINARY, data));
+      case "STRING" -> new Part(new TypedRecord.Form(type, null), read(EmbeddedFormat.TEXT, data));
+      case "JSON" -> new Part(new TypedRecord.Form(type, null), data);
+      case "AVRO", "PROTOBUF" -> withSchema(SchemaType.valueOf(type), fields, data);
+      case "JSONSCHEMA" -> withSchema(SchemaType.JSON, fields, data);
+      case "" -> withSchema(null, fields, data);
+      default ->
+          throw HttpFault.badRequest(
+              "the type of data is BINARY, JSON, STRING, AVRO, JSONSCHEMA or PROTOBUF, not "
+                  + type);
+    };
+  }
+
+  private static ByteBuffer read(EmbeddedFormat format, ByteBuffer data) {
+    return BodyParser.read(
+        data,
+        part -> {
+          part.nextToken();
+          return format.read(part);
+        });
+  }
+
+  private static Part withSchema(
+      @Nullable SchemaType type, Map<String, String> fields, ByteBuffer data) {
+    if (Stream.of("schema", "schema_id", "schema_version").filter(fields::containsKey).count() > 1
+        || (type == null && fields.containsKey("schema"))) {
+      throw HttpFault.badRequest(
+          "a schema is named by one of schema_id, schema_version, or schema with its type");
+    }
+    try {
+      SchemaChoice schema =
+          new SchemaChoice(
+              type,
+              fields.get("subject"),
+              SchemaChoice.Strategy.valueOf(
+                  fields.getOrDefault("subject_name_strategy", "TOPIC_NAME")),
+              number(fields.get("schema_id")),
+              number(fields.get("schema_version")),
+              fields.get("schema"));
+      return new Part(new TypedRecord.Form(null, schema), data);
+    } catch (IllegalArgumentException e) {
+      throw HttpFault.badRequest(
+          "schema_id and schema_version are numbers, and subject_name_strategy is one of "
+              + List.of(SchemaChoice.Strategy.values()));
+    }
+  }
+
+  private static @Nullable Integer number(@Nullable String text) {
+    return text == null ? null : Integer.valueOf(text);
   }
 }

@@ -61,10 +61,17 @@ public record ValueEncoder(int id, ParsedSchema schema) {
         .thenCompose(found -> found);
   }
 
-  private static ValueEncoder read(JsonNode latest, RemoteRegistry registry) {
+  /**
+   * Reads a schema with those that it refers to. Blocks.
+   *
+   * @param schema with its id, as the registry returns a version
+   * @throws IllegalArgumentException if it is not valid
+   * @throws UncheckedIOException if a reference cannot be read
+   */
+  public static ValueEncoder read(JsonNode schema, RemoteRegistry registry) {
     try {
       return new ValueEncoder(
-          latest.path("id").asInt(), new ClusterLookup(registry).parse(latest).schema());
+          schema.path("id").asInt(), new ClusterLookup(registry).parse(schema).schema());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

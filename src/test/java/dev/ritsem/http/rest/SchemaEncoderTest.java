@@ -35,12 +35,14 @@ class SchemaEncoderTest {
 
   private final SchemaEncoder encoder =
       new SchemaEncoder(
-          RegistryReplies.always("{\"schema\":\"\\\"int\\\"\"}"), new BrokerId(1), new SlowClock());
+          RegistryReplies.always("{\"subject\":\"rides-value\",\"schema\":\"\\\"int\\\"\"}"),
+          new BrokerId(1),
+          new SlowClock());
 
   @Test
   void recordsKeepTheirOrderOverSeveralTurns() throws Exception {
-    assertThat(encode(3).records())
-        .extracting(RecordToWrite::value)
+    assertThat(encode(3))
+        .extracting(one -> one.record().value())
         .containsExactly(avro(0), avro(1), avro(2));
   }
 
@@ -50,19 +52,16 @@ class SchemaEncoderTest {
   }
 
   /** Encodes the numbers from 0 on. */
-  private SchemaEncoder.Encoded encode(int count) throws Exception {
-    List<RecordToWrite> records =
+  private List<EncodedRecord> encode(int count) throws Exception {
+    SchemaFields schemas =
+        SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8), SchemaType.AVRO);
+    List<TypedRecord> records =
         IntStream.range(0, count)
             .mapToObj(i -> new RecordToWrite(0, null, UTF_8.encode("" + i), List.of(), null))
+            .map(schemas::typed)
             .toList();
     return encoder
-        .encode(
-            new RequestAccess(new SomeRequest("ada"), null),
-            "ada",
-            "rides",
-            SchemaType.AVRO,
-            SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8)),
-            records)
+        .encode(new RequestAccess(new SomeRequest("ada"), null), "ada", "rides", records)
         .toCompletableFuture()
         .get(60, TimeUnit.SECONDS);
   }

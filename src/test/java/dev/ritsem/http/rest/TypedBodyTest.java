@@ -38,7 +38,8 @@ class TypedBodyTest {
       strings = {
         "",
         "[]",
-        "{\"value\":{\"data\":1}}",
+        "{\"value\":{\"schema\":\"{}\",\"data\":1}}",
+        "{\"value\":{\"schema_id\":\"x\",\"data\":1}}",
         "{\"value\":5}",
         "{\"value\":\"text\"}",
         "{\"value\":[1]}",

@@ -42,7 +42,7 @@ interface ClusterWriter {
   /** Sets what new schemas of a subject must fit. */
   KafkaFuture<?> setCompatibility(String subject, String level);
 
-  KafkaFuture<?> registerSchema(WantedSchema schema);
+  KafkaFuture<?> registerSchema(NewSchema schema);
 
   /** Creates a connector, or gives it these settings instead of its own. */
   KafkaFuture<?> putConnector(String name, Map<String, String> config);

@@ -174,12 +174,11 @@ public final class KafkaClusterWriter implements ClusterWriter {
   }
 
   @Override
-  public KafkaFuture<?> registerSchema(WantedSchema schema) {
+  public KafkaFuture<?> registerSchema(NewSchema schema) {
     if (!checking) {
       return schemas.register(schema);
     }
-    // Those that it uses may be registered only just before.
-    return schema.references().isEmpty() ? schemas.check(schema) : DONE;
+    return schema.isCheckable() ? schemas.check(schema) : DONE;
   }
 
   @Override

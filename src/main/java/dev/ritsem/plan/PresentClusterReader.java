@@ -93,7 +93,8 @@ public final class PresentClusterReader {
   private @Nullable Map<String, PresentSubject> subjects(Map<String, WantedSchema> wanted) {
     try {
       Map<String, PresentSubject> subjects = new TreeMap<>();
-      wanted.forEach((subject, schema) -> subjects.put(subject, schemas.present(schema)));
+      SchemaGraph files = new SchemaGraph(wanted);
+      wanted.forEach((subject, schema) -> subjects.put(subject, schemas.present(schema, files)));
       return subjects;
     } catch (UnsupportedVersionException e) {
       return null;

@@ -23,9 +23,15 @@ final class SchemaComparison {
       planner.notice("Not compared: schemas, because this cluster has no registry of its own");
       return;
     }
+    SchemaGraph files = new SchemaGraph(wanted);
+    Set<WantedVersion> missing = new HashSet<>();
+    for (WantedSchema schema : wanted.values()) {
+      int registered = present.getOrDefault(schema.subject(), PresentSubject.NONE).registered();
+      missing.addAll(schema.versions().subList(registered, schema.versions().size()));
+    }
     for (WantedSchema schema : wanted.values()) {
       String subject = schema.subject();
-      PresentSubject now = present.getOrDefault(subject, new PresentSubject(false, null));
+      PresentSubject now = present.getOrDefault(subject, PresentSubject.NONE);
       String level = schema.compatibility();
       if (level != null && !level.equals(now.compatibility())) {
         planner.add(
@@ -39,33 +45,38 @@ final class SchemaComparison {
                 schema.place(),
                 cluster -> cluster.setCompatibility(subject, level)));
       }
-      if (!now.registered()) {
-        planner.add(
-            new Change(
-                Step.REGISTER_SCHEMA,
-                round(schema, wanted, new HashSet<>()),
-                subject,
-                List.of(),
-                Set.of(),
-                null,
-                schema.place(),
-                cluster -> cluster.registerSchema(schema)));
+      for (WantedVersion version : schema.versions()) {
+        if (missing.contains(version)) {
+          boolean isRestored = !now.exists() && version.number() != null;
+          register(
+              schema,
+              new NewSchema(
+                  version,
+                  files,
+                  level,
+                  isRestored,
+                  files.used(version).stream().noneMatch(missing::contains)),
+              now);
+        }
       }
     }
   }
 
-  /** A schema is registered after those that it uses. */
-  private static int round(
-      WantedSchema schema, SortedMap<String, WantedSchema> wanted, Set<String> above) {
-    int round = 0;
-    above.add(schema.subject());
-    for (String subject : schema.references()) {
-      WantedSchema used = wanted.get(subject);
-      if (used != null && !above.contains(subject)) {
-        round = Math.max(round, 1 + round(used, wanted, above));
-      }
-    }
-    above.remove(schema.subject());
-    return round;
+  private void register(WantedSchema schema, NewSchema added, PresentSubject now) {
+    Integer number = added.version().number();
+    planner.add(
+        new Change(
+            Step.REGISTER_SCHEMA,
+            added.files().depth(added.version()),
+            schema.subject(),
+            schema.versions().size() > 1 && number != null
+                ? List.of(new ValueDifference("version", null, number.toString()))
+                : List.of(),
+            Set.of(),
+            added.isCheckable() || !now.exists()
+                ? null
+                : "its compatibility is checked only when the schemas that it refers to are registered",
+            schema.place(),
+            cluster -> cluster.registerSchema(added)));
   }
 }

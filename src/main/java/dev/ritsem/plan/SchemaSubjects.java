@@ -3,36 +3,103 @@ package dev.ritsem.plan;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.registry.RegistryFault;
 import dev.ritsem.registry.RemoteRegistry;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and changes the subjects of a cluster's schema registry. */
+/** Reads and changes the subjects of a cluster's schema registry. Not thread-safe. */
 public final class SchemaSubjects {
   private static final int NOT_FOUND = 404;
+  private static final int CONFLICT = 409;
+  private static final int UNUSABLE = 422;
   private static final String LEVEL = "compatibilityLevel";
 
   private final RemoteRegistry registry;
+
+  /** The numbers that versions of the files have in the registry; empty while one is looked up. */
+  private final Map<WantedVersion, Optional<Integer>> numbers = new HashMap<>();
 
   public SchemaSubjects(RemoteRegistry registry) {
     this.registry = registry;
   }
 
-  PresentSubject present(WantedSchema wanted) {
-    boolean registered =
-        find("POST /subjects/{subject}", Map.of("subject", wanted.subject()), wanted.body())
+  PresentSubject present(WantedSchema wanted, SchemaGraph files) {
+    numbers.keySet().removeAll(wanted.versions());
+    boolean exists =
+        find(
+                "GET /subjects/{subject}/versions",
+                Map.of("subject", wanted.subject()),
+                NullNode.instance)
             != null;
-    return new PresentSubject(registered, compatibility(wanted.subject()));
+    int registered = exists ? wanted.versions().size() : 0;
+    while (registered > 0 && number(wanted.versions().get(registered - 1), files).isEmpty()) {
+      registered--;
+    }
+    return new PresentSubject(exists, registered, compatibility(wanted.subject()));
+  }
+
+  /** The number that a version of the files has in the registry; empty if it is not there. */
+  private Optional<Integer> number(WantedVersion version, SchemaGraph files) {
+    if (numbers.containsKey(version)) {
+      return numbers.get(version);
+    }
+    numbers.put(version, Optional.empty());
+    Optional<Integer> number =
+        body(version, files)
+            // With a reference that is not there yet, the schema is not valid.
+            .map(
+                body ->
+                    find(
+                        "POST /subjects/{subject}",
+                        Map.of("subject", version.subject()),
+                        body,
+                        Set.of(NOT_FOUND, UNUSABLE)))
+            .map(found -> found.path("version").asInt());
+    numbers.compute(version, (same, none) -> number.isPresent() ? number : null);
+    return number;
+  }
+
+  /** A version with the registry's numbers in its references; empty if one of them is not there. */
+  private Optional<JsonNode> body(WantedVersion version, SchemaGraph files) {
+    JsonNode body = version.body().deepCopy();
+    for (JsonNode reference : body.path("references")) {
+      WantedVersion used = files.numbered(version, reference).orElse(null);
+      if (used != null) {
+        Optional<Integer> number = number(used, files);
+        if (number.isEmpty()) {
+          return Optional.empty();
+        }
+        ((ObjectNode) reference).put("version", number.get());
+      }
+    }
+    return Optional.of(body);
+  }
+
+  private JsonNode body(NewSchema schema) {
+    return body(schema.version(), schema.files())
+        .orElseThrow(
+            () -> new InvalidRequestException("the registry lacks a version that it refers to"));
   }
 
   /** The subject's own level; null if it has none. */
@@ -41,60 +108,104 @@ public final class SchemaSubjects {
     return level == null ? null : level.path(LEVEL).asText(null);
   }
 
-  /** The specifications of documents for the latest schema of each subject. */
+  /**
+   * The specifications of documents for all subjects: the latest version of each, and the earlier
+   * ones that these refer to.
+   */
   public SortedMap<String, Map<String, Object>> specs() {
-    SortedMap<String, Map<String, Object>> specs = new TreeMap<>();
+    SortedMap<String, SortedMap<Integer, JsonNode>> subjects = new TreeMap<>();
     // One by one, because the registry limits the size of a list with schemas.
+    Deque<JsonNode> open = new ArrayDeque<>();
     for (JsonNode name :
         AdminAnswers.get(
             future(registry.call("GET /subjects", Map.of(), Map.of(), NullNode.instance)))) {
-      String subject = name.asText();
-      JsonNode schema =
-          find(
-              "GET /subjects/{subject}/versions/{version}",
-              Map.of("subject", subject, "version", "latest"),
-              NullNode.instance);
-      if (schema != null) {
-        specs.put(subject, SubjectDocument.write(schema, compatibility(subject)));
+      version(name.asText(), "latest").ifPresent(open::add);
+    }
+    Set<List<String>> requested = new HashSet<>();
+    while (!open.isEmpty()) {
+      JsonNode version = open.remove();
+      String subject = version.path("subject").asText();
+      subjects
+          .computeIfAbsent(subject, first -> new TreeMap<>())
+          .put(version.path("version").asInt(), version);
+      for (JsonNode reference : version.path("references")) {
+        String used = WantedVersion.inContextOf(subject, reference.path("subject").asText());
+        String number = reference.path("version").asText();
+        if (requested.add(List.of(used, number))) {
+          version(used, number).ifPresent(open::add);
+        }
       }
     }
+    SortedMap<String, Map<String, Object>> specs = new TreeMap<>();
+    subjects.forEach(
+        (subject, versions) ->
+            specs.put(
+                subject,
+                SubjectDocument.write(List.copyOf(versions.values()), compatibility(subject))));
     return specs;
+  }
+
+  private Optional<JsonNode> version(String subject, String number) {
+    return Optional.ofNullable(
+        find(
+            "GET /subjects/{subject}/versions/{version}",
+            Map.of("subject", subject, "version", number),
+            NullNode.instance));
   }
 
   /** Null if the registry does not have it. */
   private @Nullable JsonNode find(String operation, Map<String, String> values, JsonNode body) {
+    return find(operation, values, body, Set.of(NOT_FOUND));
+  }
+
+  private @Nullable JsonNode find(
+      String operation, Map<String, String> values, JsonNode body, Set<Integer> missing) {
     return AdminAnswers.get(
         future(
             registry
                 .call(operation, values, Map.of(), body)
                 .exceptionally(
                     failure -> {
-                      if (CompletionCause.of(failure) instanceof RegistryFault fault
-                          && fault.status() == NOT_FOUND) {
+                      if (hasStatus(failure, missing)) {
                         return null;
                       }
                       throw exception(failure);
                     })));
   }
 
-  KafkaFuture<?> register(WantedSchema schema) {
+  private static boolean hasStatus(Throwable failure, Set<Integer> statuses) {
+    return CompletionCause.of(failure) instanceof RegistryFault fault
+        && statuses.contains(fault.status());
+  }
+
+  /** A restored version may break the present level, or have names that are no longer valid. */
+  KafkaFuture<?> register(NewSchema schema) {
+    JsonNode body = body(schema);
+    Function<Boolean, CompletionStage<JsonNode>> post =
+        force ->
+            registry.call(
+                "POST /subjects/{subject}/versions",
+                Map.of("subject", schema.version().subject()),
+                Map.of("force", force.toString()),
+                body);
     return future(
-        registry.call(
-            "POST /subjects/{subject}/versions",
-            Map.of("subject", schema.subject()),
-            Map.of(),
-            schema.body()));
+        post.apply(false)
+            .exceptionallyCompose(
+                failure ->
+                    schema.isRestored() && hasStatus(failure, Set.of(CONFLICT, UNUSABLE))
+                        ? post.apply(true)
+                        : CompletableFuture.failedStage(failure)));
   }
 
   /** Fails with the reasons if the subject does not take the schema. */
-  KafkaFuture<?> check(WantedSchema schema) {
+  KafkaFuture<?> check(NewSchema schema) {
     return future(
         registry
             .call(
                 "POST /compatibility/subjects/{subject}/versions",
-                Map.of("subject", schema.subject()),
-                Map.of("verbose", "true"),
-                schema.body())
+                Map.of("subject", schema.version().subject()),
+                Map.of("verbose", "true", "level", Objects.requireNonNullElse(schema.level(), "")),
+                body(schema))
             .thenApply(
                 result -> {
                   if (!result.path("is_compatible").asBoolean()) {

@@ -1,6 +1,8 @@
 package dev.ritsem.plan;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -31,6 +33,14 @@ final class SubjectDocument {
               "FULL_TRANSITIVE",
               "NONE"));
 
+  private static final String VERSION = "version";
+  private static final String EARLIER = "earlierVersions";
+
+  /** Fields that are JSON in a text, like the schema. */
+  private static final List<String> CONTRACT = List.of("metadata", "ruleSet");
+
+  private static final JsonMapper JSON = JsonMapper.builder().build();
+
   private SubjectDocument() {}
 
   /** Reads a document, and the file that it names for the schema. */
@@ -41,6 +51,24 @@ final class SubjectDocument {
       throw document.problem(metadata == null ? "metadata" : "spec", "is missing");
     }
     document.rejectOthers("apiVersion", "kind", "status");
+    String subject = metadata.required("name");
+    List<WantedVersion> versions = new ArrayList<>();
+    for (YamlObject earlier : spec.objects(EARLIER)) {
+      earlier.required(VERSION);
+      versions.add(version(subject, document, earlier, root));
+      earlier.rejectOthers();
+    }
+    versions.add(version(subject, document, spec, root));
+    if (versions.stream().map(WantedVersion::number).distinct().count() < versions.size()) {
+      throw spec.problem(EARLIER, "has a version twice");
+    }
+    String level = spec.word("compatibilityLevel", LEVELS);
+    spec.rejectOthers("schemaRegistry");
+    return new WantedSchema(subject, versions, level, document.place());
+  }
+
+  private static WantedVersion version(
+      String subject, YamlObject document, YamlObject spec, InputRoot root) {
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     spec.required("schemaType");
     body.put("schemaType", spec.word("schemaType", TYPES));
@@ -53,9 +81,17 @@ final class SubjectDocument {
           .put("version", reference.integer("version", 1, Integer.MAX_VALUE));
       reference.rejectOthers();
     }
-    String level = spec.word("compatibilityLevel", LEVELS);
-    spec.rejectOthers("schemaRegistry");
-    return new WantedSchema(metadata.required("name"), body, level, document.place());
+    for (String field : CONTRACT) {
+      String json = spec.text(field);
+      try {
+        if (json != null) {
+          body.set(field, JSON.readTree(json));
+        }
+      } catch (JsonProcessingException e) {
+        throw spec.problem(field, "is not JSON: " + e.getOriginalMessage());
+      }
+    }
+    return new WantedVersion(subject, spec.integer(VERSION, 1, Integer.MAX_VALUE), body);
   }
 
   private static String text(YamlObject document, YamlObject spec, InputRoot root) {
@@ -75,12 +111,27 @@ final class SubjectDocument {
     }
   }
 
-  /** The {@code spec} of a registered schema. */
-  static Map<String, Object> write(JsonNode schema, @Nullable String compatibility) {
+  /**
+   * The {@code spec} of a subject.
+   *
+   * @param versions as the registry returns them, the latest last
+   */
+  static Map<String, Object> write(List<JsonNode> versions, @Nullable String compatibility) {
     Map<String, Object> spec = new LinkedHashMap<>();
     if (compatibility != null) {
       spec.put("compatibilityLevel", compatibility);
     }
+    int latest = versions.size() - 1;
+    spec.putAll(write(versions.get(latest)));
+    if (latest > 0) {
+      spec.put(EARLIER, versions.subList(0, latest).stream().map(SubjectDocument::write).toList());
+    }
+    return spec;
+  }
+
+  private static Map<String, Object> write(JsonNode schema) {
+    Map<String, Object> spec = new LinkedHashMap<>();
+    spec.put(VERSION, schema.path(VERSION).asInt());
     spec.put("schemaType", schema.path("schemaType").asText("AVRO"));
     spec.put("schema", schema.path("schema").asText());
     List<Object> references = new ArrayList<>();
@@ -94,6 +145,9 @@ final class SubjectDocument {
     if (!references.isEmpty()) {
       spec.put("references", references);
     }
+    CONTRACT.stream()
+        .filter(schema::has)
+        .forEach(field -> spec.put(field, schema.get(field).toString()));
     return spec;
   }
 }

@@ -24,6 +24,7 @@ final class SchemaWrites {
   private static final String PERMANENT = "permanent";
   private static final String PERMANENT_OPTION = "true: for good, after a deletion without it";
   private static final String FORCE = "force";
+  private static final String LEVEL = "level";
   private static final String VERBOSE_OPTION = "true: with the reasons";
 
   private SchemaWrites() {}
@@ -59,6 +60,7 @@ final class SchemaWrites {
                 "/compatibility/subjects/{subject}/versions",
                 "Whether a subject takes a schema.",
                 session -> compatible(session, withLevel(session)))
+            .option(LEVEL, "the compatibility level to check with, instead of the subject's")
             .option("verbose", VERBOSE_OPTION),
         RegistryOperation.read(
                 "POST",
@@ -218,7 +220,9 @@ final class SchemaWrites {
   /** The versions that the level of the subject demands. */
   private static Comparison withLevel(RegistrySession session) {
     SubjectRules rules = session.rules(session.call().subject());
-    return rules.comparison(SchemaProposal.of(session).completed(rules).content().metadata());
+    return rules.comparison(
+        session.call().parameter(LEVEL).map(SubjectRules::level).orElseGet(rules::level),
+        SchemaProposal.of(session).completed(rules).content().metadata());
   }
 
   /** The level of the subject with one version only. */

@@ -109,7 +109,11 @@ record SubjectRules(RegistryState state, String subject) {
 
   /** What a new version with these metadata has to be compatible with. */
   Comparison comparison(@Nullable JsonFragment metadata) {
-    CompatibilityLevel level = level();
+    return comparison(level(), metadata);
+  }
+
+  /** The same if the subject had another level. */
+  Comparison comparison(CompatibilityLevel level, @Nullable JsonFragment metadata) {
     Subject versions = state.subject(subject);
     String group = value(SettingKind.CONFIG, GROUP).map(JsonNode::asText).orElse("");
     String wanted = property(metadata, group);

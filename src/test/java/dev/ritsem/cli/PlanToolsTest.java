@@ -287,6 +287,14 @@ class PlanToolsTest {
     assertThat(refused.exitCode()).as(refused.out() + refused.err()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.out())
         .contains("cluster.yaml:1: cannot register the schema of subject ride: ", "km");
+
+    String changed =
+        document.substring(0, document.indexOf("---")).replace("\"int\"", "\"string\"");
+    apply(changed.replace("FULL", "NONE"));
+    file(changed.replace("\"string\"", "\"boolean\""));
+    assertThat(run("", "plan").exitCode())
+        .as("the level of the file counts")
+        .isEqualTo(ExitCode.FAILED);
   }
 
   /** Each of two new names is allowed, but not both. */

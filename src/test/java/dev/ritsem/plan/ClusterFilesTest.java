@@ -247,7 +247,7 @@ class ClusterFilesTest {
             ClusterFiles.read(List.of(file.toString()), InputStream.nullInputStream())
                 .schemas()
                 .values())
-        .extracting(schema -> schema.body().toString())
+        .extracting(schema -> schema.versions().get(0).body().toString())
         .containsExactly("{\"schemaType\":\"AVRO\",\"schema\":\"\\\"int\\\"\"}");
   }
 

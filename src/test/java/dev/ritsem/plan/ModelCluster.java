@@ -1,5 +1,6 @@
 package dev.ritsem.plan;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -125,19 +126,22 @@ final class ModelCluster implements ClusterWriter {
 
   @Override
   public KafkaFuture<?> setCompatibility(String subject, String level) {
-    PresentSubject old = subjects.get(subject);
-    subjects.put(subject, new PresentSubject(old != null && old.registered(), level));
+    PresentSubject old = subjects.getOrDefault(subject, PresentSubject.NONE);
+    subjects.put(subject, new PresentSubject(old.exists(), old.registered(), level));
     return KafkaFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> registerSchema(WantedSchema schema) {
-    if (!subjects.keySet().containsAll(schema.references())) {
-      throw new IllegalStateException(schema + " is registered before those that it uses");
+  public KafkaFuture<?> registerSchema(NewSchema schema) {
+    WantedVersion version = schema.version();
+    for (JsonNode reference : version.body().path("references")) {
+      if (!subjects.getOrDefault(version.subjectOf(reference), PresentSubject.NONE).exists()) {
+        throw new IllegalStateException(version + " is registered before those that it uses");
+      }
     }
-    PresentSubject old = subjects.get(schema.subject());
+    PresentSubject old = subjects.getOrDefault(version.subject(), PresentSubject.NONE);
     subjects.put(
-        schema.subject(), new PresentSubject(true, old == null ? null : old.compatibility()));
+        version.subject(), new PresentSubject(true, old.registered() + 1, old.compatibility()));
     return KafkaFuture.completedFuture(true);
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.index.OffsetIndex;
+import dev.ritsem.log.index.TimeIndex;
 
 /** When the active segment is closed and a new one begun. */
 final class RollRule {
@@ -23,8 +24,17 @@ final class RollRule {
     }
     return active.sizeInBytes() > config.segmentBytes() - bytes
         || !active.fits(bytes, lastOffset)
-        || active.indexBytes() > config.segmentIndexBytes() - OffsetIndex.ENTRY_BYTES
+        || mayIndexBeFull(active, config)
         || ageMs(active, newestMs, nowMs) > ageMaxMs(active, config);
+  }
+
+  /**
+   * The time index has the larger entries: at most one for each of the offset index, and a last one
+   * when the segment is closed.
+   */
+  private static boolean mayIndexBeFull(Segment active, LogConfig config) {
+    return active.indexBytes() / OffsetIndex.ENTRY_BYTES + 1
+        >= config.segmentIndexBytes() / TimeIndex.ENTRY_BYTES;
   }
 
   /** Whether the active segment is past its age without an append: then it can expire some day. */

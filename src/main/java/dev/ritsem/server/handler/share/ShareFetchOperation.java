@@ -182,6 +182,10 @@ final class ShareFetchOperation {
   }
 
   private void begin() {
+    if (request.shareSessionEpoch() == ShareSessions.OPEN_EPOCH) {
+      // The first response of a session names all its partitions, as in Kafka.
+      session.partitions().forEach(this::answer);
+    }
     if (request.maxWaitMs() <= 0) {
       readAtEnd();
       return;

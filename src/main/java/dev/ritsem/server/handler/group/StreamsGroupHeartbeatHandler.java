@@ -157,7 +157,7 @@ public final class StreamsGroupHeartbeatHandler
         request.rackId(),
         request.rebalanceTimeoutMs(),
         topology(request.topology()),
-        request.processId(),
+        processId(request),
         endpoint == null ? null : new StreamsGroupEvent.Endpoint(endpoint.host(), endpoint.port()),
         tags == null ? null : pairs(tags),
         owned(request),
@@ -171,6 +171,13 @@ public final class StreamsGroupHeartbeatHandler
             reply,
             (StreamsHeartbeatResult result) -> answer(result, request, context),
             StreamsGroupHeartbeatHandler::refused));
+  }
+
+  /** Kafka lets a member join without one. It then counts as a process of its own. */
+  private static @Nullable String processId(StreamsGroupHeartbeatRequestData request) {
+    return request.processId() == null && request.memberEpoch() == 0
+        ? request.memberId()
+        : request.processId();
   }
 
   private static @Nullable StreamsTopology topology(@Nullable Topology topology) {

@@ -1,6 +1,7 @@
 package dev.ritsem.node.feature;
 
 import dev.ritsem.node.StartObserver;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The features of a node. A new one is an object in this list, after those that it uses. */
@@ -12,8 +13,19 @@ public final class NodeFeatures {
     return all(StartObserver.NONE);
   }
 
-  /** The same; the observer gets the address of the console. */
+  /**
+   * The same; the observer gets the address of the console. One that is a {@link Feature} starts
+   * last, so that a test harness can look into the node.
+   */
   public static List<Feature> all(StartObserver observer) {
+    List<Feature> features = new ArrayList<>(builtIn(observer));
+    if (observer instanceof Feature harness) {
+      features.add(harness);
+    }
+    return List.copyOf(features);
+  }
+
+  private static List<Feature> builtIn(StartObserver observer) {
     HttpFeature http = new HttpFeature(observer);
     ConsoleFeature console = new ConsoleFeature(http);
     BalanceFeature balance = new BalanceFeature();

@@ -18,6 +18,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -28,6 +29,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,6 +98,12 @@ public final class SocketServer {
   /** Takes the requests; null before {@link #serveBrokers} and {@link #serve}. */
   private volatile @Nullable RequestDispatcher dispatcher;
 
+  /** Null if the node has none. Its port is a {@link ControllerPort}. */
+  private volatile @Nullable Listener controllerListener;
+
+  /** Null before {@link #serveControllerListener}. */
+  private volatile @Nullable RequestDispatcher controllerDispatcher;
+
   /** What happens to the requests of clients, in this order. */
   enum Phase {
     /** They wait. */
@@ -133,7 +143,14 @@ public final class SocketServer {
    * @throws dev.ritsem.config.SettingsException if they cannot be used
    */
   public void secure(Settings all, ScramCredentials credentials) {
-    secured = new SecuredListeners(all, settings.listeners(), credentials, parts.clock());
+    Optional<Listener> ofController = SocketServerSettings.controllerListener(all);
+    controllerListener = ofController.orElse(null);
+    secured =
+        new SecuredListeners(
+            all,
+            Stream.concat(settings.listeners().stream(), ofController.stream()).toList(),
+            credentials,
+            parts.clock());
   }
 
   /** Changes how many connections there may be; open ones stay. */
@@ -267,6 +284,11 @@ public final class SocketServer {
     }
   }
 
+  /** Begins to serve admin clients at the controller listener; they are disconnected until now. */
+  public void serveControllerListener(RequestDispatcher requests) {
+    controllerDispatcher = requests;
+  }
+
   public ServerCounters counters() {
     return parts.counters();
   }
@@ -355,9 +377,21 @@ public final class SocketServer {
   }
 
   private ServerBootstrap bootstrap(Listener listener) {
+    return bootstrap(loops.group())
+        .childHandler(
+            new ChannelInitializer<SocketChannel>() {
+              @Override
+              protected void initChannel(SocketChannel channel) {
+                accept(listener, dispatcher, channel);
+              }
+            });
+  }
+
+  /** With the options of all listeners; it accepts nothing before it is told to. */
+  ServerBootstrap bootstrap(EventLoopGroup group) {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
-            .group(loops.group())
+            .group(group)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_BACKLOG, settings.backlog())
             .option(ChannelOption.SO_REUSEADDR, true)
@@ -366,14 +400,7 @@ public final class SocketServer {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARK)
-            .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, PendingBytes.ESTIMATOR)
-            .childHandler(
-                new ChannelInitializer<SocketChannel>() {
-                  @Override
-                  protected void initChannel(SocketChannel channel) {
-                    accept(listener, channel);
-                  }
-                });
+            .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, PendingBytes.ESTIMATOR);
     if (settings.receiveBufferBytes() > 0) {
       bootstrap.option(ChannelOption.SO_RCVBUF, settings.receiveBufferBytes());
     }
@@ -383,9 +410,13 @@ public final class SocketServer {
     return bootstrap;
   }
 
+  void acceptAtControllerListener(SocketChannel channel) {
+    accept(Objects.requireNonNull(controllerListener), controllerDispatcher, channel);
+  }
+
   /** A connection has come, on its event loop. */
-  private void accept(Listener listener, SocketChannel channel) {
-    RequestDispatcher serving = dispatcher;
+  private void accept(
+      Listener listener, @Nullable RequestDispatcher serving, SocketChannel channel) {
     if (serving == null || unready.contains(listener.name())) {
       close(channel);
       return;
@@ -463,13 +494,15 @@ public final class SocketServer {
    * node's limits does not affect its replicas.
    */
   private boolean isOfBrokers(Listener listener) {
-    return settings.listeners().size() > 1 && upgrades.containsKey(listener.name());
+    return listener.equals(controllerListener)
+        || (settings.listeners().size() > 1 && upgrades.containsKey(listener.name()));
   }
 
   private void pause(List<Listener> listeners, int pauseMs, EventLoop timer) {
     if (pauseMs > 0) {
       List<Channel> accepting =
           listeners.stream()
+              .filter(settings.listeners()::contains)
               .map(listener -> acceptors.get(settings.listeners().indexOf(listener)))
               .toList();
       accepting.forEach(acceptor -> acceptor.config().setAutoRead(false));

@@ -79,8 +79,8 @@ public record SocketServerSettings(
   static final Setting<List<String>> CONTROLLER_LISTENER_NAMES =
       Setting.ofList("controller.listener.names", List.of())
           .documentation(
-              "The listeners that are not for clients but for the other nodes of the cluster. This"
-                  + " node uses the first one; see ritsem.cluster.address.")
+              "The listeners for the other nodes of the cluster, and for admin clients that use"
+                  + " bootstrap.controllers. This node uses the first one; see ritsem.cluster.address.")
           .build();
 
   static final Setting<Integer> SEND_BUFFER_BYTES =

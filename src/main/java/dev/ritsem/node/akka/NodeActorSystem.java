@@ -84,6 +84,7 @@ public final class NodeActorSystem {
   /**
    * Starts the actor system of a node.
    *
+   * @param firstDirectory locked by this process
    * @param cluster null for a node that stands alone; without voters this node keeps no metadata
    */
   public static ActorSystem<Void> start(
@@ -116,12 +117,16 @@ public final class NodeActorSystem {
         throw e;
       }
       // Other failures cannot be repaired by an operator.
-      NodeAddress address = cluster.bindAddress();
-      throw new NodeStartException(
-          "cannot listen for other nodes at %s: %s"
-              .formatted(address, BindFaults.explain(address.host(), address.port(), e)),
-          e);
+      throw cannotListen(cluster.bindAddress(), e);
     }
+  }
+
+  /** The error for the operator if the address for other nodes cannot be bound. */
+  public static NodeStartException cannotListen(NodeAddress address, Exception cause) {
+    return new NodeStartException(
+        "cannot listen for other nodes at %s: %s"
+            .formatted(address, BindFaults.explain(address.host(), address.port(), cause)),
+        cause);
   }
 
   /**

@@ -34,6 +34,7 @@ import dev.ritsem.node.akka.NodeActorSystem;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.node.cluster.ClusteredControl;
 import dev.ritsem.node.cluster.FirstMetadata;
+import dev.ritsem.node.cluster.NodeAddress;
 import dev.ritsem.node.cluster.NodeControl;
 import dev.ritsem.node.cluster.StandaloneControl;
 import dev.ritsem.node.feature.Feature;
@@ -49,6 +50,7 @@ import dev.ritsem.security.StoredScramCredentials;
 import dev.ritsem.security.TokenPasswords;
 import dev.ritsem.security.access.PolicyPlugins;
 import dev.ritsem.server.ConnectionLimits;
+import dev.ritsem.server.ControllerPort;
 import dev.ritsem.server.RequestDispatcher;
 import dev.ritsem.server.RequestServices;
 import dev.ritsem.server.SocketServer;
@@ -57,6 +59,8 @@ import dev.ritsem.server.plugin.ReconfigurablePlugins;
 import dev.ritsem.transport.BrokerAddress;
 import dev.ritsem.transport.EventLoops;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -146,7 +150,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       // First: a port in use ends the start before anything is written, and clients that are
       // refused wait longer with each attempt.
       server = bind(sockets, loops);
-      system = NodeActorSystem.start(parts(), loops, directories.paths().get(0));
+      system = startSystem(server, loops, directories.paths().get(0));
     } catch (RuntimeException | Error failure) {
       if (server != null) {
         server.stop(Duration.ZERO).toCompletableFuture().join();
@@ -163,6 +167,25 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
         loops,
         system,
         new OwnSystemShutdown(system, loops, directories, OwnSystemShutdown.SYSTEM_LIMIT));
+  }
+
+  private ActorSystem<?> startSystem(SocketServer server, EventLoops loops, Path firstDirectory) {
+    return SocketServerSettings.controllerListener(settings).isEmpty()
+        ? NodeActorSystem.start(parts(), loops, firstDirectory)
+        : NodeActorSystem.start(parts(), loops, firstDirectory, openControllerPort(server, loops));
+  }
+
+  /** Returns the settings for remoting behind that port. */
+  private ClusterSettings openControllerPort(SocketServer server, EventLoops loops) {
+    ClusterSettings cluster = ClusterSettings.of(settings, NodeIdentity.nodeId(settings));
+    NodeAddress own = cluster.bindAddress();
+    try {
+      InetSocketAddress inner =
+          ControllerPort.open(new InetSocketAddress(own.host(), own.port()), server, loops);
+      return cluster.boundTo(new NodeAddress(inner.getAddress().getHostAddress(), inner.getPort()));
+    } catch (IOException e) {
+      throw NodeActorSystem.cannotListen(own, e);
+    }
   }
 
   /** Starts the node in an actor system that was made with {@link NodeActorSystem#setup}. */
@@ -312,6 +335,8 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     }
     server.serve(dispatcher);
     await(CompletableFuture.allOf(authorizerReady.values().toArray(new CompletableFuture<?>[0])));
+    server.serveControllerListener(
+        new RequestDispatcher(handlers.ofControllerListener(nodeId, images), services));
     features.forEach(feature -> feature.startServed(context));
     return new NodeRun(clusterId, endpoints, locked.paths(), localBroker, shutdown);
   }

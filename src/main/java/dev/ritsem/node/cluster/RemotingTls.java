@@ -15,6 +15,7 @@ import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.Clock;
 import dev.ritsem.security.NodeCertificates;
 import dev.ritsem.security.TlsKeys;
+import dev.ritsem.server.FirstBytes;
 import dev.ritsem.server.Listener;
 import dev.ritsem.server.SocketServerSettings;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -167,6 +169,9 @@ public final class RemotingTls implements SSLEngineProvider {
   @Override
   public SSLEngine createClientSSLEngine(String hostname, int port) {
     SSLEngine engine = dialling.engine(hostname, port);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {FirstBytes.NODE_PROTOCOL});
+    engine.setSSLParameters(parameters);
     return dialsPlaintext ? OptionalTlsEngine.withoutTls(engine) : engine;
   }
 

@@ -2,6 +2,8 @@ package dev.ritsem.node.feature;
 
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.LogSettings;
+import dev.ritsem.metadata.broker.Endpoint;
+import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
@@ -11,6 +13,7 @@ import dev.ritsem.server.IntegrityReport;
 import dev.ritsem.server.RemoteCopy;
 import dev.ritsem.server.handler.cluster.ChangeVotersHandler;
 import dev.ritsem.server.handler.cluster.DescribeClusterHandler;
+import dev.ritsem.server.handler.cluster.DescribeControllersHandler;
 import dev.ritsem.server.handler.cluster.DescribeQuorumHandler;
 import dev.ritsem.server.handler.cluster.UnregisterBrokerHandler;
 import dev.ritsem.server.handler.cluster.UpdateFeaturesHandler;
@@ -20,6 +23,8 @@ import dev.ritsem.server.handler.topic.DescribeLogDirsHandler;
 import dev.ritsem.server.handler.topic.ElectLeadersHandler;
 import dev.ritsem.server.handler.topic.ListPartitionReassignmentsHandler;
 import dev.ritsem.tier.config.TierSettings;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +33,14 @@ public final class ClusterFeature implements Feature {
   @Override
   public void start(NodeContext node) {
     ChangeVotersHandler voters = new ChangeVotersHandler(node.controller(), node.images());
+    Supplier<Map<BrokerId, Endpoint>> controllers =
+        () ->
+            ClusterSettings.controllerEndpoints(
+                node.settings(), node.nodeId(), node.images().current());
     node.handlers()
         .add(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(node.images()))
+        .addForControllerListener(
+            ApiKeys.DESCRIBE_CLUSTER, new DescribeControllersHandler(node.images(), controllers))
         .add(ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(node.controller()))
         .add(
             ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
@@ -39,13 +50,7 @@ public final class ClusterFeature implements Feature {
             new ListPartitionReassignmentsHandler(node.images()))
         .add(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(node.controller()))
         .add(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(node.controller()))
-        .add(
-            ApiKeys.DESCRIBE_QUORUM,
-            new DescribeQuorumHandler(
-                node.controller(),
-                () ->
-                    ClusterSettings.controllerEndpoints(
-                        node.settings(), node.nodeId(), node.images().current())))
+        .add(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(node.controller(), controllers))
         .add(ApiKeys.ADD_RAFT_VOTER, voters.adding())
         .add(ApiKeys.REMOVE_RAFT_VOTER, voters.removing())
         .add(ApiKeys.ALTER_REPLICA_LOG_DIRS, new AlterReplicaLogDirsHandler(node.replicas()))

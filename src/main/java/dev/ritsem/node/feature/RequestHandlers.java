@@ -25,6 +25,7 @@ public final class RequestHandlers {
   private final Map<ApiKeys, RequestHandler<?>> handlers = new EnumMap<>(ApiKeys.class);
   private final Map<CoordinatorType, CoordinatorLocator> coordinators =
       new EnumMap<>(CoordinatorType.class);
+  private final Map<ApiKeys, RequestHandler<?>> ofController = new EnumMap<>(ApiKeys.class);
   private RequestServices services = RequestServices.NONE;
 
   /** Adds a service that the requests of remote clients pass through. */
@@ -42,6 +43,12 @@ public final class RequestHandlers {
     if (handlers.put(api, handler) != null) {
       throw new IllegalArgumentException("two handlers for " + api);
     }
+    return this;
+  }
+
+  /** Adds the handler of an API that has other responses at the controller listener. */
+  RequestHandlers addForControllerListener(ApiKeys api, RequestHandler<?> handler) {
+    ofController.put(api, handler);
     return this;
   }
 
@@ -64,5 +71,17 @@ public final class RequestHandlers {
         ApiKeys.ENVELOPE,
         new EnvelopeHandler(new RequestDispatcher(all, services), services, clock));
     return all;
+  }
+
+  /** Those of the APIs that Kafka's controllers serve to admin clients (KIP-919). */
+  public Map<ApiKeys, RequestHandler<?>> ofControllerListener(
+      BrokerId self, ImagePublisher images) {
+    Map<ApiKeys, RequestHandler<?>> served = new EnumMap<>(handlers);
+    served.keySet().retainAll(ApiKeys.controllerApis());
+    // Between controllers it reads KRaft's log.
+    served.remove(ApiKeys.FETCH);
+    served.putAll(ofController);
+    served.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(served.keySet(), images, self));
+    return served;
   }
 }

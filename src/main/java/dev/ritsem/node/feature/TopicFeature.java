@@ -44,6 +44,8 @@ public final class TopicFeature implements Feature {
             ApiKeys.DESCRIBE_CONFIGS,
             new DescribeConfigsHandler(node.nodeId(), node.images(), configs))
         .add(ApiKeys.INCREMENTAL_ALTER_CONFIGS, alterConfigs.incremental())
+        .addForControllerListener(
+            ApiKeys.INCREMENTAL_ALTER_CONFIGS, alterConfigs.incrementalOfAnyBroker())
         .add(ApiKeys.ALTER_CONFIGS, alterConfigs.replacing())
         .add(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(node.images()));
   }

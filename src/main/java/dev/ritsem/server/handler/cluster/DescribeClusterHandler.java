@@ -11,6 +11,8 @@ import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.AuthorizedOperations;
 import dev.ritsem.server.handler.ClientAddress;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.EndpointType;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
@@ -20,8 +22,7 @@ import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClust
  * selects brokers or controllers (KIP-919), from 2 on it may include fenced brokers (KIP-1073).
  */
 public final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequestData> {
-  private static final byte BROKERS = 1;
-  private static final byte CONTROLLERS = 2;
+
   private static final int NO_CONTROLLER = -1;
 
   private final ImagePublisher images;
@@ -32,20 +33,28 @@ public final class DescribeClusterHandler implements RequestHandler<DescribeClus
 
   @Override
   public void handle(DescribeClusterRequestData request, RequestContext context, Reply reply) {
-    if (request.endpointType() == CONTROLLERS) {
-      reply.send(
-          refused(
-              ErrorCode.MISMATCHED_ENDPOINT_TYPE,
-              "The request was sent to an endpoint of type BROKER, but we wanted an endpoint of"
-                  + " type CONTROLLER"));
-    } else if (request.endpointType() != BROKERS) {
-      reply.send(
+    reply.send(
+        refusal(request, EndpointType.BROKER)
+            .orElseGet(() -> describe(images.current(), request, context)));
+  }
+
+  /** The response if the client wants another kind of endpoint than the listener is. */
+  static Optional<DescribeClusterResponseData> refusal(
+      DescribeClusterRequestData request, EndpointType own) {
+    EndpointType wanted = EndpointType.fromId(request.endpointType());
+    if (wanted == EndpointType.UNKNOWN) {
+      return Optional.of(
           refused(
               ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
               "Unsupported endpoint type " + request.endpointType()));
-    } else {
-      reply.send(describe(images.current(), request, context));
     }
+    return wanted == own
+        ? Optional.empty()
+        : Optional.of(
+            refused(
+                ErrorCode.MISMATCHED_ENDPOINT_TYPE,
+                "The request was sent to an endpoint of type %s, but we wanted an endpoint of type %s"
+                    .formatted(own, wanted)));
   }
 
   private static DescribeClusterResponseData refused(ErrorCode error, String message) {

@@ -27,17 +27,29 @@ public final class AlterConfigsHandlers {
           OperationType.SET, OperationType.DELETE, OperationType.APPEND, OperationType.SUBTRACT);
 
   private final ConfigChanges changes;
+  private final ConfigChanges ofAnyBroker;
 
   /**
    * @param checks throw a WireException if this broker cannot apply a change of its settings
    */
   public AlterConfigsHandlers(
       BrokerId self, Controller controller, Consumer<BrokerConfigAlteration> checks) {
-    this.changes = new ConfigChanges(self, controller, checks);
+    this.changes = new ConfigChanges(self, controller, checks, /* isControllerListener= */ false);
+    this.ofAnyBroker =
+        new ConfigChanges(self, controller, checks, /* isControllerListener= */ true);
   }
 
   /** Changes single configs (KIP-339). Versions 0 and 1. */
   public RequestHandler<IncrementalAlterConfigsRequestData> incremental() {
+    return handler(changes);
+  }
+
+  /** The same at the controller listener, which changes any broker (KIP-919). */
+  public RequestHandler<IncrementalAlterConfigsRequestData> incrementalOfAnyBroker() {
+    return handler(ofAnyBroker);
+  }
+
+  private static RequestHandler<IncrementalAlterConfigsRequestData> handler(ConfigChanges changes) {
     return (request, context, reply) -> {
       List<Change> requested =
           request.resources().stream().map(AlterConfigsHandlers::change).toList();

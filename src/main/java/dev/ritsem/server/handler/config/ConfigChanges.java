@@ -40,11 +40,18 @@ final class ConfigChanges {
   private final BrokerId self;
   private final Controller controller;
   private final Consumer<BrokerConfigAlteration> checks;
+  private final boolean isControllerListener;
 
   /**
    * @param checks throw a WireException if this broker cannot apply a change of its settings
+   * @param isControllerListener whether clients may change any broker here, also one that is down
    */
-  ConfigChanges(BrokerId self, Controller controller, Consumer<BrokerConfigAlteration> checks) {
+  ConfigChanges(
+      BrokerId self,
+      Controller controller,
+      Consumer<BrokerConfigAlteration> checks,
+      boolean isControllerListener) {
+    this.isControllerListener = isControllerListener;
     this.self = self;
     this.controller = controller;
     this.checks = checks;
@@ -209,7 +216,7 @@ final class ConfigChanges {
         BrokerLoggers.alter(change.operations(), validateOnly);
         return new Outcome(change, ErrorCode.NONE, null);
       }
-      if (kind(change) == ConfigResource.Type.BROKER) {
+      if (kind(change) == ConfigResource.Type.BROKER && !isOfOtherBroker(change)) {
         checks.accept(ofBroker(change));
       }
       return null;
@@ -223,7 +230,7 @@ final class ConfigChanges {
     switch (kind(change)) {
       case TOPIC, GROUP, CLIENT_METRICS -> {}
       case BROKER -> {
-        if (!change.name().isEmpty()) {
+        if (!change.name().isEmpty() && !isOfOtherBroker(change)) {
           requireSelf(change.name(), "Unexpected broker id, expected");
         }
       }
@@ -235,6 +242,12 @@ final class ConfigChanges {
       }
       default -> throw unknownType(change);
     }
+  }
+
+  private boolean isOfOtherBroker(Change change) {
+    return isControllerListener
+        && change.name().matches("\\d{1,9}")
+        && Integer.parseInt(change.name()) != self.value();
   }
 
   private static WireException unknownType(Change change) {

@@ -59,6 +59,7 @@ final class ClassicMembers {
           JoinGroupResult.refusal(join.memberId(), ErrorCode.INVALID_SESSION_TIMEOUT));
       return;
     }
+    change.checkClassicJoin();
     boolean isNew = join.memberId().equals(JoinGroup.UNKNOWN_MEMBER_ID);
     String memberId = isNew ? TopicId.of(ids.nextUuid()).toString() : join.memberId();
     Member holder = join.instanceId() == null ? null : core.state().findInstance(join.instanceId());

@@ -159,10 +159,13 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
     output.append(old.current().inherited().toEvent(groupId(), newId));
   }
 
-  /** Raises the group epoch, after the subscriptions are up to date. */
+  /**
+   * Raises the group epoch, after the subscriptions are up to date. As in Kafka, the first is 2.
+   */
   void raiseEpoch(long nowMs, StateMachineOutput<GroupEvent> output) {
     output.append(
-        new ConsumerGroupMetadata(groupId(), state().epoch() + 1, subscriptions().topicsHash()));
+        new ConsumerGroupMetadata(
+            groupId(), Math.max(1, state().epoch()) + 1, subscriptions().topicsHash()));
     intervals().changed(nowMs);
   }
 

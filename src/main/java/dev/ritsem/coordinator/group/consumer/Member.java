@@ -86,6 +86,11 @@ public record Member(
     return current.assigned().toSets();
   }
 
+  /** Its assignment, and the partitions that it has not revoked yet. */
+  public Map<TopicId, SortedSet<Integer>> owned() {
+    return current.assigned().plus(current.pendingRevocation()).toSets();
+  }
+
   /** The pattern of its subscription; may be empty. */
   public String pattern() {
     String pattern = metadata == null ? null : metadata.subscribedTopicRegex();

@@ -311,4 +311,13 @@ final class ProtocolChange {
 
   private record Arrival(
       ConsumerGroupMemberMetadata metadata, Map<TopicId, SortedSet<Integer>> assigned) {}
+
+  void checkClassicJoin() {
+    if (settings.migrationPolicy() == ConsumerGroupSettings.MigrationPolicy.DISABLED) {
+      throw new WireException(
+          ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+          "Group %s uses the consumer protocol, and group.consumer.migration.policy is disabled."
+              .formatted(core.groupId()));
+    }
+  }
 }

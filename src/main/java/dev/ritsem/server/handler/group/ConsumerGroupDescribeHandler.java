@@ -105,8 +105,8 @@ public final class ConsumerGroupDescribeHandler
         .setClientId(metadata.clientId())
         .setClientHost(metadata.clientHost())
         .setSubscribedTopicNames(metadata.subscribedTopicNames())
-        .setSubscribedTopicRegex(member.pattern().isEmpty() ? null : member.pattern())
-        .setAssignment(assignment(member.assigned(), image))
+        .setSubscribedTopicRegex(member.pattern())
+        .setAssignment(assignment(member.owned(), image))
         .setTargetAssignment(assignment(member.target(), image))
         .setMemberType(member.isClassic() ? CLASSIC_MEMBER : CONSUMER_MEMBER);
   }

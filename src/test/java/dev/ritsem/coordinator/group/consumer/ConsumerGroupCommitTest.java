@@ -74,26 +74,26 @@ class ConsumerGroupCommitTest {
     commitRefused("", -1, 9, null);
     group.join("a", "one");
     group.join("b", "one");
-    group.beat("a", 1, null);
-    group.beat("a", 1, Map.of(topic, List.of(0)));
-    group.beat("b", 2, null);
+    group.beat("a", 2, null);
+    group.beat("a", 2, Map.of(topic, List.of(0)));
+    group.beat("b", 3, null);
 
-    commitRefused("a", 2, 9, null);
-    commitRefused("a", 3, 9, ErrorCode.STALE_MEMBER_EPOCH);
-    commitRefused("x", 1, 9, ErrorCode.UNKNOWN_MEMBER_ID);
+    commitRefused("a", 3, 9, null);
+    commitRefused("a", 4, 9, ErrorCode.STALE_MEMBER_EPOCH);
+    commitRefused("x", 2, 9, ErrorCode.UNKNOWN_MEMBER_ID);
     commitRefused("", -1, 9, ErrorCode.UNKNOWN_MEMBER_ID);
-    commitRefused("a", 2, 8, ErrorCode.UNSUPPORTED_VERSION);
-    PartitionCommitValidator older = commit("a", 1, 9);
+    commitRefused("a", 3, 8, ErrorCode.UNSUPPORTED_VERSION);
+    PartitionCommitValidator older = commit("a", 2, 9);
     assertThatCode(() -> older.check("one", TopicId.ZERO, 0)).doesNotThrowAnyException();
     wire(() -> older.check("one", TopicId.ZERO, 1), ErrorCode.STALE_MEMBER_EPOCH);
-    PartitionCommitValidator newer = commit("b", 1, 9);
+    PartitionCommitValidator newer = commit("b", 2, 9);
     wire(() -> newer.check("one", topic, 1), ErrorCode.STALE_MEMBER_EPOCH);
 
     assertThatCode(() -> group.group().checkFetch(null, -1)).doesNotThrowAnyException();
-    assertThatCode(() -> group.group().checkFetch("a", 2)).doesNotThrowAnyException();
+    assertThatCode(() -> group.group().checkFetch("a", 3)).doesNotThrowAnyException();
     wire(() -> group.group().checkFetch("", -1), ErrorCode.UNKNOWN_MEMBER_ID);
-    wire(() -> group.group().checkFetch("a", 1), ErrorCode.STALE_MEMBER_EPOCH);
-    wire(() -> group.group().checkFetch("x", 1), ErrorCode.UNKNOWN_MEMBER_ID);
+    wire(() -> group.group().checkFetch("a", 2), ErrorCode.STALE_MEMBER_EPOCH);
+    wire(() -> group.group().checkFetch("x", 2), ErrorCode.UNKNOWN_MEMBER_ID);
     wire(() -> group.group().checkDeleteGroup(), ErrorCode.NON_EMPTY_GROUP);
   }
 

@@ -28,7 +28,7 @@ class ConsumerGroupTest {
   void theFirstMemberGetsAllPartitionsImmediately() {
     TopicId topic = group.topic("one", 3);
     ConsumerHeartbeatResult answer = group.join("a", "one");
-    assertThat(answer.memberEpoch()).isEqualTo(1);
+    assertThat(answer.memberEpoch()).isEqualTo(2);
     assertThat(answer.assignment()).isEqualTo(partitions(topic, 0, 1, 2));
     assertThat(group.state()).isEqualTo("Stable");
   }
@@ -57,7 +57,7 @@ class ConsumerGroupTest {
             false,
             answer));
     assertThat(answer.response().memberId()).hasSize(22);
-    assertThat(group.described(answer.response().memberId()).epoch()).isEqualTo(1);
+    assertThat(group.described(answer.response().memberId()).epoch()).isEqualTo(2);
   }
 
   @Test
@@ -66,18 +66,18 @@ class ConsumerGroupTest {
     group.join("a", "one");
     ConsumerHeartbeatResult second = group.join("b", "one");
     assertThat(second.assignment()).isEmpty();
-    assertThat(second.memberEpoch()).isEqualTo(2);
+    assertThat(second.memberEpoch()).isEqualTo(3);
     assertThat(group.state()).isEqualTo("Reconciling");
 
-    ConsumerHeartbeatResult first = group.beat("a", 1, null);
-    assertThat(first.memberEpoch()).as("stays until it gave up").isEqualTo(1);
+    ConsumerHeartbeatResult first = group.beat("a", 2, null);
+    assertThat(first.memberEpoch()).as("stays until it gave up").isEqualTo(2);
     assertThat(first.assignment()).isEqualTo(partitions(topic, 0));
-    assertThat(group.beat("b", 2, null).assignment()).as("nothing new").isNull();
-    assertThat(group.beat("a", 1, Map.of(topic, List.of(0, 1))).memberEpoch()).isEqualTo(1);
-    assertThat(group.beat("b", 2, null).assignment()).isNull();
+    assertThat(group.beat("b", 3, null).assignment()).as("nothing new").isNull();
+    assertThat(group.beat("a", 2, Map.of(topic, List.of(0, 1))).memberEpoch()).isEqualTo(2);
+    assertThat(group.beat("b", 3, null).assignment()).isNull();
 
-    assertThat(group.beat("a", 1, Map.of(topic, List.of(0))).memberEpoch()).isEqualTo(2);
-    assertThat(group.beat("b", 2, null).assignment()).isEqualTo(partitions(topic, 1));
+    assertThat(group.beat("a", 2, Map.of(topic, List.of(0))).memberEpoch()).isEqualTo(3);
+    assertThat(group.beat("b", 3, null).assignment()).isEqualTo(partitions(topic, 1));
     assertThat(group.state()).isEqualTo("Stable");
   }
 
@@ -87,9 +87,9 @@ class ConsumerGroupTest {
     assertThat(group.join("a", "one").heartbeatIntervalMs())
         .isEqualTo(HeartbeatIntervals.SHORTEST_MS);
     group.log.advanceMs(2_000);
-    assertThat(group.beat("a", 1, null).heartbeatIntervalMs()).isEqualTo(500);
+    assertThat(group.beat("a", 2, null).heartbeatIntervalMs()).isEqualTo(500);
     group.log.advanceMs(30_000);
-    assertThat(group.beat("a", 1, null).heartbeatIntervalMs())
+    assertThat(group.beat("a", 2, null).heartbeatIntervalMs())
         .isEqualTo(HeartbeatIntervals.NOTICE_MS);
     HeartbeatIntervals intervals = new HeartbeatIntervals();
     assertThat(intervals.intervalMs(5_000, 10_000, false, 0))
@@ -118,33 +118,33 @@ class ConsumerGroupTest {
   void aHeartbeatWithoutAChangeMayBeHeld() {
     TopicId topic = group.topic("one", 2);
     group.join("a", "one");
-    rest("a", 1);
-    Answer<ConsumerHeartbeatResult> first = group.tell(Heartbeat.of("a", 1).waiting());
+    rest("a", 2);
+    Answer<ConsumerHeartbeatResult> first = group.tell(Heartbeat.of("a", 2).waiting());
     assertThat(first.isOpen()).isTrue();
     group.join("b", "one");
     assertThat(first.response().assignment()).isEqualTo(partitions(topic, 0));
-    assertThat(first.response().memberEpoch()).isEqualTo(1);
+    assertThat(first.response().memberEpoch()).isEqualTo(2);
 
-    rest("b", 2);
-    Answer<ConsumerHeartbeatResult> second = group.tell(Heartbeat.of("b", 2).waiting());
+    rest("b", 3);
+    Answer<ConsumerHeartbeatResult> second = group.tell(Heartbeat.of("b", 3).waiting());
     assertThat(second.isOpen()).as("what it is to have is taken").isTrue();
-    group.beat("a", 1, Map.of(topic, List.of(0)));
+    group.beat("a", 2, Map.of(topic, List.of(0)));
     assertThat(second.response().assignment()).isEqualTo(partitions(topic, 1));
 
-    rest("b", 2);
-    Answer<ConsumerHeartbeatResult> third = group.tell(Heartbeat.of("b", 2).waiting());
-    Answer<ConsumerHeartbeatResult> fourth = group.tell(Heartbeat.of("b", 2).waiting());
+    rest("b", 3);
+    Answer<ConsumerHeartbeatResult> third = group.tell(Heartbeat.of("b", 3).waiting());
+    Answer<ConsumerHeartbeatResult> fourth = group.tell(Heartbeat.of("b", 3).waiting());
     assertThat(third.response().assignment()).as("one of a member waits").isNull();
     group.log.tell(new ReleaseHeartbeat(ConsumerGroupDriver.GROUP, "b"));
-    assertThat(fourth.response().memberEpoch()).isEqualTo(2);
-    Answer<ConsumerHeartbeatResult> fifth = group.tell(Heartbeat.of("b", 2).waiting());
+    assertThat(fourth.response().memberEpoch()).isEqualTo(3);
+    Answer<ConsumerHeartbeatResult> fifth = group.tell(Heartbeat.of("b", 3).waiting());
     group.log.advanceMs(WaitingHeartbeats.WAIT_MS_MAX);
     assertThat(fifth.response().assignment()).isNull();
-    Answer<ConsumerHeartbeatResult> sixth = group.tell(Heartbeat.of("b", 2).waiting());
+    Answer<ConsumerHeartbeatResult> sixth = group.tell(Heartbeat.of("b", 3).waiting());
     group.log.reload();
     assertThat(sixth.refusal()).isEqualTo(ErrorCode.NOT_COORDINATOR);
-    rest("b", 2);
-    Answer<ConsumerHeartbeatResult> seventh = group.tell(Heartbeat.of("b", 2).waiting());
+    rest("b", 3);
+    Answer<ConsumerHeartbeatResult> seventh = group.tell(Heartbeat.of("b", 3).waiting());
     group.tell(Heartbeat.of("b", -1));
     assertThat(seventh.refusal()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
   }
@@ -160,10 +160,10 @@ class ConsumerGroupTest {
   void aResponseIsSentBeforeTheNextHeartbeatIsDue() {
     group.topic("one", 2);
     group.join("a", "one");
-    Answer<ConsumerHeartbeatResult> hurried = group.tell(Heartbeat.of("a", 1).waiting());
+    Answer<ConsumerHeartbeatResult> hurried = group.tell(Heartbeat.of("a", 2).waiting());
     assertThat(hurried.response().heartbeatIntervalMs()).isEqualTo(HeartbeatIntervals.SHORTEST_MS);
-    rest("a", 1);
-    Answer<ConsumerHeartbeatResult> mayHold = group.tell(Heartbeat.of("a", 1).waiting());
+    rest("a", 2);
+    Answer<ConsumerHeartbeatResult> mayHold = group.tell(Heartbeat.of("a", 2).waiting());
 
     group.log.advanceMs(HeartbeatIntervals.NOTICE_MS - WaitingHeartbeats.EARLIER_MS - 1);
     assertThat(mayHold.isOpen()).isTrue();
@@ -188,15 +188,15 @@ class ConsumerGroupTest {
     refused(Heartbeat.of("a", -2), ErrorCode.INVALID_REQUEST);
     refused(Heartbeat.of("a", -3), ErrorCode.INVALID_REQUEST);
     refused(Heartbeat.join("b", "one").preferring("best"), ErrorCode.UNSUPPORTED_ASSIGNOR);
-    refused(Heartbeat.of("b", 1), ErrorCode.UNKNOWN_MEMBER_ID);
+    refused(Heartbeat.of("b", 2), ErrorCode.UNKNOWN_MEMBER_ID);
     refused(Heartbeat.of("b", -1), ErrorCode.UNKNOWN_MEMBER_ID);
-    refused(Heartbeat.of("a", 1).as("other"), ErrorCode.UNKNOWN_MEMBER_ID);
-    assertThat(group.epoch()).as("nothing happened").isEqualTo(1);
+    refused(Heartbeat.of("a", 2).as("other"), ErrorCode.UNKNOWN_MEMBER_ID);
+    assertThat(group.epoch()).as("nothing happened").isEqualTo(2);
   }
 
   @Test
   void withoutAGroupOnlyAJoinIsAccepted() {
-    refused(Heartbeat.of("a", 1), ErrorCode.GROUP_ID_NOT_FOUND);
+    refused(Heartbeat.of("a", 2), ErrorCode.GROUP_ID_NOT_FOUND);
     refused(Heartbeat.of("a", -1), ErrorCode.GROUP_ID_NOT_FOUND);
     Answer<ModernGroupDescription<ConsumerGroupState>> answer = new Answer<>();
     group.log.tell(new DescribeConsumerGroup(ConsumerGroupDriver.GROUP, answer));
@@ -208,21 +208,21 @@ class ConsumerGroupTest {
     TopicId topic = group.topic("one", 2);
     group.join("a", "one");
     group.join("b", "one");
-    group.beat("a", 1, null);
-    group.beat("a", 1, Map.of(topic, List.of(0)));
-    refused(Heartbeat.of("a", 3), ErrorCode.FENCED_MEMBER_EPOCH);
-    refused(Heartbeat.of("a", 1), ErrorCode.FENCED_MEMBER_EPOCH);
+    group.beat("a", 2, null);
+    group.beat("a", 2, Map.of(topic, List.of(0)));
+    refused(Heartbeat.of("a", 4), ErrorCode.FENCED_MEMBER_EPOCH);
+    refused(Heartbeat.of("a", 2), ErrorCode.FENCED_MEMBER_EPOCH);
     refused(
-        Heartbeat.of("a", 1).owning(Map.of(topic, List.of(0, 1))), ErrorCode.FENCED_MEMBER_EPOCH);
+        Heartbeat.of("a", 2).owning(Map.of(topic, List.of(0, 1))), ErrorCode.FENCED_MEMBER_EPOCH);
     ConsumerHeartbeatResult again =
         group
             .tell(
-                Heartbeat.of("a", 1)
+                Heartbeat.of("a", 2)
                     .within(1_000)
                     .subscribing(List.of("one"), null)
                     .owning(Map.of(topic, List.of(0))))
             .response();
-    assertThat(again.memberEpoch()).isEqualTo(2);
+    assertThat(again.memberEpoch()).isEqualTo(3);
     assertThat(again.assignment()).as("who says all hears all").isEqualTo(partitions(topic, 0));
   }
 
@@ -242,7 +242,7 @@ class ConsumerGroupTest {
     ConsumerHeartbeatResult left = group.tell(Heartbeat.of("a", -1)).response();
     assertThat(left.memberEpoch()).isEqualTo(-1);
     assertThat(group.state()).isEqualTo("Assigning");
-    assertThat(group.beat("b", 2, null).assignment()).isEqualTo(partitions(topic, 0, 1));
+    assertThat(group.beat("b", 3, null).assignment()).isEqualTo(partitions(topic, 0, 1));
   }
 
   @Test
@@ -250,13 +250,13 @@ class ConsumerGroupTest {
     group.topic("one", 2);
     group.join("a", "one");
     group.log.advanceMs(ConsumerGroupDriver.SESSION_MS - 1);
-    group.beat("a", 1, null);
+    group.beat("a", 2, null);
     group.log.advanceMs(ConsumerGroupDriver.SESSION_MS - 1);
     assertThat(group.describe().group().members()).hasSize(1);
     group.log.advanceMs(1);
     assertThat(group.describe().group().members()).isEmpty();
     assertThat(group.state()).isEqualTo("Empty");
-    refused(Heartbeat.of("a", 1), ErrorCode.UNKNOWN_MEMBER_ID);
+    refused(Heartbeat.of("a", 2), ErrorCode.UNKNOWN_MEMBER_ID);
   }
 
   @Test
@@ -269,7 +269,7 @@ class ConsumerGroupTest {
       group.log.tell(new MemberDisconnected(ConsumerGroupDriver.GROUP, member));
     }
     group.log.advanceMs(10_000);
-    group.beat("b", 2, null);
+    group.beat("b", 3, null);
     group.log.advanceMs(6_000);
     assertThat(group.describe().group().members().stream().map(Member::id))
         .containsExactlyInAnyOrder("b", "static");
@@ -280,9 +280,9 @@ class ConsumerGroupTest {
     group.topic("one", 2);
     group.tell(Heartbeat.join("a", "one").within(7_000));
     group.join("b", "one");
-    group.beat("a", 1, null);
+    group.beat("a", 2, null);
     group.log.advanceMs(6_000);
-    group.beat("a", 1, null);
+    group.beat("a", 2, null);
     assertThat(group.describe().group().members()).hasSize(2);
     group.log.advanceMs(1_000);
     assertThat(group.describe().group().members()).hasSize(1);
@@ -343,23 +343,23 @@ class ConsumerGroupTest {
     group.tell(Heartbeat.join("a", "one").as("instance"));
     group.join("b", "one");
     refused(Heartbeat.join("a2", "one").as("instance"), ErrorCode.UNRELEASED_INSTANCE_ID);
-    ConsumerHeartbeatResult told = group.tell(Heartbeat.of("a", 1).as("instance")).response();
+    ConsumerHeartbeatResult told = group.tell(Heartbeat.of("a", 2).as("instance")).response();
     group.tell(
-        Heartbeat.of("a", 1)
+        Heartbeat.of("a", 2)
             .as("instance")
             .owning(ConsumerGroupDriver.owned(Objects.requireNonNull(told.assignment()))));
-    group.beat("b", 2, null);
+    group.beat("b", 3, null);
     assertThat(group.state()).isEqualTo("Stable");
 
     assertThat(group.tell(Heartbeat.of("a", -2).as("instance")).response().memberEpoch())
         .isEqualTo(-2);
-    assertThat(group.beat("b", 2, null).assignment()).as("its partitions wait").isNull();
+    assertThat(group.beat("b", 3, null).assignment()).as("its partitions wait").isNull();
     ConsumerHeartbeatResult back =
         group.tell(Heartbeat.join("a2", "one").as("instance")).response();
     assertThat(back.assignment()).isEqualTo(told.assignment()).containsKey(topic);
-    assertThat(back.memberEpoch()).isEqualTo(2);
-    assertThat(group.epoch()).isEqualTo(2);
-    refused(Heartbeat.of("a", 2).as("instance"), ErrorCode.FENCED_INSTANCE_ID);
+    assertThat(back.memberEpoch()).isEqualTo(3);
+    assertThat(group.epoch()).isEqualTo(3);
+    refused(Heartbeat.of("a", 3).as("instance"), ErrorCode.FENCED_INSTANCE_ID);
   }
 
   @Test
@@ -389,13 +389,13 @@ class ConsumerGroupTest {
     TopicId topic = group.topic("one", 2);
     group.join("a", "one");
     group.join("b", "one");
-    group.beat("a", 1, null);
+    group.beat("a", 2, null);
     ModernGroupDescription<ConsumerGroupState> before = group.describe();
     group.log.compact();
     group.log.reload();
     assertThat(group.describe()).isEqualTo(before);
-    assertThat(group.beat("a", 1, Map.of(topic, List.of(0))).memberEpoch()).isEqualTo(2);
-    assertThat(group.beat("b", 2, null).assignment()).isEqualTo(partitions(topic, 1));
+    assertThat(group.beat("a", 2, Map.of(topic, List.of(0))).memberEpoch()).isEqualTo(3);
+    assertThat(group.beat("b", 3, null).assignment()).isEqualTo(partitions(topic, 1));
     group.log.advanceMs(ConsumerGroupDriver.SESSION_MS);
     assertThat(group.state()).isEqualTo("Empty");
   }
@@ -410,8 +410,8 @@ class ConsumerGroupTest {
     group.log.refuseNext(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     group.log.releaseAppends();
     assertThat(lost.refusal()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-    assertThat(group.epoch()).isEqualTo(1);
-    assertThat(group.beat("a", 1, null).assignment()).isNull();
+    assertThat(group.epoch()).isEqualTo(2);
+    assertThat(group.beat("a", 2, null).assignment()).isNull();
     group.log.advanceMs(ConsumerGroupDriver.SESSION_MS);
     assertThat(group.state()).isEqualTo("Empty");
   }
@@ -424,9 +424,9 @@ class ConsumerGroupTest {
     group.grow("one", 1);
     group.log.refuseNext(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     group.log.releaseAppends();
-    assertThat(group.epoch()).isEqualTo(1);
+    assertThat(group.epoch()).isEqualTo(2);
     group.log.advanceMs(ConsumerGroup.PATTERNS_EVERY_MS);
-    assertThat(group.beat("a", 1, null).assignment()).isEqualTo(partitions(topic, 0, 1, 2));
+    assertThat(group.beat("a", 2, null).assignment()).isEqualTo(partitions(topic, 0, 1, 2));
   }
 
   @Test

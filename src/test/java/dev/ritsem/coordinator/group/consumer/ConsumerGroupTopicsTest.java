@@ -24,7 +24,7 @@ class ConsumerGroupTopicsTest {
     assertThat(answer.assignment()).isEqualTo(partitions(first, 0));
     group.log.advanceMs(5_000);
     TopicId later = group.topic("orders-2", 1);
-    ConsumerHeartbeatResult more = group.beat("a", 1, null);
+    ConsumerHeartbeatResult more = group.beat("a", 2, null);
     assertThat(more.assignment()).isEqualTo(Map.of(first, numbers(0), later, numbers(0)));
     assertThat(group.group().isSubscribedTo("orders-2")).isTrue();
     assertThat(group.group().isSubscribedTo("other")).isFalse();
@@ -64,10 +64,10 @@ class ConsumerGroupTopicsTest {
     for (int i = 1; i <= 20; i++) {
       group.topic("orders-" + i, 1);
     }
-    assertThat(group.epoch()).isEqualTo(2);
-    group.log.advanceMs(ConsumerGroup.PATTERNS_EVERY_MS);
     assertThat(group.epoch()).isEqualTo(3);
-    assertThat(group.beat("a", 1, null).assignment()).hasSize(21);
+    group.log.advanceMs(ConsumerGroup.PATTERNS_EVERY_MS);
+    assertThat(group.epoch()).isEqualTo(4);
+    assertThat(group.beat("a", 2, null).assignment()).hasSize(21);
   }
 
   @Test
@@ -76,7 +76,7 @@ class ConsumerGroupTopicsTest {
       refused(Heartbeat.join("a").subscribing(null, pattern), ErrorCode.INVALID_REGULAR_EXPRESSION);
     }
     assertThat(group.group().isPresent()).isFalse();
-    refused(Heartbeat.of("a", 1).subscribing(null, "["), ErrorCode.GROUP_ID_NOT_FOUND);
+    refused(Heartbeat.of("a", 2).subscribing(null, "["), ErrorCode.GROUP_ID_NOT_FOUND);
     group
         .tell(Heartbeat.join("a").subscribing(null, "[a-z]{1,50}-[0-9]{1,50}|\\Qx.y\\E"))
         .response();
@@ -87,11 +87,11 @@ class ConsumerGroupTopicsTest {
     TopicId topic = group.topic("one", 1);
     group.join("a", "one", "two");
     group.grow("one", 2);
-    assertThat(group.beat("a", 1, null).assignment()).isEqualTo(partitions(topic, 0, 1, 2));
+    assertThat(group.beat("a", 2, null).assignment()).isEqualTo(partitions(topic, 0, 1, 2));
     TopicId two = group.topic("two", 1);
-    assertThat(group.beat("a", 2, null).assignment()).containsKey(two);
+    assertThat(group.beat("a", 3, null).assignment()).containsKey(two);
     group.delete("one");
-    assertThat(group.beat("a", 3, null).assignment()).isEqualTo(partitions(two, 0));
+    assertThat(group.beat("a", 4, null).assignment()).isEqualTo(partitions(two, 0));
   }
 
   @Test
@@ -100,10 +100,10 @@ class ConsumerGroupTopicsTest {
     TopicId two = group.topic("two", 1);
     group.join("a", "one", "two");
     ConsumerHeartbeatResult answer =
-        group.tell(Heartbeat.of("a", 1).subscribing(List.of("two"), null)).response();
+        group.tell(Heartbeat.of("a", 2).subscribing(List.of("two"), null)).response();
     assertThat(answer.assignment()).isEqualTo(partitions(two, 0));
-    assertThat(answer.memberEpoch()).isEqualTo(1);
-    assertThat(group.beat("a", 1, Map.of(two, List.of(0))).memberEpoch()).isEqualTo(2);
+    assertThat(answer.memberEpoch()).isEqualTo(2);
+    assertThat(group.beat("a", 2, Map.of(two, List.of(0))).memberEpoch()).isEqualTo(3);
   }
 
   private void refused(Heartbeat heartbeat, ErrorCode error) {

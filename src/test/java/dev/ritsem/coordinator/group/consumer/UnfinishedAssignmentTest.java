@@ -35,7 +35,7 @@ class UnfinishedAssignmentTest {
 
   @Test
   void aMemberThatDoesNotKnowTheTopicYetRevokesNothing() {
-    assertHasAll(group.beat("a", 1, Map.of()));
+    assertHasAll(group.beat("a", 2, Map.of()));
     givesUpInTheEnd();
   }
 
@@ -49,7 +49,7 @@ class UnfinishedAssignmentTest {
 
   @Test
   void aRevokingMemberWithAFailedHeartbeatRevokesNothingElse() {
-    assertThat(group.beat("a", 1, null).assignment()).isEqualTo(half);
+    assertThat(group.beat("a", 2, null).assignment()).isEqualTo(half);
     ConsumerHeartbeatResult answer = sayAll();
     assertHasAll(answer);
     assertThat(answer.assignment()).as("what it takes shows where it is").isEqualTo(all);
@@ -58,24 +58,24 @@ class UnfinishedAssignmentTest {
 
   @Test
   void aReportedPartitionIsRevokedWhenALaterReportLacksItAlsoAfterAFailure() {
-    assertThat(group.beat("a", 1, owning(0, 1)).assignment()).isEqualTo(half);
-    assertThat(sayAll(0).memberEpoch()).isEqualTo(2);
-    assertThat(group.beat("b", 2, null).assignment()).isEqualTo(otherHalf);
+    assertThat(group.beat("a", 2, owning(0, 1)).assignment()).isEqualTo(half);
+    assertThat(sayAll(0).memberEpoch()).isEqualTo(3);
+    assertThat(group.beat("b", 3, null).assignment()).isEqualTo(otherHalf);
   }
 
   @Test
   void aRejoiningMemberHasNoPartitions() {
     assertThat(group.join("a", "one").assignment()).isEqualTo(half);
-    assertThat(group.beat("b", 2, null).assignment()).isEqualTo(otherHalf);
+    assertThat(group.beat("b", 3, null).assignment()).isEqualTo(otherHalf);
     group.tell(Heartbeat.of("b", -1));
-    assertThat(group.beat("a", 2, null).assignment()).isEqualTo(all);
+    assertThat(group.beat("a", 3, null).assignment()).isEqualTo(all);
     group.join("b", "one");
-    assertThat(group.beat("a", 3, owning(0)).memberEpoch()).as("1 came anew").isEqualTo(3);
+    assertThat(group.beat("a", 4, owning(0)).memberEpoch()).as("1 came anew").isEqualTo(4);
   }
 
   @Test
   void anotherCoordinatorLearnsTheOwnedPartitionsAgain() {
-    assertThat(group.beat("a", 1, owning(0, 1)).assignment()).isEqualTo(half);
+    assertThat(group.beat("a", 2, owning(0, 1)).assignment()).isEqualTo(half);
     group.log.reload();
     group.log.topics(group.image);
     assertThat(sayAll(0).assignment()).isEqualTo(all);
@@ -90,29 +90,29 @@ class UnfinishedAssignmentTest {
     }
     group.log.advanceMs(3_000);
     assertThat(group.describe().group().members()).hasSize(1);
-    assertThat(group.beat("b", 2, null).assignment()).isEqualTo(all);
+    assertThat(group.beat("b", 3, null).assignment()).isEqualTo(all);
   }
 
   private void assertHasAll(ConsumerHeartbeatResult answer) {
-    assertThat(answer.memberEpoch()).isEqualTo(1);
-    assertThat(group.beat("b", 2, null).assignment()).as("nothing is free").isNull();
+    assertThat(answer.memberEpoch()).isEqualTo(2);
+    assertThat(group.beat("b", 3, null).assignment()).as("nothing is free").isNull();
   }
 
   /**
    * The member finishes its assignment, reports it, is requested to revoke partitions, and does so.
    */
   private void givesUpInTheEnd() {
-    assertThat(group.beat("a", 1, owning(0, 1)).assignment()).isEqualTo(half);
-    assertHasAll(group.beat("a", 1, null));
-    assertThat(group.beat("a", 1, owning(0)).memberEpoch()).isEqualTo(2);
-    assertThat(group.beat("b", 2, null).assignment()).isEqualTo(otherHalf);
+    assertThat(group.beat("a", 2, owning(0, 1)).assignment()).isEqualTo(half);
+    assertHasAll(group.beat("a", 2, null));
+    assertThat(group.beat("a", 2, owning(0)).memberEpoch()).isEqualTo(3);
+    assertThat(group.beat("b", 3, null).assignment()).isEqualTo(otherHalf);
     assertThat(group.state()).isEqualTo("Stable");
   }
 
   private ConsumerHeartbeatResult sayAll(Integer... owned) {
     return group
         .tell(
-            Heartbeat.of("a", 1)
+            Heartbeat.of("a", 2)
                 .within(30_000)
                 .subscribing(List.of("one"), null)
                 .owning(owned.length == 0 ? Map.of() : owning(owned)))

@@ -232,7 +232,7 @@ class GroupAdminHandlersTest {
     ConsumerGroupDescribeResponseData.Member member = group.members().get(0);
     assertThat(member.memberId()).isEqualTo("m");
     assertThat(member.memberEpoch()).isEqualTo(3);
-    assertThat(member.subscribedTopicRegex()).isNull();
+    assertThat(member.subscribedTopicRegex()).isEmpty();
     assertThat(member.memberType()).isEqualTo(version >= 1 ? (byte) 1 : (byte) -1);
     assertThat(member.assignment().topicPartitions())
         .extracting(

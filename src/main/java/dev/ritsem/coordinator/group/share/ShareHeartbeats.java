@@ -87,12 +87,18 @@ final class ShareHeartbeats {
                 .requireMetadata()
                 .subscribedTopicNames()
                 .equals(metadata.subscribedTopicNames());
-    if (subscribes || core.topicsDiffer()) {
+    boolean isNewEpoch = subscribes || core.topicsDiffer();
+    if (isNewEpoch) {
       core.raiseEpoch(output);
     }
     ShareStateChange uninitialized = states.begin(nowMs, output);
     long waitMs = waitBeforeAssignmentMs(nowMs);
-    if (core.state().assignmentEpoch() < core.state().epoch() && waitMs <= 0) {
+    // The handler repeats this heartbeat when the state exists, and one assignment covers both.
+    boolean awaitsState =
+        uninitialized != null
+            && (isNewEpoch || core.state().initialized().isEmpty())
+            && core.state().assignmentEpoch() > 0;
+    if (core.state().assignmentEpoch() < core.state().epoch() && waitMs <= 0 && !awaitsState) {
       core.assign(nowMs, output);
     }
     Map<TopicId, SortedSet<Integer>> assignment = take(request.memberId(), output);

@@ -97,7 +97,7 @@ final class SharePartitionStates {
     }
     if (!initializing.equals(core.state().initializing())) {
       write(initializing, initialized, core.state().deleting(), output);
-      if (isNew) {
+      if (isNew && core.state().assignmentEpoch() == core.state().epoch()) {
         core.raiseEpoch(output);
       }
     }

@@ -173,10 +173,7 @@ public final class CoordinatorRuntime<
    */
   private ErrorCode unavailableError(int partition) {
     TopicImage image = topicImage();
-    if (image == null) {
-      return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    }
-    return leads(image, partition) && lease.held()
+    return image != null && leads(image, partition) && lease.held()
         ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
         : ErrorCode.NOT_COORDINATOR;
   }

@@ -37,7 +37,7 @@ class CoordinatorRuntimeTest {
 
   @Test
   void withoutItsTopicRequestsAreRejected() {
-    assertThat(broker.tell(ENTITY, Action.READ, 0).await()).isEqualTo("COORDINATOR_NOT_AVAILABLE");
+    assertThat(broker.tell(ENTITY, Action.READ, 0).await()).isEqualTo("NOT_COORDINATOR");
   }
 
   @Test

@@ -38,6 +38,7 @@ import dev.ritsem.server.handler.group.OffsetFetchHandler;
 import dev.ritsem.server.handler.group.SyncGroupHandler;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
@@ -119,6 +120,8 @@ public final class GroupFeature implements Feature {
   private static void addHandlers(
       NodeContext node, GroupCoordinator groups, GroupSettings settings) {
     boolean consumerProtocol = settings.servesConsumerProtocol();
+    BooleanSupplier isEnabled =
+        () -> consumerProtocol && FeaturesImage.of(node.images().current()).has("group.version", 1);
     MemberConnections connections = new MemberConnections(groups);
     node.handlers()
         .add(ApiKeys.JOIN_GROUP, new JoinGroupHandler(groups, connections))
@@ -127,12 +130,7 @@ public final class GroupFeature implements Feature {
         .add(ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(groups, connections))
         .add(
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-            new ConsumerGroupHeartbeatHandler(
-                groups,
-                connections,
-                () ->
-                    consumerProtocol
-                        && FeaturesImage.of(node.images().current()).has("group.version", 1)))
+            new ConsumerGroupHeartbeatHandler(groups, connections, isEnabled))
         .add(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(groups, node.images()))
         .add(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(groups, node.images()))
         .add(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(groups, node.images()))
@@ -140,7 +138,7 @@ public final class GroupFeature implements Feature {
         .add(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsHandler(groups))
         .add(
             ApiKeys.CONSUMER_GROUP_DESCRIBE,
-            new ConsumerGroupDescribeHandler(groups, node.images(), consumerProtocol));
+            new ConsumerGroupDescribeHandler(groups, node.images(), isEnabled));
   }
 
   CoordinatorTopic topic(Settings settings, int voters) {

@@ -2,10 +2,12 @@ package dev.ritsem.node.feature;
 
 import dev.ritsem.coordinator.group.GroupCoordinator;
 import dev.ritsem.coordinator.group.GroupSettings;
+import dev.ritsem.metadata.feature.FeaturesImage;
 import dev.ritsem.server.handler.group.MemberConnections;
 import dev.ritsem.server.handler.group.StreamsGroupDescribeHandler;
 import dev.ritsem.server.handler.group.StreamsGroupHeartbeatHandler;
 import dev.ritsem.server.handler.topic.InternalTopicCreation;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Streams groups (KIP-1071): the groups of Kafka Streams applications. */
@@ -22,7 +24,9 @@ public final class StreamsFeature implements Feature {
   @Override
   public void start(NodeContext node) {
     GroupCoordinator coordinator = groups.started().groups();
-    boolean served = GroupSettings.of(node.settings()).servesStreamsGroups();
+    boolean isConfigured = GroupSettings.of(node.settings()).servesStreamsGroups();
+    BooleanSupplier served =
+        () -> isConfigured && FeaturesImage.of(node.images().current()).has("streams.version", 1);
     node.handlers()
         .add(
             ApiKeys.STREAMS_GROUP_HEARTBEAT,

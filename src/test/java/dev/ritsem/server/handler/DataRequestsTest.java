@@ -317,7 +317,7 @@ class DataRequestsTest {
         assertThat(ids.add(response.producerId())).isTrue();
       }
       assertThat(ErrorCode.of(initProducerId(client, "transaction").errorCode()))
-          .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+          .isEqualTo(ErrorCode.NOT_COORDINATOR);
       assertThat(ErrorCode.of(initProducerId(client, "").errorCode()))
           .isEqualTo(ErrorCode.INVALID_REQUEST);
     }

@@ -3,6 +3,8 @@ package dev.ritsem.coordinator.group.consumer;
 import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.group.modern.ModernGroupDescription;
 import dev.ritsem.coordinator.group.type.GroupRequest;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.WireException;
 
 /**
  * Describes a group (ConsumerGroupDescribe, KIP-848). Fails with GROUP_ID_NOT_FOUND if the group
@@ -10,4 +12,10 @@ import dev.ritsem.coordinator.group.type.GroupRequest;
  */
 public record DescribeConsumerGroup(
     String groupId, ResponseCallback<ModernGroupDescription<ConsumerGroupState>> reply)
-    implements GroupRequest {}
+    implements GroupRequest {
+  @Override
+  public WireException otherType() {
+    return new WireException(
+        ErrorCode.GROUP_ID_NOT_FOUND, "Group %s is not a consumer group.".formatted(groupId));
+  }
+}

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -52,13 +53,13 @@ public final class ConsumerGroupDescribeHandler
 
   private final GroupCoordinator groups;
   private final ImagePublisher images;
-  private final boolean served;
+  private final BooleanSupplier served;
 
   /**
    * @param served whether the consumer protocol is enabled
    */
   public ConsumerGroupDescribeHandler(
-      GroupCoordinator groups, ImagePublisher images, boolean served) {
+      GroupCoordinator groups, ImagePublisher images, BooleanSupplier served) {
     this.groups = groups;
     this.images = images;
     this.served = served;
@@ -67,9 +68,8 @@ public final class ConsumerGroupDescribeHandler
   @Override
   public void handle(
       ConsumerGroupDescribeRequestData request, RequestContext context, Reply reply) {
-    if (!served) {
-      throw new WireException(
-          ErrorCode.UNSUPPORTED_VERSION, "The consumer group protocol is not enabled.");
+    if (!served.getAsBoolean()) {
+      throw new WireException(ErrorCode.UNSUPPORTED_VERSION);
     }
     DESCRIBER.send(
         request.groupIds(),

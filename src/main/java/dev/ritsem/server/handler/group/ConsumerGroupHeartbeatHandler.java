@@ -113,8 +113,7 @@ public final class ConsumerGroupHeartbeatHandler
 
   private void check(ConsumerGroupHeartbeatRequestData request) {
     if (!served.getAsBoolean()) {
-      throw new WireException(
-          ErrorCode.UNSUPPORTED_VERSION, "The consumer group protocol is not enabled.");
+      throw new WireException(ErrorCode.UNSUPPORTED_VERSION);
     }
     List<String> topics = request.subscribedTopicNames();
     if (topics != null) {

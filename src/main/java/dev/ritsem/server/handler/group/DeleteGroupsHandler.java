@@ -78,6 +78,10 @@ public final class DeleteGroupsHandler implements RequestHandler<DeleteGroupsReq
     return new DeletableGroupResult()
         .setGroupId(group)
         .setErrorCode(refusal.code())
-        .setErrorMessage(refusal.message());
+        .setErrorMessage(
+            refusal.error() == ErrorCode.NON_EMPTY_GROUP
+                    || refusal.error() == ErrorCode.GROUP_ID_NOT_FOUND
+                ? null
+                : refusal.message());
   }
 }

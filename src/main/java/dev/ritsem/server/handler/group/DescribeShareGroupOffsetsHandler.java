@@ -34,6 +34,7 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles DescribeShareGroupOffsets (KIP-932): how far a share group has come. Versions 0 and 1;
@@ -71,6 +72,10 @@ public final class DescribeShareGroupOffsetsHandler
             DescribeShareGroupOffsetsHandler::refused,
             part -> {
               DescribeShareGroupOffsetsRequestGroup group = request.groups().get(part.place());
+              if (isDenied(group.topics(), rights)) {
+                describe(group, Map.of(), rights).thenAccept(part::put);
+                return;
+              }
               groups.tell(
                   new ListShareState(
                       part.id(),
@@ -82,6 +87,13 @@ public final class DescribeShareGroupOffsetsHandler
                           answer -> answer.thenAccept(part::put),
                           reply)));
             });
+  }
+
+  private static boolean isDenied(
+      @Nullable List<DescribeShareGroupOffsetsRequestTopic> wanted, TopicRights rights) {
+    return wanted != null
+        && !wanted.isEmpty()
+        && wanted.stream().noneMatch(topic -> rights.allow(topic.topicName()));
   }
 
   /** As in Kafka, partitions of a missing group are partitions without an offset. */

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
@@ -57,21 +58,20 @@ public final class StreamsGroupDescribeHandler
           StreamsGroupDescribeHandler::topics);
 
   private final GroupCoordinator groups;
-  private final boolean served;
+  private final BooleanSupplier served;
 
   /**
    * @param served whether streams groups are enabled
    */
-  public StreamsGroupDescribeHandler(GroupCoordinator groups, boolean served) {
+  public StreamsGroupDescribeHandler(GroupCoordinator groups, BooleanSupplier served) {
     this.groups = groups;
     this.served = served;
   }
 
   @Override
   public void handle(StreamsGroupDescribeRequestData request, RequestContext context, Reply reply) {
-    if (!served) {
-      throw new WireException(
-          ErrorCode.UNSUPPORTED_VERSION, "The streams group protocol is not enabled.");
+    if (!served.getAsBoolean()) {
+      throw new WireException(ErrorCode.UNSUPPORTED_VERSION);
     }
     DESCRIBER.send(
         request.groupIds(),

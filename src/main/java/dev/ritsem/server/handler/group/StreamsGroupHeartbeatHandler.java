@@ -34,6 +34,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -73,7 +74,7 @@ public final class StreamsGroupHeartbeatHandler
   private final GroupCoordinator groups;
   private final MemberConnections connections;
   private final InternalTopicCreation topics;
-  private final boolean served;
+  private final BooleanSupplier served;
 
   /**
    * @param served whether streams groups are enabled
@@ -82,7 +83,7 @@ public final class StreamsGroupHeartbeatHandler
       GroupCoordinator groups,
       MemberConnections connections,
       InternalTopicCreation topics,
-      boolean served) {
+      BooleanSupplier served) {
     this.groups = groups;
     this.connections = connections;
     this.topics = topics;
@@ -104,9 +105,8 @@ public final class StreamsGroupHeartbeatHandler
   }
 
   private void check(StreamsGroupHeartbeatRequestData request, RequestAccess access) {
-    if (!served) {
-      throw new WireException(
-          ErrorCode.UNSUPPORTED_VERSION, "The streams group protocol is not enabled.");
+    if (!served.getAsBoolean()) {
+      throw new WireException(ErrorCode.UNSUPPORTED_VERSION);
     }
     access.require(AclOperation.READ, ResourceType.GROUP, request.groupId());
     Topology topology = request.topology();

@@ -206,11 +206,7 @@ class GroupAdminHandlersTest {
             DeletableGroupResult::errorCode,
             DeletableGroupResult::errorMessage)
         .containsExactly(
-            tuple("g", (short) 0, null),
-            tuple(
-                "h",
-                ErrorCode.NON_EMPTY_GROUP.code(),
-                version >= 3 ? "The group is not empty." : null));
+            tuple("g", (short) 0, null), tuple("h", ErrorCode.NON_EMPTY_GROUP.code(), null));
   }
 
   @ParameterizedTest
@@ -305,7 +301,8 @@ class GroupAdminHandlersTest {
   private ConsumerGroupDescribeResponseData describeConsumer(
       short version, boolean served, String group) {
     return HandlerCalls.call(
-        new ConsumerGroupDescribeHandler(groups.coordinator(), controller.publisher(), served),
+        new ConsumerGroupDescribeHandler(
+            groups.coordinator(), controller.publisher(), () -> served),
         version,
         new ConsumerGroupDescribeRequestData()
             .setGroupIds(List.of(group))

@@ -107,7 +107,7 @@ class StreamsGroupDescribeHandlerTest {
 
   private DescribedGroup describe(String group, boolean served) {
     return HandlerCalls.call(
-            new StreamsGroupDescribeHandler(groups.coordinator(), served),
+            new StreamsGroupDescribeHandler(groups.coordinator(), () -> served),
             1,
             new StreamsGroupDescribeRequestData().setGroupIds(List.of(group)),
             StreamsGroupDescribeResponseData.class)

@@ -31,7 +31,7 @@ class StreamsGroupHeartbeatHandlerTest {
           groups.coordinator(),
           new MemberConnections(groups.coordinator()),
           new InternalTopicCreation(CoreController.ofBrokers(1), new ManualClock(0)),
-          true);
+          () -> true);
 
   @Test
   void tasksOfNegativePartitionsAreRefused() {

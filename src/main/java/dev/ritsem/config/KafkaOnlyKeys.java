@@ -107,9 +107,7 @@ public final class KafkaOnlyKeys {
         alter.log.dirs.replication.quota.window.num num.replica.alter.log.dirs.threads
         alter.log.dirs.replication.quota.window.size.seconds
         """);
-    ignore(
-        "the members of streams groups report positions as often as the group needs them",
-        "group.streams.min.task.offset.interval.ms group.streams.task.offset.interval.ms");
+
     ignore("streams groups have one assignor", "group.streams.assignors");
     ignore(
         "nodes show each other certificates where listeners for controllers have TLS",

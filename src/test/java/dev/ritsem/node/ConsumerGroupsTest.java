@@ -235,7 +235,7 @@ class ConsumerGroupsTest {
                 .get())
         .contains(group);
     assertThatThrownBy(() -> set(group, "consumer.heartbeat.interval.ms", "1"))
-        .hasMessageContaining("group.consumer.min.heartbeat.interval.ms");
+        .hasMessageContaining("must be in the range 5000 to 15000");
   }
 
   @Test

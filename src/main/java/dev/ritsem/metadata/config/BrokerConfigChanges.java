@@ -79,6 +79,7 @@ final class BrokerConfigChanges {
     ConfigOperation.check(operations);
     List<String> unknown =
         operations.stream()
+            .filter(one -> one.type() != OperationType.DELETE)
             .map(ConfigOperation::key)
             .filter(key -> settings.find(key) == null)
             .toList();
@@ -94,12 +95,13 @@ final class BrokerConfigChanges {
                 ? Map.of()
                 : BrokerConfigsImage.of(image).configs(alteration.broker()));
     for (ConfigOperation operation : operations) {
-      Setting<?> setting = Objects.requireNonNull(settings.find(operation.key()));
-      String value = operation.applyTo(list(setting, after.get(setting.name())));
-      if (value == null) {
+      if (operation.type() == OperationType.DELETE) {
         after.remove(operation.key());
       } else {
-        after.put(setting.name(), checkedValue(setting, value));
+        Setting<?> setting = Objects.requireNonNull(settings.find(operation.key()));
+        String value = operation.applyTo(list(setting, after.get(setting.name())));
+        after.compute(
+            setting.name(), (name, before) -> value == null ? null : checkedValue(setting, value));
       }
     }
     String cordoned = after.get(LogSettings.CORDONED_LOG_DIRS.name());

@@ -3,6 +3,7 @@ package dev.ritsem.server.handler;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.group.GroupTypes;
+import dev.ritsem.coordinator.group.streams.StreamsGroupSettings;
 import dev.ritsem.coordinator.group.type.GroupConfig;
 import dev.ritsem.log.config.TopicSetting;
 import dev.ritsem.log.config.TopicSetting.Candidate;
@@ -69,12 +70,21 @@ public final class ConfigDescriptions {
     for (TopicSetting<?> setting : TopicSettings.all()) {
       described.add(topicConfig(setting, overrides));
     }
+    if (overrides.containsKey(TopicSettings.INTERNAL_SEGMENT_BYTES.name())) {
+      described.add(topicConfig(TopicSettings.INTERNAL_SEGMENT_BYTES, overrides));
+    }
     return described;
   }
 
   /** Every config of a group with these overrides. */
   public List<Described> group(Map<String, String> overrides) {
-    return GroupTypes.CONFIGS.stream().map(config -> groupConfig(config, overrides)).toList();
+    return GroupTypes.CONFIGS.stream()
+        .filter(
+            config ->
+                !StreamsGroupSettings.UNLISTED.contains(config)
+                    || overrides.containsKey(config.setting().name()))
+        .map(config -> groupConfig(config, overrides))
+        .toList();
   }
 
   /** Every config of this broker. */
@@ -148,7 +158,10 @@ public final class ConfigDescriptions {
                         ? ConfigType.INT
                         : ConfigType.LIST,
                     "",
-                    List.of()))
+                    configs.containsKey(key)
+                        ? List.of(
+                            new Synonym(key, configs.get(key), ConfigSource.CLIENT_METRICS_CONFIG))
+                        : List.of()))
         .toList();
   }
 

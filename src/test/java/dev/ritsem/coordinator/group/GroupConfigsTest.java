@@ -57,17 +57,13 @@ class GroupConfigsTest {
   void errorsHaveKafkasMessages() {
     assertRefused(Map.of("retention.ms", "1"), "Unknown group config name: retention.ms");
     assertRefused(
-        Map.of(TIMEOUT, "44999"),
-        TIMEOUT + " must be greater than or equal to group.consumer.min.session.timeout.ms");
+        Map.of(TIMEOUT, "44999"), TIMEOUT + " must be in the range 45000 to 60000 inclusive.");
     assertRefused(
-        Map.of(TIMEOUT, "60001"),
-        TIMEOUT + " must be less than or equal to group.consumer.max.session.timeout.ms");
+        Map.of(TIMEOUT, "60001"), TIMEOUT + " must be in the range 45000 to 60000 inclusive.");
     assertRefused(
-        Map.of(INTERVAL, "4999"),
-        INTERVAL + " must be greater than or equal to group.consumer.min.heartbeat.interval.ms");
+        Map.of(INTERVAL, "4999"), INTERVAL + " must be in the range 5000 to 15000 inclusive.");
     assertRefused(
-        Map.of(INTERVAL, "15001"),
-        INTERVAL + " must be less than or equal to group.consumer.max.heartbeat.interval.ms");
+        Map.of(INTERVAL, "15001"), INTERVAL + " must be in the range 5000 to 15000 inclusive.");
     assertRefused(
         Map.of(INTERVAL, "soon"),
         "Invalid value soon for configuration %s; allowed: at least 1".formatted(INTERVAL));

@@ -13,6 +13,7 @@ import java.util.TreeMap;
  * @param rackTags client tags in which the copies of a task should differ
  * @param warmupReplicas how many tasks are restored at a time before they move
  * @param recoveryLagMax how many records a restored task may lack when it moves
+ * @param taskOffsetIntervalMs how often members report the positions of their changelogs
  */
 public record StreamsGroupOptions(
     int standbyReplicas,
@@ -20,7 +21,8 @@ public record StreamsGroupOptions(
     int assignmentIntervalMs,
     List<String> rackTags,
     int warmupReplicas,
-    int recoveryLagMax) {
+    int recoveryLagMax,
+    int taskOffsetIntervalMs) {
   public StreamsGroupOptions {
     rackTags = List.copyOf(rackTags);
   }

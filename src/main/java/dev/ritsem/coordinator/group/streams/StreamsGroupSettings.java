@@ -47,6 +47,7 @@ public final class StreamsGroupSettings {
           name ->
               Setting.ofList(name, List.of())
                   .rule("without duplicates", tags -> new HashSet<>(tags).size() == tags.size())
+                  .rule("without empty tags", tags -> !tags.contains(""))
                   .documentation(
                       "Client tags in which the copies of a task should differ, such as a rack or"
                           + " zone."),
@@ -71,6 +72,18 @@ public final class StreamsGroupSettings {
           "How many records a restored task may lack when it moves.",
           null);
 
+  private static final GroupConfig<Integer> GROUP_TASK_OFFSET_INTERVAL_MS =
+      declare(
+              "task.offset.interval.ms",
+              60_000,
+              "How often members report the positions of their changelogs; at least every 5 s while they restore a task that is going to move.",
+              null)
+          .atLeast(
+              Setting.ofInt("group.streams.min.task.offset.interval.ms", 15_000)
+                  .atLeast(1)
+                  .documentation("Lowest value of streams.task.offset.interval.ms of a group.")
+                  .addTo(ALL));
+
   public static final Setting<Integer> MAX_SIZE =
       Setting.ofInt("group.streams.max.size", Integer.MAX_VALUE)
           .atLeast(1)
@@ -87,7 +100,12 @@ public final class StreamsGroupSettings {
           GROUP_ASSIGNMENT_INTERVAL_MS,
           GROUP_RACK_TAGS,
           GROUP_WARMUP_REPLICAS,
-          GROUP_RECOVERY_LAG);
+          GROUP_RECOVERY_LAG,
+          GROUP_TASK_OFFSET_INTERVAL_MS);
+
+  /** The configs that Kafka 4.4 describes only for groups that have set them. */
+  public static final List<GroupConfig<?>> UNLISTED =
+      List.of(GROUP_WARMUP_REPLICAS, GROUP_RECOVERY_LAG, GROUP_TASK_OFFSET_INTERVAL_MS);
 
   private StreamsGroupSettings() {}
 
@@ -99,7 +117,8 @@ public final class StreamsGroupSettings {
         group.number(GROUP_ASSIGNMENT_INTERVAL_MS),
         group.value(GROUP_RACK_TAGS),
         group.number(GROUP_WARMUP_REPLICAS),
-        group.number(GROUP_RECOVERY_LAG));
+        group.number(GROUP_RECOVERY_LAG),
+        group.number(GROUP_TASK_OFFSET_INTERVAL_MS));
   }
 
   private static GroupConfig<Integer> declare(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param memberEpoch for the next heartbeat
  * @param tasks the member's assignment; null if unchanged
- * @param isWarmingUp whether the member restores tasks that will move to it
+ * @param taskOffsetIntervalMs how often the member reports the positions of its changelogs
  * @param recoveryLagMax how many records a restored task may lack when it moves
  * @param endpoints the partitions of each member with an endpoint; null if unchanged
  * @param missingTopics internal topics that have to be created
@@ -24,7 +24,7 @@ public record StreamsHeartbeatResult(
     int heartbeatIntervalMs,
     List<StreamsStatus> status,
     @Nullable AssignedTasks tasks,
-    boolean isWarmingUp,
+    int taskOffsetIntervalMs,
     int recoveryLagMax,
     int endpointEpoch,
     @Nullable List<EndpointPartitions> endpoints,
@@ -49,7 +49,7 @@ public record StreamsHeartbeatResult(
         0,
         List.of(),
         null,
-        false,
+        0,
         0,
         0,
         null,

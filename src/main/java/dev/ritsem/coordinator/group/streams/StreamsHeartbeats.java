@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The handling of heartbeats of a streams group. All checks come before the first change. */
 final class StreamsHeartbeats {
+  /** How often a member reports its positions at least while tasks wait for its restoration. */
+  private static final int WARMUP_REPORT_MS = 5_000;
+
   private final StreamsGroupCore core;
   private final int maxSize;
   private final StreamsEndpoints endpoints = new StreamsEndpoints();
@@ -91,7 +94,9 @@ final class StreamsHeartbeats {
             heartbeatIntervalMs(nowMs),
             status(member, nowMs),
             sendTasks ? has : null,
-            !member.target().warmup().isEmpty(),
+            member.target().warmup().isEmpty()
+                ? options.taskOffsetIntervalMs()
+                : Math.min(options.taskOffsetIntervalMs(), WARMUP_REPORT_MS),
             options.recoveryLagMax(),
             endpoints.epoch(),
             endpoints.epoch() == heartbeat.endpointEpoch() ? null : endpoints.endpoints(),

@@ -82,4 +82,9 @@ public record GroupConfig<T>(
         null,
         highest);
   }
+
+  /** The same config with a broker setting that a group's value must reach. */
+  public GroupConfig<T> atLeast(Setting<Integer> bound) {
+    return new GroupConfig<>(setting, ofBrokers, bound, highest);
+  }
 }

@@ -95,13 +95,16 @@ public final class GroupConfigs implements GroupConfigRules {
   }
 
   private void checkBounds(GroupConfig<?> config, int value) {
-    if (config.lowest() != null && value < brokers.get(config.lowest())) {
-      throw invalid(
-          "%s must be greater than or equal to %s".formatted(config.setting(), config.lowest()));
-    }
-    if (config.highest() != null && value > brokers.get(config.highest())) {
-      throw invalid(
-          "%s must be less than or equal to %s".formatted(config.setting(), config.highest()));
+    int lowest = config.lowest() == null ? Integer.MIN_VALUE : brokers.get(config.lowest());
+    int highest = config.highest() == null ? Integer.MAX_VALUE : brokers.get(config.highest());
+    if (value < lowest || value > highest) {
+      String range =
+          config.lowest() == null
+              ? "less than or equal to " + highest
+              : config.highest() == null
+                  ? "greater than or equal to " + lowest
+                  : "in the range %d to %d inclusive.".formatted(lowest, highest);
+      throw invalid("%s must be %s".formatted(config.setting(), range));
     }
   }
 

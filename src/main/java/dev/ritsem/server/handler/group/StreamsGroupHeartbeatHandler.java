@@ -59,12 +59,6 @@ public final class StreamsGroupHeartbeatHandler
     implements RequestHandler<StreamsGroupHeartbeatRequestData> {
   private static final int FIRST_VERSION_WITH_TAG_STATUS = 1;
 
-  /** How often members report the positions of their changelogs, in ms. */
-  private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
-
-  /** The same while tasks wait for the end of a restoration. */
-  private static final int TASK_OFFSET_INTERVAL_OF_WARMUPS_MS = 5_000;
-
   /** Resolving a topology runs on an event loop, and takes subtopologies times topics steps. */
   private static final int SUBTOPOLOGIES_MAX = 1_000;
 
@@ -296,12 +290,7 @@ public final class StreamsGroupHeartbeatHandler
             .setMemberId(result.memberId())
             .setMemberEpoch(result.memberEpoch())
             .setHeartbeatIntervalMs(result.heartbeatIntervalMs())
-            .setTaskOffsetIntervalMs(
-                left
-                    ? 0
-                    : result.isWarmingUp()
-                        ? TASK_OFFSET_INTERVAL_OF_WARMUPS_MS
-                        : TASK_OFFSET_INTERVAL_MS)
+            .setTaskOffsetIntervalMs(result.taskOffsetIntervalMs())
             .setAcceptableRecoveryLag(result.recoveryLagMax())
             .setStatus(status)
             .setEndpointInformationEpoch(result.endpointEpoch());

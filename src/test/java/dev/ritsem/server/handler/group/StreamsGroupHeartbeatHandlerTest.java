@@ -100,7 +100,7 @@ class StreamsGroupHeartbeatHandlerTest {
                         5_000,
                         List.of(status),
                         tasks,
-                        false,
+                        60_000,
                         10_000,
                         0,
                         null,

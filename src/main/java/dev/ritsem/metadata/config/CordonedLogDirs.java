@@ -24,6 +24,12 @@ public final class CordonedLogDirs {
         .toList();
   }
 
+  /** Whether a broker is registered and gets no new replicas. */
+  public static boolean isCordoned(ClusterImage image, BrokerId id) {
+    BrokerRegistration broker = BrokersImage.of(image).find(id);
+    return broker != null && areAllCordoned(BrokerConfigsImage.of(image), broker);
+  }
+
   private static boolean areAllCordoned(BrokerConfigsImage configs, BrokerRegistration broker) {
     String value = configs.configs(broker.id()).get(LogSettings.CORDONED_LOG_DIRS.name());
     List<RegisteredLogDir> known = broker.logDirs();

@@ -45,6 +45,7 @@ final class PartitionPlanner {
       ClusterImage image, int partition, List<Integer> brokerIds, int replicationFactor) {
     checkAssignment(image, brokerIds, replicationFactor);
     List<BrokerId> replicas = brokerIds.stream().map(BrokerId::new).toList();
+    checkNotCordoned(image, replicas);
     if (replicas.stream().noneMatch(BrokersImage.of(image)::mayLead)) {
       throw invalid(
           ("All brokers specified in the manual partition assignment for partition %d are fenced or"
@@ -81,6 +82,21 @@ final class PartitionPlanner {
           ("The manual partition assignment includes a partition with %d replica(s), but this is"
                   + " not consistent with previous partitions, which have %d replica(s).")
               .formatted(brokerIds.size(), replicationFactor));
+    }
+  }
+
+  /**
+   * Checks the brokers that get a new replica.
+   *
+   * @throws WireException with INVALID_REPLICA_ASSIGNMENT
+   */
+  static void checkNotCordoned(ClusterImage image, List<BrokerId> added) {
+    for (BrokerId broker : added) {
+      if (CordonedLogDirs.isCordoned(image, broker)) {
+        throw invalid(
+            "The manual partition assignment includes broker %s, but all its log directories are cordoned."
+                .formatted(broker));
+      }
     }
   }
 

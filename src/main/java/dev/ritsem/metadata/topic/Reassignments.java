@@ -92,6 +92,7 @@ final class Reassignments {
       PartitionPlanner.checkAssignment(image, brokerIds, 0);
       checkFactor(before, brokerIds.size(), factorMayChange);
       target = brokerIds.stream().map(BrokerId::new).toList();
+      PartitionPlanner.checkNotCordoned(image, without(target, before.replicas()));
     }
     NextPartitionRegistration next = reassigned(image, topic, before, target, wanted);
     next.decide()

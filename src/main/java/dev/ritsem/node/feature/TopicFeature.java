@@ -32,10 +32,7 @@ public final class TopicFeature implements Feature {
         .add(
             ApiKeys.METADATA,
             new MetadataHandler(
-                node.images(),
-                node.cluster().suspected(),
-                node.controller(),
-                node.settings().get(MetadataHandler.AUTO_CREATE_TOPICS_ENABLE)))
+                node.images(), node.cluster().suspected(), node.controller(), node.settings()))
         .add(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsHandler(node.images()))
         .add(ApiKeys.CREATE_TOPICS, new CreateTopicsHandler(node.controller(), configs))
         .add(ApiKeys.DELETE_TOPICS, new DeleteTopicsHandler(node.controller(), node.images()))

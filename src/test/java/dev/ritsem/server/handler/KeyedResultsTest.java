@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.ritsem.coordinator.group.offset.DeleteOffsets;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.node.NodeSettings;
 import dev.ritsem.protocol.MalformedRequestException;
 import dev.ritsem.security.access.AllowedOperations;
 import dev.ritsem.server.RequestHandler;
@@ -19,6 +20,7 @@ import dev.ritsem.server.handler.transaction.AddPartitionsToTxnHandler;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -59,7 +61,8 @@ class KeyedResultsTest {
   @Test
   void describesManyUnknownTopicIds() {
     MetadataHandler handler =
-        new MetadataHandler(controller.publisher(), id -> false, controller, true);
+        new MetadataHandler(
+            controller.publisher(), id -> false, controller, NodeSettings.of(Map.of()));
     MetadataRequestData request =
         new MetadataRequestData()
             .setTopics(

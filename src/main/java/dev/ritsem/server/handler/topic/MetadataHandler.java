@@ -1,10 +1,12 @@
 package dev.ritsem.server.handler.topic;
 
 import dev.ritsem.config.Setting;
+import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsCatalogue.Section;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.controller.Controller;
+import dev.ritsem.metadata.controller.ControllerSettings;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.NewTopic;
@@ -74,6 +76,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
   private final Predicate<BrokerId> isSilent;
   private final Controller controller;
   private final boolean autoCreateTopics;
+  private final Settings settings;
 
   /**
    * @param isSilent brokers whose partitions are shown without a leader for the moment
@@ -82,11 +85,12 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
       ImagePublisher images,
       Predicate<BrokerId> isSilent,
       Controller controller,
-      boolean autoCreateTopics) {
+      Settings settings) {
     this.images = images;
     this.isSilent = isSilent;
     this.controller = controller;
-    this.autoCreateTopics = autoCreateTopics;
+    this.settings = settings;
+    this.autoCreateTopics = settings.get(AUTO_CREATE_TOPICS_ENABLE);
   }
 
   /** Everything declared here, for the list of all settings. */
@@ -140,7 +144,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         .setTopics(KeyedResults.of(topics, MetadataResponseTopicCollection::new));
   }
 
-  private static List<NewTopic> missing(
+  private List<NewTopic> missing(
       List<MetadataRequestTopic> wanted, ClusterImage image, RequestAccess access) {
     Set<String> names = new LinkedHashSet<>();
     for (MetadataRequestTopic topic : wanted) {
@@ -154,7 +158,13 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         names.add(name);
       }
     }
-    return names.stream().map(NewTopic::withDefaults).toList();
+    int partitions = ownDefault(ControllerSettings.NUM_PARTITIONS);
+    int replicas = ownDefault(ControllerSettings.DEFAULT_REPLICATION_FACTOR);
+    return names.stream().map(name -> new NewTopic(name, partitions, replicas, Map.of())).toList();
+  }
+
+  private int ownDefault(Setting<Integer> setting) {
+    return settings.isGiven(setting) ? settings.get(setting) : NewTopic.USE_DEFAULT;
   }
 
   private static boolean mayCreate(String topic, RequestAccess access) {

@@ -14,6 +14,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
+import dev.ritsem.node.NodeSettings;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.server.handler.HandlerCalls;
 import dev.ritsem.server.handler.HandlerCalls.SomeConnection;
@@ -43,7 +44,8 @@ class MetadataHandlerTest {
   private final CoreController controller = CoreController.ofBrokers(2);
   private final Set<BrokerId> silent = new HashSet<>();
   private final MetadataHandler handler =
-      new MetadataHandler(controller.publisher(), silent::contains, controller, true);
+      new MetadataHandler(
+          controller.publisher(), silent::contains, controller, NodeSettings.of(Map.of()));
 
   static Stream<Short> versions() {
     return HandlerCalls.versionsOf(ApiKeys.METADATA);
@@ -119,7 +121,11 @@ class MetadataHandlerTest {
   @Test
   void createsTopicsOnlyIfBrokerAndClientAllowIt() {
     MetadataHandler strict =
-        new MetadataHandler(controller.publisher(), silent::contains, controller, false);
+        new MetadataHandler(
+            controller.publisher(),
+            silent::contains,
+            controller,
+            NodeSettings.of(Map.of("auto.create.topics.enable", "false")));
     MetadataResponseData refusedHere =
         HandlerCalls.call(strict, NEWEST, named("new"), MetadataResponseData.class);
     MetadataResponseData refusedThere = call(4, named("new").setAllowAutoTopicCreation(false));

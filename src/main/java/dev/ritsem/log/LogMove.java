@@ -104,8 +104,10 @@ public final class LogMove implements LogWork {
   /** Is done when the copy has almost everything. */
   @Override
   public Step step() {
+    // The throttle applies to the first step too, however small the log is.
+    boolean isFirst = copied.isEmpty();
     long bytes = copy(STEP_BYTES);
-    return bytes > REST_BYTES ? new More(bytes) : End.DONE;
+    return bytes > (isFirst ? 0 : REST_BYTES) ? new More(bytes) : End.DONE;
   }
 
   /**

@@ -31,7 +31,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.LogDirNotFoundException;
-import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
@@ -84,7 +84,7 @@ class MovedReplicasTest {
         TopicPartitionReplica replica = new TopicPartitionReplica(topic, 0, 1);
         assertThatThrownBy(() -> admin.alterReplicaLogDirs(Map.of(replica, directory)).all().get())
             .isInstanceOf(ExecutionException.class)
-            .hasCauseInstanceOf(ReplicaNotAvailableException.class);
+            .hasCauseInstanceOf(UnknownTopicOrPartitionException.class);
 
         admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
         await(() -> directoryOf(admin, replica).equals(directory));

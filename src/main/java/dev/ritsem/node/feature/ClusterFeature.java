@@ -53,7 +53,9 @@ public final class ClusterFeature implements Feature {
         .add(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(node.controller(), controllers))
         .add(ApiKeys.ADD_RAFT_VOTER, voters.adding())
         .add(ApiKeys.REMOVE_RAFT_VOTER, voters.removing())
-        .add(ApiKeys.ALTER_REPLICA_LOG_DIRS, new AlterReplicaLogDirsHandler(node.replicas()))
+        .add(
+            ApiKeys.ALTER_REPLICA_LOG_DIRS,
+            new AlterReplicaLogDirsHandler(node.replicas(), node.images()))
         .add(
             ApiKeys.DESCRIBE_LOG_DIRS,
             new DescribeLogDirsHandler(

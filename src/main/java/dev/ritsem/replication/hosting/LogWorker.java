@@ -29,7 +29,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
 
   private record Begun(@Nullable LogWork work, @Nullable Throwable fault) implements Command {}
 
-  private record StepDue(LogWork work) implements Command {}
+  private record StepDue(LogWork work, boolean hasRested) implements Command {}
 
   private record Stepped(LogWork work, LogWork.@Nullable Step step, @Nullable Throwable fault)
       implements Command {}
@@ -45,6 +45,9 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
       Executor blockingIo,
       LongUnaryOperator restMs,
       CompletableFuture<Boolean> done) {}
+
+  /** After this time a resting worker looks whether the limit has changed. */
+  private static final long REST_MS_MAX = 1_000;
 
   private final Parts parts;
   private final TimerScheduler<Command> timers;
@@ -84,7 +87,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
   }
 
   private Behavior<Command> onStepDue(StepDue due) {
-    return step(due.work());
+    return due.hasRested() ? step(due.work()) : rest(due.work(), 0);
   }
 
   private Behavior<Command> step(LogWork work) {
@@ -116,12 +119,19 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
     if (!(stepped.step() instanceof LogWork.More more)) {
       return onEnded(new Ended(stepped.step() == LogWork.End.DONE, null));
     }
-    long restMs = parts.restMs().applyAsLong(more.bytes());
+    return rest(stepped.work(), more.bytes());
+  }
+
+  private Behavior<Command> rest(LogWork work, long bytes) {
+    long restMs = parts.restMs().applyAsLong(bytes);
     if (restMs <= 0 || cancelled) {
-      return step(stepped.work());
+      return step(work);
     }
-    resting = stepped.work();
-    timers.startSingleTimer(StepDue.class, new StepDue(stepped.work()), Duration.ofMillis(restMs));
+    resting = work;
+    timers.startSingleTimer(
+        StepDue.class,
+        new StepDue(work, restMs <= REST_MS_MAX),
+        Duration.ofMillis(Math.min(restMs, REST_MS_MAX)));
     return this;
   }
 

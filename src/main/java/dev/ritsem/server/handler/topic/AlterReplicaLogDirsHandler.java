@@ -1,5 +1,8 @@
 package dev.ritsem.server.handler.topic;
 
+import dev.ritsem.metadata.image.ImagePublisher;
+import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.Replicas;
@@ -31,8 +34,10 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterRepl
 public final class AlterReplicaLogDirsHandler
     implements RequestHandler<AlterReplicaLogDirsRequestData> {
   private final Replicas replicas;
+  private final ImagePublisher images;
 
-  public AlterReplicaLogDirsHandler(Replicas replicas) {
+  public AlterReplicaLogDirsHandler(Replicas replicas, ImagePublisher images) {
+    this.images = images;
     this.replicas = replicas;
   }
 
@@ -77,10 +82,21 @@ public final class AlterReplicaLogDirsHandler
       return CompletableFuture.completedFuture(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
     try {
-      return replicas.move(new TopicPartition(topic, partition), Path.of(directory));
+      return replicas
+          .move(new TopicPartition(topic, partition), Path.of(directory))
+          .thenApply(
+              error ->
+                  error == ErrorCode.REPLICA_NOT_AVAILABLE && !exists(topic, partition)
+                      ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                      : error);
     } catch (InvalidPathException e) {
       return CompletableFuture.completedFuture(ErrorCode.LOG_DIR_NOT_FOUND);
     }
+  }
+
+  private boolean exists(String topic, int partition) {
+    TopicImage known = TopicsImage.of(images.current()).find(topic);
+    return known != null && known.partition(partition) != null;
   }
 
   private static AlterReplicaLogDirsResponseData answer(

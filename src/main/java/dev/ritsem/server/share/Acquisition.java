@@ -31,7 +31,8 @@ final class Acquisition {
   }
 
   /** Acquires from one batch of the log: all of it unless the limit is strict. */
-  void takeFrom(long first, long last) {
+  void takeFrom(LogBatch batch, long first) {
+    long last = batch.lastOffset();
     long next = first;
     while (next <= last && !isComplete) {
       if (request.isStrict() && !hasRoom()) {
@@ -43,7 +44,10 @@ final class Acquisition {
         next = takeNew(next, end);
       } else {
         long end = Math.min(last, range.last);
-        next = range.isAvailable() ? takeAgain(range, next, end) : end + 1;
+        next =
+            range.isAvailable()
+                ? takeAgain(range, next, end, last - batch.firstOffset() + 1)
+                : end + 1;
       }
     }
   }
@@ -90,9 +94,9 @@ final class Acquisition {
    * Takes a released range. One that was delivered several times may have a record that makes
    * consumers fail: it is delivered in smaller and smaller parts, separately from others.
    */
-  private long takeAgain(InFlightRange range, long first, long last) {
+  private long takeAgain(InFlightRange range, long first, long last, long batchSize) {
     long size = last - first + 1;
-    long part = partOf(size, range.deliveryCount);
+    long part = Math.min(size, partOf(batchSize, range.deliveryCount));
     if (part < size || isSuspicious(range.deliveryCount)) {
       isComplete = true;
       if (count > 0) {

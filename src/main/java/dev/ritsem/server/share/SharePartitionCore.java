@@ -149,7 +149,7 @@ final class SharePartitionCore {
           keyOrder.knownTo(batch.lastOffset() + 1);
         }
       } else if (keyOrder == null) {
-        acquisition.takeFrom(next, batch.lastOffset());
+        acquisition.takeFrom(batch, next);
       } else {
         readKeys(keyOrder, next, batch, batches);
         acquisition.takeFirstOfKeys(keyOrder, next, batch.lastOffset());

@@ -52,6 +52,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
   private static final long LATEST_TIERED = -5;
   private static final long EARLIEST_PENDING_UPLOAD = -6;
 
+  private static final int DEBUGGING_REPLICA = -2;
   private static final byte READ_COMMITTED = 1;
   private static final long UNKNOWN = -1;
   private static final int UNKNOWN_EPOCH = -1;
@@ -194,7 +195,10 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
       throw new WireException(ErrorCode.UNSUPPORTED_VERSION, "unknown time");
     }
     PartitionView partition = partitions.byName(topic, wanted.partitionIndex()).view();
-    LogView view = partition.leaderLog(wanted.currentLeaderEpoch());
+    LogView view =
+        request.replicaId() == DEBUGGING_REPLICA
+            ? partition.readableLog(wanted.currentLeaderEpoch())
+            : partition.leaderLog(wanted.currentLeaderEpoch());
     boolean searches = wanted.timestamp() >= 0 || wanted.timestamp() == MAX_TIMESTAMP;
     CompletableFuture<Void> opening = searches ? view.opening(view.logStartOffset()) : null;
     if (opening != null) {

@@ -24,6 +24,9 @@ final class ProtobufBudget {
   private static final int BYTES_PER_DECLARED_FIELD = 4;
   private static final int SCALAR_BYTES = 24;
 
+  /** A Value, its ListValue, and the first element. */
+  private static final int MESSAGES_PER_LIST = 3;
+
   /** As in protobuf-java, which starts counting anew inside an {@code Any}. */
   private static final int DEPTH_MAX = 100;
 
@@ -48,14 +51,16 @@ final class ProtobufBudget {
   }
 
   /**
-   * Counts the messages in JSON or in Protobuf's text format.
+   * Counts the messages in JSON or in Protobuf's text format. With well-known types, each element
+   * of a list can be a message, and a list itself two.
    *
    * @throws SchemaLimitException if they are too many
    */
   void addText(String text, long messageBytes) {
     add(
         messageBytes * text.chars().filter(c -> c == '{').count()
-            + SCALAR_BYTES * text.chars().filter(c -> c == ',').count());
+            + MESSAGES_PER_LIST * MESSAGE_BYTES * text.chars().filter(c -> c == '[').count()
+            + MESSAGE_BYTES * text.chars().filter(c -> c == ',').count());
   }
 
   /**
@@ -72,7 +77,7 @@ final class ProtobufBudget {
       throw new SchemaLimitException("the value has more than %d levels".formatted(DEPTH_MAX));
     }
     add(sizeOf(type));
-    if (type.getFullName().equals(ANY)) {
+    if (type.equals(Any.getDescriptor())) {
       addPacked(Any.parseFrom(in), depth);
       return;
     }

@@ -32,13 +32,26 @@ final class ProtobufValues {
   private final JsonFormat.TypeRegistry types;
   private final long largestBytes;
 
+  /** Types of the schema with names that protobuf-java would take for those of its own. */
+  private final List<String> forged;
+
   ProtobufValues(ProtobufFiles files) {
     this.topLevel = files.main().getMessageTypes();
     this.types = JsonFormat.TypeRegistry.newBuilder().add(files.messages()).build();
     this.largestBytes = ProtobufBudget.sizeOfLargest(files.messages());
+    this.forged =
+        files.messages().stream()
+            .filter(type -> !isWellKnown(type))
+            .map(Descriptor::getFullName)
+            .filter(name -> name.startsWith("google.protobuf."))
+            .toList();
   }
 
-  private ProtobufBudget budget() {
+  private ProtobufBudget budget() throws IOException {
+    if (!forged.isEmpty()) {
+      throw new IOException(
+          "the schema defines %s; import the standard type instead".formatted(forged.get(0)));
+    }
     return new ProtobufBudget(ExtensionRegistry.getEmptyRegistry(), types);
   }
 

@@ -241,6 +241,24 @@ class ProtobufSchemaTest {
   }
 
   @Test
+  void wellKnownTypesCannotFillTheHeap() throws Exception {
+    ParsedSchema lists =
+        protobuf(
+            "syntax = \"proto3\"; import \"google/protobuf/struct.proto\"; message M { google.protobuf.Value v = 1; }",
+            List.of());
+    String nested = "[".repeat(40) + "]".repeat(40) + ",";
+    assertThatThrownBy(() -> lists.bytesOf("{\"v\":[" + nested.repeat(5_000) + "[]]}"))
+        .hasMessageContaining("memory");
+
+    ParsedSchema forged =
+        protobuf(
+            "syntax = \"proto3\"; package google.protobuf; message Any { repeated Any x = 3; }",
+            List.of());
+    assertThat(forged.problemOf(ByteBuffer.wrap(new byte[] {0, 0x1a, 0})))
+        .contains("defines google.protobuf.Any");
+  }
+
+  @Test
   void descriptorsAreWritten() throws Exception {
     ParsedSchema schema = protobuf(RIDE, UNIT);
 

@@ -94,7 +94,8 @@ public final class DelayedDelivery {
    * Checks a client that sets a config of a topic. Delayed delivery reads and empties the delay
    * topic and writes to the target, so whoever turns it on must be allowed to do that.
    *
-   * @throws WireException INVALID_CONFIG for an internal topic, or TOPIC_AUTHORIZATION_FAILED
+   * @throws WireException INVALID_CONFIG for an internal topic or a delay topic, or
+   *     TOPIC_AUTHORIZATION_FAILED
    */
   public static void checkConfig(
       RequestAccess client, String topic, String name, @Nullable String value) {
@@ -107,6 +108,11 @@ public final class DelayedDelivery {
       throw new WireException(
           ErrorCode.INVALID_CONFIG,
           "%s is not allowed for the internal topic %s".formatted(name, topic));
+    }
+    if (topic.endsWith(ENDING)) {
+      throw new WireException(
+          ErrorCode.INVALID_CONFIG,
+          "%s is not allowed for the delay topic %s".formatted(name, topic));
     }
     String source = topic + ENDING;
     if (!client.allows(AclOperation.WRITE, ResourceType.TOPIC, topic)
@@ -164,7 +170,9 @@ public final class DelayedDelivery {
     String name = delayed.name().substring(0, delayed.name().length() - ENDING.length());
     TopicImage topic = TopicsImage.of(images.current()).find(name);
     int partitions =
-        topic == null || TopicImage.isManagedByBrokers(name) ? 0 : topic.partitions().size();
+        topic == null || TopicImage.isManagedByBrokers(name) || name.endsWith(ENDING)
+            ? 0
+            : topic.partitions().size();
     for (int i = 0; i < partitions; i++) {
       Partition partition = replicas.find(new TopicPartition(name, i));
       if (partition != null) {

@@ -28,6 +28,9 @@ public final class WorkerAuthentication implements ConnectRestExtension, Contain
   private static final Pattern BETWEEN_WORKERS =
       Pattern.compile("POST /connectors/[^/]+/tasks|PUT /connectors/[^/]+/fence");
 
+  /** The worker reads such a request whole before it checks the signature. */
+  private static final long SIGNED_BYTES_MAX = 2_000_000;
+
   /** Health checks use these. They show no more than the names of the connectors. */
   private static final Pattern PROBES = Pattern.compile("GET /(health|connectors)");
 
@@ -65,7 +68,8 @@ public final class WorkerAuthentication implements ConnectRestExtension, Contain
     if (!allows(
         request.getMethod(),
         request.getUriInfo().getRequestUri(),
-        request.getHeaderString(HttpHeaders.AUTHORIZATION))) {
+        request.getHeaderString(HttpHeaders.AUTHORIZATION),
+        bodyBytes(request))) {
       request.abortWith(
           Response.status(Response.Status.UNAUTHORIZED)
               .type(MediaType.APPLICATION_JSON)
@@ -74,14 +78,22 @@ public final class WorkerAuthentication implements ConnectRestExtension, Contain
     }
   }
 
-  boolean allows(String method, URI uri, @Nullable String authorization) {
+  private static long bodyBytes(ContainerRequestContext request) {
+    String length = request.getHeaderString(HttpHeaders.CONTENT_LENGTH);
+    if (request.getHeaderString("Transfer-Encoding") != null) {
+      return Long.MAX_VALUE;
+    }
+    return length == null ? 0 : Long.parseLong(length);
+  }
+
+  boolean allows(String method, URI uri, @Nullable String authorization, long bodyBytes) {
     String call = method + " " + uri.getRawPath();
     boolean isProbe =
         PROBES.matcher(call).matches()
             && uri.getRawQuery() == null
             && ADDRESS.matcher(String.valueOf(uri.getHost())).matches();
     return isProbe
-        || BETWEEN_WORKERS.matcher(call).matches()
+        || (BETWEEN_WORKERS.matcher(call).matches() && bodyBytes <= SIGNED_BYTES_MAX)
         || (authorization != null
             && MessageDigest.isEqual(expected, authorization.getBytes(StandardCharsets.UTF_8)));
   }

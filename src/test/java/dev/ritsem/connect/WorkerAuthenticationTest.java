@@ -30,9 +30,17 @@ class WorkerAuthenticationTest {
     "POST, http://127.0.0.1/connectors/shop/restart;/tasks"
   })
   void requestsNeedThePassword(String method, URI uri) {
-    assertThat(worker.allows(method, uri, null)).isFalse();
-    assertThat(worker.allows(method, uri, authorization("guess"))).isFalse();
-    assertThat(worker.allows(method, uri, authorization("secret"))).isTrue();
+    assertThat(worker.allows(method, uri, null, 0)).isFalse();
+    assertThat(worker.allows(method, uri, authorization("guess"), 0)).isFalse();
+    assertThat(worker.allows(method, uri, authorization("secret"), 0)).isTrue();
+  }
+
+  @Test
+  void largeRequestsOfWorkersNeedThePassword() {
+    assertThat(
+            worker.allows(
+                "POST", URI.create("http://127.0.0.1/connectors/x/tasks"), null, 100_000_000))
+        .isFalse();
   }
 
   @ParameterizedTest
@@ -42,7 +50,7 @@ class WorkerAuthenticationTest {
     "POST, http://worker-2/connectors/shop/tasks"
   })
   void probesAndSignedRequestsOfOtherWorkersNeedNone(String method, URI uri) {
-    assertThat(worker.allows(method, uri, null)).isTrue();
+    assertThat(worker.allows(method, uri, null, 0)).isTrue();
   }
 
   @Test

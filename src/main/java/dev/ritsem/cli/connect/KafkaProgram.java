@@ -136,6 +136,10 @@ final class KafkaProgram {
                 "-Djava.awt.headless=true",
                 "-Dlog4j2.configurationFile=" + logging,
                 "-Dritsem.log=" + log()));
+    if (mainClass.endsWith(".ConnectDistributed")) {
+      // A connector's clients could declare providers without the worker's restrictions.
+      command.add("-Dorg.apache.kafka.automatic.config.providers=none");
+    }
     String options = System.getenv().getOrDefault(JVM_OPTIONS, "").strip();
     if (!options.isEmpty()) {
       command.addAll(List.of(options.split("\\s+", -1)));

@@ -74,6 +74,12 @@ final class ConnectorComparison {
       }
     }
     if (!differences.isEmpty()) {
+      // A reviewer must see which passwords would go to a changed address.
+      config.keySet().stream()
+          .filter(name -> !connector.config().containsKey(name))
+          .forEach(
+              name ->
+                  differences.add(new ValueDifference(name, null, "the stored secret is kept")));
       planner.add(
           change(
               now == null ? Step.CREATE_CONNECTOR : Step.CHANGE_CONNECTOR,

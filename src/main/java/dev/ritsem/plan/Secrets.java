@@ -8,16 +8,19 @@ import java.util.regex.Pattern;
  */
 final class Secrets {
   private static final String WORDS =
-      "pass(word|wd|phrase|code)|pwd|secret|token|credential|jaas|private|authorization|signature|user\\.?info"
+      "pass(word|wd|phrase|code)|pwd|secret|token|credential|jaas|private|authorization|signature|cookie|webhook|user\\.?info"
           + "|(api|app|access|account|auth|client|encryption|signing|master|licen[cs]e|shared|sas|subscription|keystore|ssl|tls)[._-]?key";
 
   private static final Pattern NAME =
-      Pattern.compile("(?i)" + WORDS + "|(^|[._-])(pass|keyfile|keytab|pin)$");
+      Pattern.compile(
+          "(?i)"
+              + WORDS
+              + "|(^|[._-])(pass|keyfile|keytab|pin|auth|dsn)$|(?<!record|message|primary|partition|routing|dedup)\\.key$");
 
   /** A password in a URL or connection string, a header with credentials, or a private key. */
   private static final Pattern VALUE =
       Pattern.compile(
-          "(?i)://[^/@\\s:]*:[^@\\s]+@|oracle:\\w+:[^/@]+/[^@]+@"
+          "(?i)://[^/@\\s:]*:[^@\\s]+@|https?://[^/@\\s:]+@|://hooks\\.|oracle:\\w+:[^/@]+/[^@]+@"
               + "|("
               + WORDS
               + "|[?&;](key|sig|code))[\"']?\\s*[=:]\\s*[\"']?[^\\s\"';&,]"

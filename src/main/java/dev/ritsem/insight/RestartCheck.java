@@ -74,20 +74,23 @@ public record RestartCheck(boolean allowed, boolean isOutageInevitable, String r
     if (directories.hasOtherTopics(node, state)) {
       return new RestartCheck(false, "not known: it has replicas of topics that you may not see");
     }
+    List<String> reasons = new ArrayList<>();
     List<String> blocked =
         affected(state, node).filter(one -> wouldFallBelow(one, node)).map(Located::name).toList();
     if (!blocked.isEmpty()) {
-      return new RestartCheck(
-          false, "%s would fall below min.insync.replicas".formatted(Health.list(blocked)));
+      reasons.add("%s would fall below min.insync.replicas".formatted(Health.list(blocked)));
+    }
+    if (!state.voters().isEmpty() && !majorityRemains(state, node)) {
+      reasons.add("the other voters are no majority: there would be no controller");
+    }
+    if (!reasons.isEmpty()) {
+      return new RestartCheck(false, String.join("; ", reasons));
     }
     if (state.voters().isEmpty()) {
       return new RestartCheck(
           false, "not known: the voters of the metadata cannot be read, so they may need this one");
     }
-    if (!majorityRemains(state, node)) {
-      return new RestartCheck(
-          false, "the other voters are no majority: there would be no controller");
-    }
+
     // Only they show the topics that the user may not see.
     String unread = directories.whyUnknown(node);
     if (unread != null) {

@@ -297,7 +297,11 @@ class HealthTest {
     ClusterState state = cluster(List.of(1, 2), partition(1, 1, 2));
 
     assertThat(RestartCheck.of(state, EMPTY_DISKS, 1))
-        .isEqualTo(new RestartCheck(false, false, "orders-0 would fall below min.insync.replicas"));
+        .isEqualTo(
+            new RestartCheck(
+                false,
+                false,
+                "orders-0 would fall below min.insync.replicas; the other voters are no majority: there would be no controller"));
     assertThat(RestartCheck.of(state, EMPTY_DISKS, 3).allowed()).isTrue();
     assertThat(RestartCheck.of(state, EMPTY_DISKS, 9).reason()).isEqualTo("there is no node 9");
   }

@@ -8,6 +8,7 @@ import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -185,6 +186,9 @@ final class ClusterUpCommand extends RitsemCommand {
           ExitCode.USAGE, "--nodes must be 1 to %d".formatted(LocalCluster.NODES_MAX));
     }
     Optional<LocalCluster> before = LocalClusterFile.read(data);
+    if (before.isEmpty()) {
+      refuseJoinedNodes();
+    }
     LocalCluster known =
         before.orElseGet(
             () -> new LocalCluster(or(nodes, NODES), DEFAULT_PORT, DEFAULT_CLUSTER_PORT, data));
@@ -312,5 +316,20 @@ final class ClusterUpCommand extends RitsemCommand {
 
   private static double seconds(long since) {
     return (System.nanoTime() - since) / 1e9;
+  }
+
+  /** New nodes would take the ids of nodes that have joined a single one. */
+  private void refuseJoinedNodes() {
+    for (int id = 1; id <= LocalCluster.NODES_MAX; id++) {
+      Path settings = data.resolve("node-" + id).resolve("node.properties");
+      if (Files.exists(settings)) {
+        throw new ToolException(
+            ExitCode.USAGE,
+            "the nodes under %s were not made by this command. Start the first one as before, and each that has joined like this: %s"
+                .formatted(
+                    data,
+                    Launcher.commandLine("start", "--daemon", "--config", settings.toString())));
+      }
+    }
   }
 }

@@ -108,7 +108,7 @@ record GroupReport(
     Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     return responses.offsets(
         session.request(admin -> admin.describeTopics(topics)),
-        partitions::contains,
+        partition -> true,
         OffsetQuery.latest());
   }
 
@@ -137,6 +137,21 @@ record GroupReport(
     partitions.addAll(committed.keySet());
     partitions.addAll(owners().keySet());
     return partitions;
+  }
+
+  /**
+   * The number of partitions of the group's topics that are not empty and have no committed offset.
+   */
+  long uncommittedPartitions() {
+    Set<String> topics =
+        partitions().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    return ends.entrySet().stream()
+        .filter(
+            end ->
+                topics.contains(end.getKey().topic())
+                    && end.getValue() > 0
+                    && !committed.containsKey(end.getKey()))
+        .count();
   }
 
   private TextTable offsets(boolean verbose) {

@@ -219,7 +219,9 @@ final class ClusterMetrics {
     List<LagRow> rows = new ArrayList<>();
     for (TopicLag read : topics) {
       Map<Integer, PartitionLag> known = new HashMap<>();
-      read.partitions().forEach(one -> known.put(one.partition(), one));
+      read.partitions().stream()
+          .filter(PartitionLag::hasOffset)
+          .forEach(one -> known.put(one.partition(), one));
       Topic topic = state.topics().get(read.topic());
       if (topic != null && rows.size() + topic.partitions().size() <= LAG_ROWS_MAX) {
         for (Partition one : topic.partitions()) {
@@ -239,7 +241,10 @@ final class ClusterMetrics {
   private static MetricTable<TopicLag> sums(List<TopicLag> topics) {
     return table(
             List.of("consumergroup", "topic"), topics, sum -> List.of(sum.group(), sum.topic()))
-        .add(ofGroup("current_offset_sum"), Kind.GAUGE, sum -> sum.sum(PartitionLag::committed))
+        .add(
+            ofGroup("current_offset_sum"),
+            Kind.GAUGE,
+            sum -> sum.sum(one -> Math.max(0, one.committed())))
         .add(ofGroup("lag_sum"), Kind.GAUGE, sum -> sum.sum(LagRow::records));
   }
 
@@ -250,10 +255,13 @@ final class ClusterMetrics {
         continue;
       }
       group.partitions().stream()
-          .filter(PartitionLag::hasOffset)
           .collect(Collectors.groupingBy(PartitionLag::topic, TreeMap::new, Collectors.toList()))
           .forEach(
-              (topic, partitions) -> topics.add(new TopicLag(group.group(), topic, partitions)));
+              (topic, partitions) -> {
+                if (partitions.stream().anyMatch(PartitionLag::hasOffset)) {
+                  topics.add(new TopicLag(group.group(), topic, partitions));
+                }
+              });
     }
     return topics;
   }

@@ -144,9 +144,18 @@ final class ConsumerPaths {
     return send(nodes.get(0), call, user)
         .thenCompose(
             reply ->
-                reply.status() == NOT_FOUND && nodes.size() > 1
+                lacksConsumer(reply) && nodes.size() > 1
                     ? find(nodes.subList(1, nodes.size()), call, user)
                     : CompletableFuture.completedFuture(reply));
+  }
+
+  /** The node that has the consumer can also miss a topic or a partition. */
+  private static boolean lacksConsumer(RegistryReply reply) {
+    return reply.status() == NOT_FOUND
+        && StandardCharsets.UTF_8
+            .decode(reply.body().duplicate())
+            .toString()
+            .contains("\"error_code\":" + HttpConsumers.UNKNOWN_CONSUMER);
   }
 
   private CompletionStage<HttpReply> run(ConsumerOperation operation, HttpCall call) {

@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [analysis, unit, cluster, groups, transactions, takeover, differential, attack, other]
+        part: [analysis, unit, cluster, groups, transactions, takeover, differential, upstream, attack, other]
     # --init reaps the nodes that tests kill. The full-disk tests mount a tmpfs, which needs --privileged.
     container:
       image: debian:12

@@ -1,0 +1,159 @@
+package upstream;
+
+import com.typesafe.config.ConfigFactory;
+import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.RitsemNode;
+import dev.ritsem.node.StartObserver;
+import dev.ritsem.node.SystemResources;
+import dev.ritsem.node.feature.Feature;
+import dev.ritsem.node.feature.NodeContext;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import kafka.server.KafkaConfig;
+import org.apache.kafka.common.config.types.Password;
+
+/**
+ * One node id of a test's cluster, with the settings of Kafka's server. Its ports survive restarts.
+ */
+final class TestNode implements StartObserver, Feature {
+  final TestCluster cluster;
+  final int id;
+  volatile KafkaConfig config;
+
+  private final Map<String, Integer> ports = new ConcurrentHashMap<>();
+  private volatile RitsemNode running;
+  private volatile NodeContext context;
+  private volatile boolean hasStopped;
+
+  TestNode(TestCluster cluster, int id) {
+    this.cluster = cluster;
+    this.id = id;
+  }
+
+  @Override
+  public void start(NodeContext node) {
+    context = node;
+  }
+
+  boolean hasStopped() {
+    return hasStopped;
+  }
+
+  boolean isRunning() {
+    return running != null;
+  }
+
+  /** That of this broker; for a controller or a broker that never ran, that of a running broker. */
+  NodeContext context() {
+    return cluster.isBroker(this) && context != null
+        ? context
+        : cluster
+            .brokers()
+            .filter(TestNode::isRunning)
+            .findFirst()
+            .map(broker -> broker.context)
+            .orElse(context);
+  }
+
+  long metadataVersion() {
+    return context.images().current().version();
+  }
+
+  /** The port at which a test's client connects. */
+  int port(String listener) {
+    if (!cluster.isBroker(this) && !cluster.hasControllerNodes()) {
+      throw StandIn.usesInternals("the listener of a controller");
+    }
+    return reserve(listener);
+  }
+
+  int reserve(String listener) {
+    return ports.computeIfAbsent(listener.toUpperCase(Locale.ROOT), name -> cluster.ports.next());
+  }
+
+  /** Kafka's settings of this server, as texts. */
+  Map<String, String> kafkaSettings() {
+    Map<String, String> settings = new HashMap<>();
+    config
+        .originals()
+        .forEach(
+            (key, value) -> {
+              if (value != null) {
+                settings.put(key, text(value));
+              }
+            });
+    settings.computeIfPresent(
+        "listener.security.protocol.map", (key, text) -> text.replaceAll(",$", ""));
+    return settings;
+  }
+
+  private static String text(Object value) {
+    if (value instanceof Collection<?> list) {
+      return list.stream().map(TestNode::text).collect(Collectors.joining(","));
+    }
+    return value instanceof Password password
+        ? password.value()
+        : value instanceof Class<?> type ? type.getName() : value.toString();
+  }
+
+  /** The listeners for clients, on loopback and with ports that stay. */
+  String withPorts(String listeners) {
+    List<String> kept = new ArrayList<>();
+    for (String listener : listeners.split(",")) {
+      String name = listener.substring(0, listener.indexOf("://")).strip();
+      int port = Integer.parseInt(listener.substring(listener.lastIndexOf(':') + 1).strip());
+      if (!config.controllerListenerNames().contains(name)) {
+        if (port != 0) {
+          ports.putIfAbsent(name.toUpperCase(Locale.ROOT), port);
+        }
+        kept.add(name + "://localhost:" + (port == 0 ? reserve(name) : port));
+      }
+    }
+    return String.join(",", kept);
+  }
+
+  CompletableFuture<?> launch(Map<String, String> settings) {
+    // Kafka ignores the last one, which is a slip of one test.
+    settings
+        .keySet()
+        .removeAll(
+            Set.of(
+                "broker.id",
+                "metadata.log.dir",
+                "controller.quorum.bootstrap.servers",
+                "retention.bytes"));
+    // Ritsem keeps the metadata of tiered storage itself, where tests often name a dummy.
+    settings.remove("remote.log.metadata.manager.class.name");
+    settings.put("node.id", Integer.toString(id));
+    settings.put("ritsem.http.address", "");
+    settings.putIfAbsent("num.network.threads", "1");
+    // Tests expect replicas to stay where they have put them.
+    settings.put("ritsem.balance", "off");
+    if (Runner.currentClass().endsWith("GroupCoordinatorIntegrationTest")) {
+      // See StandIn.compactOffsets.
+      settings.putAll(
+          Map.of("log.cleaner.backoff.ms", "300", "log.retention.check.interval.ms", "300"));
+    }
+    return RitsemNode.start(
+            NodeSettings.of(settings), ConfigFactory.empty(), SystemResources.REAL, this)
+        .toCompletableFuture()
+        .thenAccept(node -> running = node);
+  }
+
+  CompletableFuture<?> end(boolean kill) {
+    RitsemNode node = running;
+    running = null;
+    hasStopped = true;
+    return node == null
+        ? CompletableFuture.completedFuture(null)
+        : (kill ? node.kill() : node.stop()).toCompletableFuture();
+  }
+}

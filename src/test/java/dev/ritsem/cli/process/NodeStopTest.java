@@ -50,7 +50,9 @@ class NodeStopTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void aNodeHasStoppedAlsoIfItsParentDoesNotNotice() throws Exception {
-    Process parent = new ProcessBuilder("sh", "-c", "sleep 0 & echo $!; exec sleep 60").start();
+    // The child ends when its parent is no shell any more, because a shell would reap it.
+    String child = "while read name < /proc/$$/comm && [ $name != sleep ]; do :; done";
+    Process parent = new ProcessBuilder("sh", "-c", child + " & echo $!; exec sleep 60").start();
     try {
       long pid = Long.parseLong(parent.inputReader().readLine());
       ProcessHandle ended = ProcessHandle.of(pid).orElseThrow();

@@ -31,6 +31,8 @@ import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 final class TestCluster {
   private static final long START_SECONDS = 120;
   private static final String CLUSTER_PORT = "cluster";
+  private static final String FIRST_RECORDS =
+      "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
   private static final Set<String> FEATURES =
       Set.of("group.version", "share.version", "streams.version", "transaction.version");
 
@@ -207,9 +209,10 @@ final class TestCluster {
 
   /** Tests put SCRAM users into the directory of their controller when they format it. */
   private void copyUsers(Path directory) throws IOException {
-    Path users = Path.of(controller().config.metadataLogDir(), "bootstrap.checkpoint");
-    Path copy = directory.resolve(users.getFileName());
+    Path users = Path.of(controller().config.metadataLogDir(), FIRST_RECORDS);
+    Path copy = directory.resolve(FIRST_RECORDS);
     if (Files.exists(users) && !Files.exists(copy)) {
+      Files.createDirectories(copy.getParent());
       Files.copy(users, copy);
     }
   }

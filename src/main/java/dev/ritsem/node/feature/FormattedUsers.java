@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
@@ -20,6 +21,9 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
  */
 final class FormattedUsers {
   static final String FILE_NAME = "bootstrap.checkpoint";
+
+  /** Where the same records are since Kafka 4.4 (KIP-1170). */
+  static final String SNAPSHOT = "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
 
   /** The api key of Kafka's UserScramCredentialRecord. */
   private static final int USER_SCRAM_CREDENTIAL = 11;
@@ -32,8 +36,11 @@ final class FormattedUsers {
    * @throws IOException if the file is damaged
    */
   static List<ScramRecord> in(List<Path> directories) throws IOException {
-    for (Path directory : directories) {
-      Path file = directory.resolve(FILE_NAME);
+    List<Path> files =
+        directories.stream()
+            .flatMap(directory -> Stream.of(FILE_NAME, SNAPSHOT).map(directory::resolve))
+            .toList();
+    for (Path file : files) {
       if (Files.exists(file)) {
         try {
           return read(ByteBuffer.wrap(Files.readAllBytes(file)));

@@ -36,6 +36,16 @@ class FormattedUsersTest {
     assertHasPassword(users.get(1), "secret2");
   }
 
+  @Test
+  void theUsersOfKafka44AreReadFromItsFirstSnapshot() throws Exception {
+    copy("kafka-4.4.0-bootstrap.checkpoint", FormattedUsers.SNAPSHOT);
+
+    List<ScramRecord> users = FormattedUsers.in(List.of(formatted));
+
+    assertThat(users).extracting(ScramRecord::user).containsExactly("scram-admin");
+    assertHasPassword(users.get(0), "scram-admin-secret");
+  }
+
   private static void assertHasPassword(ScramRecord user, String password)
       throws GeneralSecurityException {
     ScramFormatter formatter =
@@ -65,9 +75,13 @@ class FormattedUsersTest {
   }
 
   private Path format() throws IOException {
-    Path file = formatted.resolve(FormattedUsers.FILE_NAME);
-    try (InputStream sample =
-        FormattedUsersTest.class.getResourceAsStream("kafka-4.3.1-bootstrap.checkpoint")) {
+    return copy("kafka-4.3.1-bootstrap.checkpoint", FormattedUsers.FILE_NAME);
+  }
+
+  private Path copy(String resource, String name) throws IOException {
+    Path file = formatted.resolve(name);
+    Files.createDirectories(file.getParent());
+    try (InputStream sample = FormattedUsersTest.class.getResourceAsStream(resource)) {
       Files.copy(Objects.requireNonNull(sample), file);
     }
     return file;

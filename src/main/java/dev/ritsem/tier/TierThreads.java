@@ -146,7 +146,7 @@ final class TierThreads {
   private static ThreadFactory named(String name) {
     AtomicInteger count = new AtomicInteger();
     return task -> {
-      Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
+      Thread thread = new Thread(task, "ritsem-" + name + "-" + count.incrementAndGet());
       thread.setDaemon(true);
       return thread;
     };
@@ -203,14 +203,19 @@ final class TierThreads {
     return calls;
   }
 
-  /** Ends all tasks. They are not interrupted where they use a log. */
-  void close() {
+  /** Ends all tasks, without waiting. They are not interrupted where they use a log. */
+  void shutdown() {
     calls.close();
     timer.shutdownNow();
     for (Pool pool : all) {
       pool.threads.getQueue().clear();
       pool.threads.shutdown();
     }
+  }
+
+  /** Like {@link #shutdown}, and waits briefly for the tasks. */
+  void close() {
+    shutdown();
     try {
       for (Pool pool : all) {
         boolean unused = pool.threads.awaitTermination(CLOSE_S_MAX, TimeUnit.SECONDS);

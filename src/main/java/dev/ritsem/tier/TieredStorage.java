@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
@@ -55,6 +56,7 @@ public final class TieredStorage {
 
   private final Parts parts;
   private final TierThreads threads;
+  private final AtomicBoolean closed = new AtomicBoolean();
   private final SegmentTransfer transfer;
   private final SegmentStreams streams;
   private final RemoteReader reader;
@@ -198,10 +200,20 @@ public final class TieredStorage {
   /** Ends all work; uploads are interrupted, and repeated by the next leader. Blocks briefly. */
   public void close() {
     threads.close();
-    reader.close();
-    scrubber.close();
-    close(parts.metadata());
-    close(parts.storage());
+    abort();
+  }
+
+  /**
+   * Like {@link #close}, but does not wait for running tasks. Does nothing after the first call.
+   */
+  public void abort() {
+    if (closed.compareAndSet(false, true)) {
+      threads.shutdown();
+      reader.close();
+      scrubber.close();
+      close(parts.metadata());
+      close(parts.storage());
+    }
   }
 
   private static void close(Closeable plugin) {

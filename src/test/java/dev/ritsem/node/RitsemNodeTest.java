@@ -248,6 +248,16 @@ class RitsemNodeTest {
     stop(recovered);
   }
 
+  @Test
+  void aKilledNodeWithTieredStorageLeavesNoThreads(@TempDir Path storage) throws Exception {
+    RitsemNode node = start(Map.of("ritsem.tier", storage.toString()));
+    assertThat(nodeThreads()).contains("ritsem-tier-timer-1");
+
+    node.kill().toCompletableFuture().get(60, TimeUnit.SECONDS);
+
+    assertNoNodeThreads();
+  }
+
   private RitsemNode start(Map<String, String> values) throws Exception {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("listeners", "PLAINTEXT://127.0.0.1:0");

@@ -65,6 +65,7 @@ public final class TierFeature implements Feature {
                       return Done.getInstance();
                     },
                     node.blockingIo()));
+    node.shutdown().onEnd(tiers::abort);
     node.metrics().add(tiers.metrics());
     tiers.start();
   }

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.metrics.KafkaMetricsContext;
 import org.apache.kafka.common.metrics.MetricConfig;
@@ -29,10 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class AccessSettings {
   /** Kafka's own authorizer, which existing settings files name. */
   static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-
-  /** The interface through which KRaft hands its ACLs to an authorizer. */
-  private static final String FED_BY_KRAFT =
-      "org.apache.kafka.metadata.authorizer.ClusterMetadataAuthorizer";
 
   static final Setting<String> AUTHORIZER_CLASS_NAME =
       Setting.ofString("authorizer.class.name", "")
@@ -75,7 +70,7 @@ public final class AccessSettings {
     return name.equals(STANDARD)
         ? new AclAuthorizer(
             superUsers(settings), settings.get(ALLOW_EVERYONE), images, controller, clock)
-        : plugin(name, settings);
+        : plugin(name, settings, images, new AclChanges(controller));
   }
 
   /** Whether clients need rights. */
@@ -114,20 +109,17 @@ public final class AccessSettings {
 
   // A plug-in may fail in any way; its name helps to find out why.
   @SuppressWarnings("IllegalCatch")
-  private static Authorizer plugin(String name, Settings settings) {
+  private static Authorizer plugin(
+      String name, Settings settings, ImagePublisher images, AclChanges changes) {
     try {
       Authorizer authorizer = Utils.newInstance(name, Authorizer.class);
-      if (isFedByKraft(authorizer.getClass())) {
-        throw new IllegalArgumentException(
-            "it extends StandardAuthorizer or implements ClusterMetadataAuthorizer, and would wait"
-                + " for ACLs from KRaft. Use "
-                + STANDARD
-                + " itself, or a class that implements"
-                + " Authorizer and stores its own rules");
-      }
+
       authorizer.configure(new HashMap<>(settings.originals()));
       if (authorizer instanceof Monitorable monitorable) {
         monitorable.withPluginMetrics(new PluginMetricsImpl(metrics(), Map.of("class", name)));
+      }
+      if (MetadataAuthorizerPlugin.isImplementedBy(authorizer.getClass())) {
+        MetadataAuthorizerPlugin.connect(authorizer, images, changes);
       }
       return authorizer;
     } catch (ClassNotFoundException e) {
@@ -140,16 +132,10 @@ public final class AccessSettings {
           "%s: %s needs a class that is missing or different: %s"
               .formatted(AUTHORIZER_CLASS_NAME, name, e.getMessage()),
           e);
-    } catch (RuntimeException e) {
+    } catch (ReflectiveOperationException | RuntimeException e) {
       throw new SettingsException(
           "%s: %s cannot be used: %s".formatted(AUTHORIZER_CLASS_NAME, name, e.getMessage()), e);
     }
-  }
-
-  private static boolean isFedByKraft(Class<?> type) {
-    return type.getName().equals(FED_BY_KRAFT)
-        || Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
-            .anyMatch(AccessSettings::isFedByKraft);
   }
 
   public static Section section() {

@@ -1,39 +1,26 @@
 package dev.ritsem.security.access;
 
-import dev.ritsem.metadata.access.AclDeletion;
 import dev.ritsem.metadata.access.AclFilter;
-import dev.ritsem.metadata.access.AclRecord;
-import dev.ritsem.metadata.access.AclRequest.CreateAclRecords;
-import dev.ritsem.metadata.access.AclRequest.DeleteAclRecords;
 import dev.ritsem.metadata.access.AclsImage;
 import dev.ritsem.metadata.controller.Controller;
-import dev.ritsem.metadata.controller.RequestLimits;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.ClientNames;
 import dev.ritsem.model.Clock;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.WireException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.errors.UnknownServerException;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
-import org.apache.kafka.server.authorizer.AclDeleteResult.AclBindingDeleteResult;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
@@ -52,7 +39,7 @@ public final class AclAuthorizer implements Authorizer {
   private final Set<String> superUsers;
   private final AccessDecision withoutAcl;
   private final ImagePublisher images;
-  private final Controller controller;
+  private final AclChanges changes;
   private final AuditLog audit;
   private volatile Decisions decisions = new Decisions(AclsImage.PART.empty());
 
@@ -71,7 +58,7 @@ public final class AclAuthorizer implements Authorizer {
     this.superUsers = Set.copyOf(superUsers);
     this.withoutAcl = openWithoutAcl ? AccessDecision.OPEN : AccessDecision.CLOSED;
     this.images = images;
-    this.controller = controller;
+    this.changes = new AclChanges(controller);
   }
 
   /**
@@ -188,89 +175,13 @@ public final class AclAuthorizer implements Authorizer {
   @Override
   public List<? extends CompletionStage<AclCreateResult>> createAcls(
       AuthorizableRequestContext request, List<AclBinding> bindings) {
-    List<CompletableFuture<AclCreateResult>> results = new ArrayList<>();
-    List<CompletableFuture<AclCreateResult>> open = new ArrayList<>();
-    List<AclRecord> records = new ArrayList<>();
-    for (AclBinding binding : bindings) {
-      CompletableFuture<AclCreateResult> result = new CompletableFuture<>();
-      results.add(result);
-      try {
-        records.add(AclBindings.newRecord(binding));
-        open.add(result);
-      } catch (InvalidRequestException e) {
-        result.complete(new AclCreateResult(e));
-      }
-    }
-    if (!records.isEmpty()) {
-      controller
-          .onBehalfOf(RequestAccess.nameOf(request))
-          .ask(new CreateAclRecords(records))
-          .whenComplete(
-              (created, failure) -> {
-                AclCreateResult result =
-                    created == null
-                        ? new AclCreateResult(exception(failure))
-                        : AclCreateResult.SUCCESS;
-                open.forEach(one -> one.complete(result));
-              });
-    }
-    return results;
+    return changes.create(RequestAccess.nameOf(request), bindings);
   }
 
   @Override
   public List<? extends CompletionStage<AclDeleteResult>> deleteAcls(
       AuthorizableRequestContext request, List<AclBindingFilter> filters) {
-    List<CompletableFuture<AclDeleteResult>> results = new ArrayList<>();
-    List<CompletableFuture<AclDeleteResult>> open = new ArrayList<>();
-    List<AclFilter> valid = new ArrayList<>();
-    for (AclBindingFilter filter : filters) {
-      CompletableFuture<AclDeleteResult> result = new CompletableFuture<>();
-      results.add(result);
-      try {
-        valid.add(AclBindings.filter(filter));
-        open.add(result);
-      } catch (InvalidRequestException e) {
-        result.complete(new AclDeleteResult(e));
-      }
-    }
-    if (!valid.isEmpty()) {
-      controller
-          .onBehalfOf(RequestAccess.nameOf(request))
-          .ask(new DeleteAclRecords(valid))
-          .whenComplete(
-              (deletions, failure) -> {
-                for (int i = 0; i < open.size(); i++) {
-                  open.get(i)
-                      .complete(
-                          deletions == null
-                              ? new AclDeleteResult(exception(failure))
-                              : result(deletions.get(i)));
-                }
-              });
-    }
-    return results;
-  }
-
-  private static AclDeleteResult result(AclDeletion deletion) {
-    return deletion.error() == ErrorCode.NONE
-        ? new AclDeleteResult(
-            deletion.deleted().stream()
-                .map(acl -> new AclBindingDeleteResult(AclBindings.binding(acl)))
-                .toList())
-        : new AclDeleteResult(
-            new InvalidRequestException(
-                "Cannot remove more than %d acls in a single delete operation."
-                    .formatted(RequestLimits.EVENTS_MAX)));
-  }
-
-  private static ApiException exception(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    return cause instanceof WireException refused
-        ? Errors.forCode(refused.error().code()).exception(refused.getMessage())
-        : new UnknownServerException(cause);
+    return changes.delete(RequestAccess.nameOf(request), filters);
   }
 
   @Override

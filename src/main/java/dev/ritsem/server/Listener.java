@@ -130,6 +130,15 @@ public record Listener(
     return isWildcard(host);
   }
 
+  /**
+   * The host for clients if {@code advertised.listeners} has none; empty for the address to which
+   * each has connected. Without TLS, {@code localhost} is not advertised: many clients resolve it
+   * to the IPv6 address, on which the node does not listen.
+   */
+  String defaultAdvertisedHost() {
+    return everywhere() || (host.equals("localhost") && !encrypts()) ? "" : host;
+  }
+
   private static Listener listener(
       Named named, Map<String, String> protocols, Map<String, HostPort> advertisedAddresses) {
     String protocol = protocols.get(named.name());

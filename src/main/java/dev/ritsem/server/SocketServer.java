@@ -532,7 +532,11 @@ public final class SocketServer {
   private static Endpoint endpoint(Listener listener, InetSocketAddress bound) {
     Listener.HostPort advertised = listener.advertised();
     return advertised == null
-        ? new Endpoint(listener.name(), listener.securityProtocol(), "", bound.getPort())
+        ? new Endpoint(
+            listener.name(),
+            listener.securityProtocol(),
+            listener.defaultAdvertisedHost(),
+            bound.getPort())
         : new Endpoint(
             listener.name(),
             listener.securityProtocol(),

@@ -61,7 +61,8 @@ public record SocketServerSettings(
           .rule("a list of name://host:port with a host", Listener::areAdvertisable)
           .documentation(
               "The addresses to which clients connect, for each named listener. For other"
-                  + " listeners a client gets the address to which it has connected.")
+                  + " listeners a client gets the listener's host, or the address to which it has"
+                  + " connected if that host is a wildcard, or localhost without TLS.")
           .build();
 
   static final Setting<List<String>> SECURITY_PROTOCOL_MAP =

@@ -89,13 +89,19 @@ public final class SaslExchange {
     return switch (state) {
       case UNAUTHENTICATED ->
           apiKey == ApiKeys.API_VERSIONS.id || apiKey == ApiKeys.SASL_HANDSHAKE.id;
-      case AUTHENTICATING -> apiKey == ApiKeys.SASL_AUTHENTICATE.id;
+      case AUTHENTICATING ->
+          apiKey == ApiKeys.SASL_AUTHENTICATE.id || apiKey == ApiKeys.API_VERSIONS.id;
       case AUTHENTICATED ->
           apiKey == ApiKeys.SASL_HANDSHAKE.id
               || endNanos == null
               || clock.nanoTime() - endNanos < 0;
       case FAILED -> false;
     };
+  }
+
+  /** Whether the client has chosen a mechanism, and not completed its exchange yet. */
+  public boolean isAuthenticating() {
+    return state == State.AUTHENTICATING;
   }
 
   public boolean isAuthenticated() {

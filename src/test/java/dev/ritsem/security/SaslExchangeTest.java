@@ -34,7 +34,9 @@ class SaslExchangeTest {
     }
     exchange.handshake("PLAIN", false);
     for (ApiKeys api : ApiKeys.values()) {
-      assertThat(exchange.admits(api.id)).as(api.name).isEqualTo(api == ApiKeys.SASL_AUTHENTICATE);
+      assertThat(exchange.admits(api.id))
+          .as(api.name)
+          .isEqualTo(api == ApiKeys.SASL_AUTHENTICATE || api == ApiKeys.API_VERSIONS);
     }
     assertThat(login(exchange, "alice", "secret").errorCode()).isZero();
     assertThat(exchange.principal()).hasToString("User:alice");

@@ -1,6 +1,7 @@
 package dev.ritsem.server.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.SystemClock;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,7 +83,8 @@ class LoginStatesTest {
     boolean isAnswered(ApiKeys api) {
       return switch (this) {
         case NONE -> api == ApiKeys.API_VERSIONS || api == ApiKeys.SASL_HANDSHAKE;
-        case MECHANISM_CHOSEN, CHALLENGED, RENEWING -> api == ApiKeys.SASL_AUTHENTICATE;
+        case MECHANISM_CHOSEN, CHALLENGED, RENEWING ->
+            api == ApiKeys.SASL_AUTHENTICATE || api == ApiKeys.API_VERSIONS;
         case EXPIRED -> api == ApiKeys.SASL_HANDSHAKE;
         case FAILED -> false;
         case DONE -> true;
@@ -146,6 +149,21 @@ class LoginStatesTest {
       }
     }
     assertThat(wrong).isEmpty();
+  }
+
+  @Test
+  void apiVersionsDuringAuthenticationGetsAnErrorAndEndsTheConnection() throws IOException {
+    try (RawClient client = node.connect()) {
+      Login.MECHANISM_CHOSEN.reach(client);
+
+      ApiVersionsResponseData response =
+          (ApiVersionsResponseData)
+              client.ask(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData());
+
+      assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.ILLEGAL_SASL_STATE);
+      assertThatThrownBy(client::receiveFrame)
+          .isInstanceOfAny(EOFException.class, SocketException.class);
+    }
   }
 
   private static boolean isAnswered(Login login, ApiKeys api, short version) throws IOException {

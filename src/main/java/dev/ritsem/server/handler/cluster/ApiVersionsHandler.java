@@ -7,6 +7,7 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.protocol.ApiVersionTable;
+import dev.ritsem.security.SaslExchange;
 import dev.ritsem.server.Connection;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
@@ -56,7 +57,11 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
   @Override
   public void handle(ApiVersionsRequestData request, RequestContext context, Reply reply) {
     ClusterImage image = images.current();
-    if (context.versionUnsupported()) {
+    SaslExchange sasl = context.connection().sasl();
+    if (sasl != null && sasl.isAuthenticating()) {
+      reply.send(failed(ErrorCode.ILLEGAL_SASL_STATE));
+      reply.closeConnection("it sends ApiVersions during SASL authentication");
+    } else if (context.versionUnsupported()) {
       reply.send(
           failed(ErrorCode.UNSUPPORTED_VERSION).setApiKeys(ownVersionsOnly(versions.advertised())));
     } else if ((context.version() >= FIRST_VERSION_WITH_SOFTWARE && !namesSoftware(request))

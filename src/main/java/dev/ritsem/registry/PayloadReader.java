@@ -142,12 +142,12 @@ final class PayloadReader {
             one -> references.add(new ReferencedSchema(one.getKey(), one.getValue().asText())));
     String text = content.path(ValidationReads.TEXT).asText();
     try {
+      SchemaType type = SchemaType.valueOf(content.path(ValidationReads.TYPE).asText());
       Known known =
           new Known(
               content.path(ValidationReads.GUID).asText(),
-              SchemaType.valueOf(content.path(ValidationReads.TYPE).asText())
-                  .parse(text, references),
-              SchemaType.length(text, references));
+              type.parse(text, references),
+              type.weight(text, references));
       schemas.add(schema, known, known.length());
       return known;
     } catch (InvalidSchemaException e) {

@@ -46,7 +46,7 @@ public final class SchemaCache<K, V> {
   /**
    * Keeps a schema, in place of the oldest ones if necessary.
    *
-   * @param length of its text, and of those that it uses
+   * @param length its {@link SchemaType#weight}
    */
   public synchronized void add(K key, V value, long length) {
     remove(key);

@@ -22,8 +22,34 @@ public enum SchemaType {
   /** Schemas that one schema uses, directly or not. */
   public static final int REFERENCES_MAX = 200;
 
+  /** What a parsed Protobuf schema takes even if it is empty, in characters. */
+  private static final int PROTOBUF_WEIGHT_MIN = 1_200;
+
+  /**
+   * The memory of a parsed schema for a {@link SchemaCache}, in characters of an ordinary text. It
+   * includes all schemas that it uses.
+   */
+  public long weight(String text, List<ReferencedSchema> references) {
+    return (this == PROTOBUF ? PROTOBUF_WEIGHT_MIN : 0)
+        + weight(text)
+        + references.stream().mapToLong(one -> weight(one.text())).sum();
+  }
+
+  /** Brackets create containers, and a Protobuf map creates a message type. */
+  private static long weight(String text) {
+    return text.chars()
+        .mapToLong(
+            c ->
+                switch (c) {
+                  case '[', '{' -> 8;
+                  case '<' -> 60;
+                  default -> 1;
+                })
+        .sum();
+  }
+
   /** The characters of a schema and of all that it uses. */
-  public static long length(String text, List<ReferencedSchema> references) {
+  private static long length(String text, List<ReferencedSchema> references) {
     return text.length() + references.stream().mapToLong(one -> one.text().length()).sum();
   }
 

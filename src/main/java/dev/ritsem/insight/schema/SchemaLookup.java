@@ -71,7 +71,7 @@ interface SchemaLookup {
             .map(entry -> new ReferencedSchema(entry.getKey(), entry.getValue()))
             .toList();
     try {
-      return new Parsed(type.parse(text, used), SchemaType.length(text, used));
+      return new Parsed(type.parse(text, used), type.weight(text, used));
     } catch (InvalidSchemaException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }

@@ -3,8 +3,10 @@ package dev.ritsem.cli.process;
 import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
+import dev.ritsem.config.SettingsException;
 import dev.ritsem.config.SettingsLoader;
 import dev.ritsem.node.NodeSettings;
+import dev.ritsem.server.SocketServerSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,7 +118,21 @@ public record StartRequest(
     for (String name : List.of(LISTENERS, "advertised.listeners")) {
       secured(loaded.settings(), name).ifPresent(value -> loader.value(name, value, SECURE));
     }
+    requireSecureControllers(loaded.settings());
     return loader.load();
+  }
+
+  /** Anyone who reaches a plaintext controller listener can act as a node. */
+  private static void requireSecureControllers(Settings settings) {
+    SocketServerSettings.controllerProtocols(settings).entrySet().stream()
+        .findFirst()
+        .filter(listener -> listener.getValue().equals("PLAINTEXT"))
+        .ifPresent(
+            listener -> {
+              throw new SettingsException(
+                  "%s cannot protect the plaintext controller listener %s. Set %2$s:SSL in listener.security.protocol.map"
+                      .formatted(SECURE, listener.getKey()));
+            });
   }
 
   /** The listeners of a setting, with SASL_SSL in the place of PLAINTEXT. */

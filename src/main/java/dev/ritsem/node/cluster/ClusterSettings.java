@@ -11,8 +11,10 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.server.Listener;
 import dev.ritsem.server.SocketServerSettings;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +80,8 @@ public record ClusterSettings(
           .documentation(
               "Further listeners that accept connections of other nodes, while the cluster changes"
                   + " its inter.broker.listener.name. Without controller.listener.names, control"
-                  + " messages can use their protocols too.")
+                  + " messages can use their protocols too. With it, name a plaintext controller"
+                  + " listener here to accept its control messages while the cluster changes to TLS.")
           .build();
 
   public ClusterSettings {
@@ -280,9 +283,11 @@ public record ClusterSettings(
 
   /** All listeners at which this node takes connections of other brokers. */
   static List<Listener> listenersForBrokers(Settings settings, List<Listener> listeners) {
+    Set<String> ofControllers = SocketServerSettings.controllerProtocols(settings).keySet();
     return Stream.concat(
             Stream.of(interBrokerListener(settings, listeners)),
             settings.get(INTER_BROKER_ACCEPTED).stream()
+                .filter(name -> !ofControllers.contains(name.toUpperCase(Locale.ROOT)))
                 .map(name -> named(INTER_BROKER_ACCEPTED, name, listeners)))
         .distinct()
         .toList();

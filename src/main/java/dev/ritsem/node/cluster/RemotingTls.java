@@ -20,6 +20,7 @@ import dev.ritsem.server.Listener;
 import dev.ritsem.server.SocketServerSettings;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -103,19 +104,34 @@ public final class RemotingTls implements SSLEngineProvider {
                     !AUTHENTICATED.containsAll(protocols.values())));
   }
 
-  /** A node that is only a controller has no listener for clients. */
-  private static boolean clientsHoldCertificates(Settings settings) {
-    return ClusterSettings.isBroker(settings)
-        && SocketServerSettings.of(settings).listeners().stream()
-            .anyMatch(
-                one ->
-                    NodeCertificates.areRequestedAt(settings, one.name(), one.securityProtocol()));
+  /** Admin clients also use the controller listener. */
+  static boolean clientsHoldCertificates(Settings settings) {
+    Map<String, String> protocols =
+        new LinkedHashMap<>(SocketServerSettings.controllerProtocols(settings));
+    if (ClusterSettings.isBroker(settings)) {
+      SocketServerSettings.of(settings)
+          .listeners()
+          .forEach(one -> protocols.put(one.name(), one.securityProtocol()));
+    }
+    return protocols.entrySet().stream()
+        .anyMatch(one -> NodeCertificates.areRequestedAt(settings, one.getKey(), one.getValue()));
   }
 
   /** By the listener's name; this node connects to others with the first. */
-  private static Map<String, String> protocols(Settings settings) {
+  static Map<String, String> protocols(Settings settings) {
     Map<String, String> protocols = SocketServerSettings.controllerProtocols(settings);
     if (!protocols.isEmpty()) {
+      // All controller listeners share one port, so a later one must not weaken the first by
+      // accident.
+      String first = protocols.keySet().iterator().next();
+      List<String> accepted = settings.get(ClusterSettings.INTER_BROKER_ACCEPTED);
+      protocols
+          .entrySet()
+          .removeIf(
+              listener ->
+                  !listener.getKey().equals(first)
+                      && !AUTHENTICATED.contains(listener.getValue())
+                      && accepted.stream().noneMatch(listener.getKey()::equalsIgnoreCase));
       return protocols;
     }
     Map<String, String> ofBrokers = new LinkedHashMap<>();

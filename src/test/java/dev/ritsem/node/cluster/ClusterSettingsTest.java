@@ -100,6 +100,40 @@ class ClusterSettingsTest {
     }
   }
 
+  @Test
+  void aSecondControllerListenerAdmitsPlaintextOnlyOnRequest() {
+    Map<String, String> two =
+        Map.of(
+            "listeners", "SSL://:9092,CONTROLLER://:9192,LOCAL://localhost:9292",
+            "listener.security.protocol.map", "SSL:SSL,CONTROLLER:SSL,LOCAL:PLAINTEXT",
+            "controller.listener.names", "CONTROLLER,LOCAL");
+
+    assertThat(RemotingTls.protocols(settings(two))).containsOnlyKeys("CONTROLLER");
+    assertThat(
+            RemotingTls.protocols(
+                settings(with(two, "ritsem.inter.broker.accepted.listeners", "LOCAL"))))
+        .containsOnlyKeys("CONTROLLER", "LOCAL");
+  }
+
+  @Test
+  void certificatesOfAdminClientsAreToldFromThoseOfNodes() {
+    Map<String, String> controller =
+        Map.of(
+            "process.roles", "controller",
+            "listeners", "CONTROLLER://:9192",
+            "listener.security.protocol.map", "CONTROLLER:SASL_SSL",
+            "controller.listener.names", "CONTROLLER",
+            "listener.name.controller.ssl.client.auth", "requested");
+
+    assertThat(RemotingTls.clientsHoldCertificates(settings(controller))).isTrue();
+    Map<String, String> broker =
+        with(
+            with(with(controller, "process.roles", "broker"), "listeners", "PLAINTEXT://:9092"),
+            "listener.security.protocol.map",
+            "CONTROLLER:SASL_SSL,PLAINTEXT:PLAINTEXT");
+    assertThat(RemotingTls.clientsHoldCertificates(settings(broker))).isTrue();
+  }
+
   /** Kafka's own config/server.properties, which names no voters by number. */
   @Test
   void aBootstrapServerAtItsOwnListenerMakesTheNodeTheOnlyVoter() {

@@ -2,6 +2,8 @@ package dev.ritsem.connect;
 
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerRequestFilter;
+import jakarta.ws.rs.container.ContainerResponseContext;
+import jakarta.ws.rs.container.ContainerResponseFilter;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
@@ -11,7 +13,9 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.rest.ConnectRestExtension;
 import org.apache.kafka.connect.rest.ConnectRestExtensionContext;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +27,20 @@ import org.jspecify.annotations.Nullable;
  * <p>It runs in the worker's JVM, which gets a copy of this one class. So it must have no nested
  * classes, and use nothing of Ritsem but constants.
  */
-public final class WorkerAuthentication implements ConnectRestExtension, ContainerRequestFilter {
+public final class WorkerAuthentication
+    implements ConnectRestExtension, ContainerRequestFilter, ContainerResponseFilter {
   /** Workers sign these requests with the key of their cluster (KIP-507). */
   private static final Pattern BETWEEN_WORKERS =
       Pattern.compile("POST /connectors/[^/]+/tasks|PUT /connectors/[^/]+/fence");
 
   /** The worker reads such a request whole before it checks the signature. */
   private static final long SIGNED_BYTES_MAX = 2_000_000;
+
+  /** Parsing takes ten times a body's size, so few of the larger ones may be read at a time. */
+  private static final long SMALL_BYTES_MAX = 50_000;
+
+  private static final int LARGE_REQUESTS_MAX = 4;
+  private static final String HOLDS_PERMIT = "ritsem.large.request";
 
   /** Health checks use these. They show no more than the names of the connectors. */
   private static final Pattern PROBES = Pattern.compile("GET /(health|connectors)");
@@ -44,10 +55,18 @@ public final class WorkerAuthentication implements ConnectRestExtension, Contain
           + WorkerCredentials.FILE
           + " of its directory\"}";
 
+  private final Semaphore largeRequests = new Semaphore(LARGE_REQUESTS_MAX);
   private byte[] expected = new byte[0];
 
   @Override
   public void configure(Map<String, ?> settings) {
+    Object protocol = settings.get("connect.protocol");
+    if (protocol != null && !protocol.toString().strip().equalsIgnoreCase("sessioned")) {
+      throw new ConfigException(
+          "connect.protocol",
+          protocol,
+          "must be sessioned; with other protocols, requests between workers are not signed");
+    }
     String login =
         WorkerCredentials.USER
             + ":"
@@ -65,16 +84,29 @@ public final class WorkerAuthentication implements ConnectRestExtension, Contain
 
   @Override
   public void filter(ContainerRequestContext request) {
+    String authorization = request.getHeaderString(HttpHeaders.AUTHORIZATION);
+    long bodyBytes = bodyBytes(request);
     if (!allows(
-        request.getMethod(),
-        request.getUriInfo().getRequestUri(),
-        request.getHeaderString(HttpHeaders.AUTHORIZATION),
-        bodyBytes(request))) {
+        request.getMethod(), request.getUriInfo().getRequestUri(), authorization, bodyBytes)) {
       request.abortWith(
           Response.status(Response.Status.UNAUTHORIZED)
               .type(MediaType.APPLICATION_JSON)
               .entity(REFUSAL.getBytes(StandardCharsets.UTF_8))
               .build());
+    } else if (bodyBytes > SMALL_BYTES_MAX && !hasPassword(authorization)) {
+      if (largeRequests.tryAcquire()) {
+        request.setProperty(HOLDS_PERMIT, true);
+      } else {
+        request.abortWith(Response.status(Response.Status.SERVICE_UNAVAILABLE).build());
+      }
+    }
+  }
+
+  @Override
+  public void filter(ContainerRequestContext request, ContainerResponseContext response) {
+    if (request.getProperty(HOLDS_PERMIT) != null) {
+      request.removeProperty(HOLDS_PERMIT);
+      largeRequests.release();
     }
   }
 
@@ -94,8 +126,12 @@ public final class WorkerAuthentication implements ConnectRestExtension, Contain
             && ADDRESS.matcher(String.valueOf(uri.getHost())).matches();
     return isProbe
         || (BETWEEN_WORKERS.matcher(call).matches() && bodyBytes <= SIGNED_BYTES_MAX)
-        || (authorization != null
-            && MessageDigest.isEqual(expected, authorization.getBytes(StandardCharsets.UTF_8)));
+        || hasPassword(authorization);
+  }
+
+  private boolean hasPassword(@Nullable String authorization) {
+    return authorization != null
+        && MessageDigest.isEqual(expected, authorization.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

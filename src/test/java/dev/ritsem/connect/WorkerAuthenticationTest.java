@@ -1,6 +1,7 @@
 package dev.ritsem.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -51,6 +52,15 @@ class WorkerAuthenticationTest {
   })
   void probesAndSignedRequestsOfOtherWorkersNeedNone(String method, URI uri) {
     assertThat(worker.allows(method, uri, null, 0)).isTrue();
+  }
+
+  @Test
+  void aProtocolWithoutSignaturesStopsTheStart() {
+    assertThatThrownBy(
+            () ->
+                worker.configure(
+                    Map.of(WorkerCredentials.SETTING, "secret", "connect.protocol", "compatible")))
+        .hasMessageContaining("must be sessioned");
   }
 
   @Test

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The record headers of delayed delivery. Their values are decimal numbers in UTF-8. */
@@ -76,7 +75,7 @@ final class DeliveryHeaders {
    * @param source identifies the delay partition
    */
   static List<RecordHeader> delivered(
-      LogRecord record, @Nullable DeliveredRecords state, String source) {
+      LogRecord record, @Nullable DeliveredRecords state, String source, ProgressKey key) {
     List<RecordHeader> headers = new ArrayList<>();
     for (RecordHeader header : record.headers()) {
       if (!header.key().equals(STATE)) {
@@ -84,7 +83,7 @@ final class DeliveryHeaders {
       }
     }
     if (state != null) {
-      String text = source + "," + state.write();
+      String text = key.sign(source + "," + state.write());
       headers.add(new RecordHeader(STATE, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))));
     }
     return headers;
@@ -94,23 +93,26 @@ final class DeliveryHeaders {
    * The state after a batch of the target. Applications may write a delivered record there again,
    * with its headers: such a state is an older one, and does not count.
    */
-  static DeliveredRecords stateAfter(RecordBatch batch, String source, DeliveredRecords before) {
+  static DeliveredRecords stateAfter(
+      RecordBatch batch, String source, ProgressKey key, DeliveredRecords before) {
     if (batch.hasProducerId()) {
       return before;
     }
     DeliveredRecords found = null;
     try (RecordIterator records = RecordIterator.over(batch)) {
       while (records.hasNext()) {
-        found = stateOn(records.next(), source);
+        found = stateOn(records.next(), source, key);
       }
     }
     return found != null && found.mayFollow(before) ? found : before;
   }
 
   /** The state on a delivered record of this delay partition; null without one. */
-  static @Nullable DeliveredRecords stateOn(LogRecord record, String source) {
-    String text = Objects.requireNonNullElse(text(record, STATE), "");
-    return text.startsWith(source + ",")
+  private static @Nullable DeliveredRecords stateOn(
+      LogRecord record, String source, ProgressKey key) {
+    String signed = text(record, STATE);
+    String text = signed == null ? null : key.verify(signed);
+    return text != null && text.startsWith(source + ",")
         ? DeliveredRecords.read(text.substring(source.length() + 1))
         : null;
   }

@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DeliveryHeadersTest {
+  private static final ProgressKey KEY = new ProgressKey("secret");
+
   private static final long SENT_MS = 1_800_000_000_000L;
 
   private static LogRecord record(String header, String value) {
@@ -58,14 +60,28 @@ class DeliveryHeadersTest {
     DeliveredRecords older = new DeliveredRecords(3, new WaitingRecord(100, 2));
     DeliveredRecords newer = new DeliveredRecords(9, new WaitingRecord(200, 8));
 
-    assertThat(DeliveryHeaders.stateAfter(batchWith(newer), "source", older)).isEqualTo(newer);
-    assertThat(DeliveryHeaders.stateAfter(batchWith(older), "source", newer)).isEqualTo(newer);
+    assertThat(DeliveryHeaders.stateAfter(batchWith(newer, KEY), "source", KEY, older))
+        .isEqualTo(newer);
+    assertThat(DeliveryHeaders.stateAfter(batchWith(older, KEY), "source", KEY, newer))
+        .isEqualTo(newer);
   }
 
-  private static RecordBatch batchWith(DeliveredRecords state) {
+  @Test
+  void aProducerCannotForgeTheState() {
+    DeliveredRecords forged = new DeliveredRecords(1L << 62, new WaitingRecord(1L << 62, 1L << 62));
+
+    for (ProgressKey guess : List.of(ProgressKey.NONE, new ProgressKey("guess"))) {
+      assertThat(
+              DeliveryHeaders.stateAfter(
+                  batchWith(forged, guess), "source", KEY, DeliveredRecords.NONE))
+          .isEqualTo(DeliveredRecords.NONE);
+    }
+  }
+
+  private static RecordBatch batchWith(DeliveredRecords state, ProgressKey key) {
     LogRecord record = new LogRecord(0, 0, null, null, List.of());
     try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
-      batch.append(0, null, null, DeliveryHeaders.delivered(record, state, "source"));
+      batch.append(0, null, null, DeliveryHeaders.delivered(record, state, "source", key));
       return RecordBatch.at(batch.build(), 0);
     }
   }

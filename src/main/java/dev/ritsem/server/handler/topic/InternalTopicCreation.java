@@ -7,8 +7,10 @@ import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicResult;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.WireException;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.RequestContext;
+import dev.ritsem.server.delivery.DelayedDelivery;
 import dev.ritsem.server.handler.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,6 +69,16 @@ public final class InternalTopicCreation {
       if (!denied.isEmpty()) {
         return "Unauthorized to CREATE on topics %s.".formatted(String.join(", ", denied));
       }
+    }
+    try {
+      for (InternalTopic topic : topics) {
+        topic
+            .configs()
+            .forEach(
+                (name, value) -> DelayedDelivery.checkConfig(access, topic.name(), name, value));
+      }
+    } catch (WireException refused) {
+      return "Creation failed: %s.".formatted(refused.getMessage());
     }
     long now = clock.nanoTime();
     attempts.values().removeIf(attempt -> attempt.endNanos() - now < 0);

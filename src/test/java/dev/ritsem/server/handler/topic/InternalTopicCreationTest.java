@@ -12,6 +12,7 @@ import dev.ritsem.server.handler.HandlerCalls.SomeConnection;
 import dev.ritsem.server.handler.ScriptedAuthorizer;
 import dev.ritsem.testing.ManualClock;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -61,6 +62,22 @@ class InternalTopicCreationTest {
     assertThat(TopicsImage.of(controller.image()).find("app-changelog")).isNull();
     assertThat(creation.create(topic(1), context)).as("another member has the right").isNull();
     assertThat(TopicsImage.of(controller.image()).find("app-changelog")).isNotNull();
+  }
+
+  @Test
+  void delayedDeliveryNeedsItsAclsHereToo() {
+    ScriptedAuthorizer.allow(right -> right.operation() == AclOperation.CREATE);
+    RequestContext limited =
+        context(
+            new SomeConnection(
+                "PLAINTEXT", null, RequestServices.NONE.with(new ScriptedAuthorizer())));
+    InternalTopic target =
+        new InternalTopic(
+            "pay", 1, (short) 1, new TreeMap<>(Map.of("ritsem.delayed.delivery.enable", "true")));
+
+    assertThat(creation.create(List.of(target), limited))
+        .contains("Read and Delete on pay.delayed");
+    assertThat(TopicsImage.of(controller.image()).find("pay")).isNull();
   }
 
   @AfterEach

@@ -12,6 +12,7 @@ import java.util.List;
 final class ProtobufOutline {
   private static final int DEPTH_MAX = 100;
   private static final int BLOCKS_MAX = 10_000;
+  private static final int OPTIONS_MAX = 5_000;
   private static final int CONSTANTS_MAX = 5_000;
 
   /** Reserved names and ranges of a message, times its fields. */
@@ -36,12 +37,19 @@ final class ProtobufOutline {
   private void check() throws InvalidSchemaException {
     int depth = 0;
     int blocks = 0;
+    int options = 0;
     while (position < text.length()) {
       char c = text.charAt(position++);
       if (c == '{' || c == '[') {
         depth++;
         blocks++;
-      } else if (c == '}' || c == ']') {
+      } else if (c == '<') {
+        depth++;
+      } else if (c == '(' && ++options > OPTIONS_MAX) {
+        throw new InvalidSchemaException(
+            "it has more than %,d custom options and message types of methods"
+                .formatted(OPTIONS_MAX));
+      } else if (c == '}' || c == ']' || c == '>') {
         depth--;
       } else if (c == '"' || c == '\'') {
         skipString(c);

@@ -241,6 +241,14 @@ class ProtobufSchemaTest {
   }
 
   @Test
+  void optionsAndNestedMapsAreLimited() {
+    assertThatThrownBy(() -> protobuf("option (a) = 1;".repeat(6_000), List.of()))
+        .hasMessageContaining("custom options");
+    assertThatThrownBy(() -> protobuf("message M {" + "map<a,".repeat(10_000), List.of()))
+        .hasMessageContaining("levels");
+  }
+
+  @Test
   void wellKnownTypesCannotFillTheHeap() throws Exception {
     ParsedSchema lists =
         protobuf(

@@ -15,15 +15,15 @@ final class Secrets {
       Pattern.compile(
           "(?i)"
               + WORDS
-              + "|(^|[._-])(pass|keyfile|keytab|pin|auth|dsn)$|(?<!record|message|primary|partition|routing|dedup)\\.key$");
+              + "|(^|[._-])(pass|pw|keyfile|keytab|pin|auth|dsn)$|(?<!record|message|primary|partition|routing|dedup)\\.key$");
 
   /** A password in a URL or connection string, a header with credentials, or a private key. */
   private static final Pattern VALUE =
       Pattern.compile(
-          "(?i)://[^/@\\s:]*:[^@\\s]+@|https?://[^/@\\s:]+@|://hooks\\.|oracle:\\w+:[^/@]+/[^@]+@"
+          "(?i)://[^/@\\s:]*:[^@\\s]+@|(?<!abfs|abfss|wasb|wasbs)://[^/@\\s:]+@|://hooks\\.|oracle:\\w+:[^/@]+/[^@]+@"
               + "|("
               + WORDS
-              + "|[?&;](key|sig|code))[\"']?\\s*[=:]\\s*[\"']?[^\\s\"';&,]"
+              + "|[?&;-]key|[?&;](sig|code))[\"']?\\s*[=:]\\s*[\"']?[^\\s\"';&,]"
               + "|\\b(bearer|basic) \\S{8}|PRIVATE KEY-----");
 
   /** Such as ${env:NAME}, which a config provider of the worker resolves. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,14 @@ final class ConsoleFiles {
 
   /** A file; every other path is a view, for which the page itself is responsible. */
   static HttpReply serve(HttpCall call) {
+    if (call.part("file").startsWith("kafkacruisecontrol")) {
+      return new HttpReply.Document(
+          404,
+          "text/plain",
+          StandardCharsets.UTF_8.encode(
+              "Cruise Control's API is not served. Use 'ritsem balance'.\n"),
+          Map.of());
+    }
     File file = FILES.getOrDefault(call.part("file"), new File(PAGE, "text/html; charset=utf-8"));
     return new HttpReply.Document(
         200, file.type(), read(file.resource()), Map.of("Cache-Control", "no-cache"));

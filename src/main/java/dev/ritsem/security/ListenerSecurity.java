@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
@@ -109,7 +110,17 @@ public final class ListenerSecurity implements AutoCloseable {
 
   /** The authentication of a new connection. */
   public SaslExchange newExchange(InetAddress client, Clock clock) {
-    return new SaslExchange(this, client, clock);
+    return newExchange(client, Optional::empty, clock);
+  }
+
+  /**
+   * The same for a connection that may use TLS.
+   *
+   * @param tls is asked after the TLS handshake; principal builders see its certificates (KIP-684)
+   */
+  public SaslExchange newExchange(
+      InetAddress client, Supplier<Optional<SSLSession>> tls, Clock clock) {
+    return new SaslExchange(this, client, tls, clock);
   }
 
   List<SaslMechanism> mechanisms() {
@@ -179,9 +190,9 @@ public final class ListenerSecurity implements AutoCloseable {
     return principal(new PlaintextAuthenticationContext(client, listener));
   }
 
-  KafkaPrincipal principal(SaslServer checked, InetAddress client) {
+  KafkaPrincipal principal(SaslServer checked, InetAddress client, Optional<SSLSession> tls) {
     KafkaPrincipal principal =
-        principal(new SaslAuthenticationContext(checked, protocol, client, listener));
+        principal(new SaslAuthenticationContext(checked, protocol, client, listener, tls));
     principal.tokenAuthenticated(
         ScramMechanism.isScram(checked.getMechanismName())
             && Boolean.parseBoolean(

@@ -4,7 +4,10 @@ import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
@@ -40,6 +43,7 @@ public final class SaslExchange {
 
   private final ListenerSecurity security;
   private final InetAddress client;
+  private final Supplier<Optional<SSLSession>> tls;
   private final Clock clock;
 
   private State state = State.UNAUTHENTICATED;
@@ -78,7 +82,12 @@ public final class SaslExchange {
       @Nullable KafkaPrincipal principal,
       @Nullable Long sessionMs) {}
 
-  SaslExchange(ListenerSecurity security, InetAddress client, Clock clock) {
+  SaslExchange(
+      ListenerSecurity security,
+      InetAddress client,
+      Supplier<Optional<SSLSession>> tls,
+      Clock clock) {
+    this.tls = tls;
     this.security = security;
     this.client = client;
     this.clock = clock;
@@ -170,7 +179,7 @@ public final class SaslExchange {
       if (!checking.isComplete()) {
         return new Checked(response, null, null);
       }
-      KafkaPrincipal proved = security.principal(checking, client);
+      KafkaPrincipal proved = security.principal(checking, client, tls.get());
       Long sessionMs = chosen.sessionMs(checking, clock.nowMs());
       checking.dispose();
       return new Checked(response, proved, sessionMs);

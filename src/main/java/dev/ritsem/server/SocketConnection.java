@@ -19,6 +19,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -26,9 +27,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -146,7 +149,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   void open(@Nullable ChannelHandler encryption, @Nullable ListenerSecurity security) {
     InetAddress client = remoteAddress();
     if (security != null && client != null) {
-      authentication.require(security.newExchange(client, parts.clock()));
+      authentication.require(security.newExchange(client, this::tlsSession, parts.clock()));
       connection.allowFrames(settings.saslRequestBytesMax());
     }
     connection.attach(channel, encryption);
@@ -175,6 +178,11 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     }
     authenticated(client);
     connection.resumeReading();
+  }
+
+  private Optional<SSLSession> tlsSession() {
+    return Optional.ofNullable(channel.pipeline().get(SslHandler.class))
+        .map(tls -> tls.engine().getSession());
   }
 
   private SharedBudget<Object>.Claim claim(

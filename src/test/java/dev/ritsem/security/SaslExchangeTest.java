@@ -11,9 +11,17 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.AuthenticationContext;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.Test;
 
 class SaslExchangeTest {
@@ -143,6 +151,44 @@ class SaslExchangeTest {
     assertThatThrownBy(() -> security("GSSAPI", USERS, 0).close())
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("JAAS");
+  }
+
+  /** Names each client after the cipher suite of its connection. */
+  public static final class ByTlsSession extends DefaultKafkaPrincipalBuilder {
+    public ByTlsSession() {
+      super(null, null);
+    }
+
+    @Override
+    public KafkaPrincipal build(AuthenticationContext context) {
+      return new KafkaPrincipal(
+          "User",
+          ((SaslAuthenticationContext) context).sslSession().orElseThrow().getCipherSuite());
+    }
+  }
+
+  @Test
+  void aPrincipalBuilderSeesTheTlsSession() throws Exception {
+    SSLSession session = SSLContext.getDefault().createSSLEngine().getSession();
+    ListenerSecurity security =
+        new ListenerSecurity(
+            NodeSettings.of(
+                Map.of(
+                    "sasl.enabled.mechanisms",
+                    "PLAIN",
+                    "principal.builder.class",
+                    ByTlsSession.class.getName(),
+                    "listener.name.inside.plain.sasl.jaas.config",
+                    PlainLoginModule.class.getName() + " required user_ann=\"secret\";")),
+            "INSIDE",
+            SecurityProtocol.SASL_PLAINTEXT,
+            (user, scram) -> null);
+    SaslExchange exchange =
+        security.newExchange(InetAddress.getLoopbackAddress(), () -> Optional.of(session), clock);
+    exchange.handshake("PLAIN", false);
+
+    assertThat(exchange.check(message("ann", "secret")).run().principal())
+        .isEqualTo(new KafkaPrincipal("User", session.getCipherSuite()));
   }
 
   private SaslExchange exchange(long sessionMs) {

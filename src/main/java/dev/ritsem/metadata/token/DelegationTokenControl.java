@@ -78,7 +78,8 @@ public final class DelegationTokenControl implements SubjectControl {
                 () ->
                     new WireException(
                         ErrorCode.DELEGATION_TOKEN_NOT_FOUND, "Delegation Token is not found."));
-    if (token.isExpired(request.nowMs())) {
+    boolean removes = request.expiryMs() < request.nowMs();
+    if (!removes && token.isExpired(request.nowMs())) {
       throw new WireException(ErrorCode.DELEGATION_TOKEN_EXPIRED, "Delegation Token is expired.");
     }
     if (!token.owner().equals(request.principal())
@@ -89,10 +90,7 @@ public final class DelegationTokenControl implements SubjectControl {
     }
     StoredToken changed = token.expiringAt(request.expiryMs());
     return new ControllerResult<>(
-        List.of(
-            request.expiryMs() < request.nowMs()
-                ? new DelegationTokenRemoved(token.id())
-                : new DelegationTokenSet(changed)),
+        List.of(removes ? new DelegationTokenRemoved(token.id()) : new DelegationTokenSet(changed)),
         changed.expiryMs());
   }
 

@@ -133,6 +133,14 @@ class DelegationTokenHandlersTest {
   }
 
   @Test
+  void theOwnerCanRemoveAnExpiredToken() {
+    CreateDelegationTokenResponseData expired = create(ALICE, 10);
+    clock.advanceMs(11);
+
+    assertThat(expire(ALICE, expired.hmac(), -1).errorCode()).isZero();
+  }
+
+  @Test
   void anExpiredTokenCannotBeRenewedAndIsRemoved() {
     CreateDelegationTokenResponseData expired = create(ALICE, 10);
     create(ALICE, 1_000);

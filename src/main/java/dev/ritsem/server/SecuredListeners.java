@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -35,6 +36,7 @@ final class SecuredListeners implements AutoCloseable {
   private static final long KEY_CHECK_MS = 2_000;
 
   private final Map<String, ListenerSecurity> byName = new HashMap<>();
+  private final AtomicBoolean closed = new AtomicBoolean();
   private final @Nullable ScheduledExecutorService threads;
 
   /**
@@ -149,6 +151,9 @@ final class SecuredListeners implements AutoCloseable {
 
   @Override
   public void close() {
+    if (closed.getAndSet(true)) {
+      return;
+    }
     if (threads != null) {
       threads.shutdown();
     }

@@ -360,7 +360,8 @@ public final class SocketServer {
     return CompletableFuture.allOf(ends.toArray(new CompletableFuture<?>[0]));
   }
 
-  private void closeSecured() {
+  /** Stops the threads that authenticate clients. {@link #stop} does this too. */
+  public void closeSecured() {
     if (secured != null) {
       secured.close();
     }

@@ -249,9 +249,19 @@ class RitsemNodeTest {
   }
 
   @Test
-  void aKilledNodeWithTieredStorageLeavesNoThreads(@TempDir Path storage) throws Exception {
-    RitsemNode node = start(Map.of("ritsem.tier", storage.toString()));
-    assertThat(nodeThreads()).contains("ritsem-tier-timer-1");
+  void aKilledNodeWithTieredStorageAndSaslLeavesNoThreads(@TempDir Path storage) throws Exception {
+    RitsemNode node =
+        start(
+            Map.of(
+                "ritsem.tier",
+                storage.toString(),
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",
+                "sasl.enabled.mechanisms",
+                "SCRAM-SHA-256",
+                "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required;"));
+    assertThat(nodeThreads()).contains("ritsem-tier-timer-1", "ritsem-security");
 
     node.kill().toCompletableFuture().get(60, TimeUnit.SECONDS);
 

@@ -212,6 +212,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
       shutdown.finished().whenComplete((done, failure) -> abort());
       SocketServer server = bound.get();
       shutdown.onUnbind("sockets", () -> done(server.stop(ANSWER_LIMIT)));
+      shutdown.onEnd(server::closeSecured);
       NodeControl control =
           control(nodeId, sockets, directories, loops, system, policies(nodeId, shutdown));
       return assemble(nodeId, sockets, server, directories, loops, system, control, shutdown);

@@ -132,11 +132,11 @@ public record Listener(
 
   /**
    * The host for clients if {@code advertised.listeners} has none; empty for the address to which
-   * each has connected. Without TLS, {@code localhost} is not advertised: many clients resolve it
-   * to the IPv6 address, on which the node does not listen.
+   * each has connected. The default listener does not advertise {@code localhost}: many clients
+   * resolve it to the IPv6 address, on which the node does not listen.
    */
   String defaultAdvertisedHost() {
-    return everywhere() || (host.equals("localhost") && !encrypts()) ? "" : host;
+    return everywhere() || (name.equals(PLAINTEXT) && host.equals("localhost")) ? "" : host;
   }
 
   private static Listener listener(

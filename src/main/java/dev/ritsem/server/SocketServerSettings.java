@@ -62,7 +62,7 @@ public record SocketServerSettings(
           .documentation(
               "The addresses to which clients connect, for each named listener. For other"
                   + " listeners a client gets the listener's host, or the address to which it has"
-                  + " connected if that host is a wildcard, or localhost without TLS.")
+                  + " connected if that host is a wildcard, or the listener is PLAINTEXT://localhost.")
           .build();
 
   static final Setting<List<String>> SECURITY_PROTOCOL_MAP =

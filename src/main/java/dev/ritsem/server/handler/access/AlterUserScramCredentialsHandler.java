@@ -13,7 +13,9 @@ import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.Refusal;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -39,22 +41,24 @@ public final class AlterUserScramCredentialsHandler
   public void handle(
       AlterUserScramCredentialsRequestData request, RequestContext context, Reply reply) {
     context.access().requireOnCluster(AclOperation.ALTER);
-    Set<String> repeated = repeated(request);
-    List<ScramResult> refused = new ArrayList<>();
-    repeated.forEach(
-        user ->
-            refused.add(
-                new ScramResult(
-                    user,
-                    ErrorCode.DUPLICATE_RESOURCE,
-                    "A user credential cannot be altered twice in the same request")));
+    Map<String, ScramResult> refusals = new LinkedHashMap<>();
     List<ScramAlteration> alterations = new ArrayList<>();
     for (ScramCredentialDeletion deletion : request.deletions()) {
-      add(deletion.name(), deletion.mechanism(), null, repeated, alterations, refused);
+      add(deletion.name(), deletion.mechanism(), null, alterations, refusals);
     }
     for (ScramCredentialUpsertion upsertion : request.upsertions()) {
-      add(upsertion.name(), upsertion.mechanism(), upsertion, repeated, alterations, refused);
+      add(upsertion.name(), upsertion.mechanism(), upsertion, alterations, refusals);
     }
+    for (String user : repeated(request)) {
+      refusals.putIfAbsent(
+          user,
+          new ScramResult(
+              user,
+              ErrorCode.DUPLICATE_RESOURCE,
+              "A user credential cannot be altered twice in the same request"));
+    }
+    alterations.removeIf(one -> refusals.containsKey(one.user()));
+    List<ScramResult> refused = List.copyOf(refusals.values());
     if (alterations.isEmpty()) {
       reply.send(response(refused));
       return;
@@ -82,12 +86,8 @@ public final class AlterUserScramCredentialsHandler
       String user,
       byte mechanism,
       @Nullable ScramCredentialUpsertion upsertion,
-      Set<String> repeated,
       List<ScramAlteration> alterations,
-      List<ScramResult> refused) {
-    if (repeated.contains(user)) {
-      return;
-    }
+      Map<String, ScramResult> refusals) {
     try {
       if (user.isEmpty()) {
         throw new WireException(ErrorCode.UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
@@ -100,7 +100,7 @@ public final class AlterUserScramCredentialsHandler
                   user, name, upsertion.salt(), upsertion.saltedPassword(), upsertion.iterations());
       alterations.add(new ScramAlteration(user, name, credential));
     } catch (WireException e) {
-      refused.add(new ScramResult(user, e.error(), e.getMessage()));
+      refusals.putIfAbsent(user, new ScramResult(user, e.error(), e.getMessage()));
     }
   }
 

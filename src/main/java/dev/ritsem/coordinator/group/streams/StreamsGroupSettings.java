@@ -84,6 +84,16 @@ public final class StreamsGroupSettings {
                   .documentation("Lowest value of streams.task.offset.interval.ms of a group.")
                   .addTo(ALL));
 
+  private static final GroupConfig<String> GROUP_ASSIGNOR =
+      new GroupConfig<>(
+          Setting.ofString("streams.assignor.name", "sticky")
+              .oneOf("sticky")
+              .documentation("The task assignor of a streams group.")
+              .build(),
+          null,
+          null,
+          null);
+
   public static final Setting<Integer> MAX_SIZE =
       Setting.ofInt("group.streams.max.size", Integer.MAX_VALUE)
           .atLeast(1)
@@ -98,6 +108,7 @@ public final class StreamsGroupSettings {
           GROUP_STANDBY_REPLICAS,
           GROUP_INITIAL_DELAY_MS,
           GROUP_ASSIGNMENT_INTERVAL_MS,
+          GROUP_ASSIGNOR,
           GROUP_RACK_TAGS,
           GROUP_WARMUP_REPLICAS,
           GROUP_RECOVERY_LAG,

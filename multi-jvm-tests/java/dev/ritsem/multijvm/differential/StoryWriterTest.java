@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.multijvm.differential.StoryWriter.Call;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -14,13 +13,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StoryWriterTest {
   private static final int TIMES = 20;
 
-  /** APIs that Ritsem does not serve: see docs/compatibility.md. */
-  private static final Pattern NOT_SERVED =
-      Pattern.compile("UnregisterController|StreamsGroupTopologyDescriptionUpdate");
-
   static Stream<ApiKeys> apis() {
-    return ApiKeys.clientApis().stream()
-        .filter(api -> !NOT_SERVED.matcher(api.messageType.name).matches());
+    return ApiKeys.clientApis().stream();
   }
 
   @ParameterizedTest

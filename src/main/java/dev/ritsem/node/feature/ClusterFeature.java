@@ -16,6 +16,7 @@ import dev.ritsem.server.handler.cluster.DescribeClusterHandler;
 import dev.ritsem.server.handler.cluster.DescribeControllersHandler;
 import dev.ritsem.server.handler.cluster.DescribeQuorumHandler;
 import dev.ritsem.server.handler.cluster.UnregisterBrokerHandler;
+import dev.ritsem.server.handler.cluster.UnregisterControllerHandler;
 import dev.ritsem.server.handler.cluster.UpdateFeaturesHandler;
 import dev.ritsem.server.handler.topic.AlterPartitionReassignmentsHandler;
 import dev.ritsem.server.handler.topic.AlterReplicaLogDirsHandler;
@@ -48,6 +49,7 @@ public final class ClusterFeature implements Feature {
         .add(
             ApiKeys.LIST_PARTITION_REASSIGNMENTS,
             new ListPartitionReassignmentsHandler(node.images()))
+        .add(ApiKeys.UNREGISTER_CONTROLLER, new UnregisterControllerHandler())
         .add(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(node.controller()))
         .add(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(node.controller()))
         .add(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(node.controller(), controllers))

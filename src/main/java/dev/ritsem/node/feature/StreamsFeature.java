@@ -6,6 +6,7 @@ import dev.ritsem.metadata.feature.FeaturesImage;
 import dev.ritsem.server.handler.group.MemberConnections;
 import dev.ritsem.server.handler.group.StreamsGroupDescribeHandler;
 import dev.ritsem.server.handler.group.StreamsGroupHeartbeatHandler;
+import dev.ritsem.server.handler.group.TopologyDescriptionUpdateHandler;
 import dev.ritsem.server.handler.topic.InternalTopicCreation;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -35,6 +36,9 @@ public final class StreamsFeature implements Feature {
                 new MemberConnections(coordinator),
                 new InternalTopicCreation(node.controller(), node.clock()),
                 served))
+        .add(
+            ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+            new TopologyDescriptionUpdateHandler())
         .add(ApiKeys.STREAMS_GROUP_DESCRIBE, new StreamsGroupDescribeHandler(coordinator, served));
   }
 }

@@ -152,6 +152,8 @@ class AccessRightsTest {
     needs(ApiKeys.DESCRIBE_CLUSTER);
     needs(ApiKeys.DESCRIBE_PRODUCERS, right(READ, TOPIC));
     needs(ApiKeys.UNREGISTER_BROKER, right(ALTER, CLUSTER));
+    needs(ApiKeys.UNREGISTER_CONTROLLER, right(ALTER, CLUSTER));
+    needs(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, right(READ, GROUP));
     needs(ApiKeys.DESCRIBE_TRANSACTIONS, right(DESCRIBE, TRANSACTIONAL_ID));
     needs(ApiKeys.LIST_TRANSACTIONS);
     needs(ApiKeys.CONSUMER_GROUP_HEARTBEAT, right(READ, GROUP), right(DESCRIBE, TOPIC));

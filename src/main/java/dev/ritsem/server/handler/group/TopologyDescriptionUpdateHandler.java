@@ -1,0 +1,33 @@
+package dev.ritsem.server.handler.group;
+
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.server.Reply;
+import dev.ritsem.server.RequestContext;
+import dev.ritsem.server.RequestHandler;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Handles StreamsGroupTopologyDescriptionUpdate (KIP-1331), version 0, like a Kafka without a
+ * plugin that stores descriptions. Members are never asked to send one.
+ */
+public final class TopologyDescriptionUpdateHandler
+    implements RequestHandler<StreamsGroupTopologyDescriptionUpdateRequestData> {
+  @Override
+  public void handle(
+      StreamsGroupTopologyDescriptionUpdateRequestData request,
+      RequestContext context,
+      Reply reply) {
+    StreamsGroupTopologyDescriptionUpdateResponseData response =
+        new StreamsGroupTopologyDescriptionUpdateResponseData();
+    reply.send(
+        context.access().allows(AclOperation.READ, ResourceType.GROUP, request.groupId())
+            ? response
+                .setErrorCode(ErrorCode.UNSUPPORTED_VERSION.code())
+                .setErrorMessage(
+                    "The broker has no streams group topology description plugin configured.")
+            : response.setErrorCode(ErrorCode.GROUP_AUTHORIZATION_FAILED.code()));
+  }
+}

@@ -1,6 +1,7 @@
 package upstream;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import javassist.CannotCompileException;
 import javassist.ClassPool;
@@ -132,6 +133,15 @@ public final class Patch {
         "kafka.api.GroupCoordinatorIntegrationTest",
         "rollAndCompactConsumerOffsets",
         method -> method.setBody(STAND_IN + "compactOffsets(cluster);"));
+    // These tests count the reads of a consumer, after another one has read the same records.
+    each(
+        "org.apache.kafka.tiered.storage.actions.ConsumeAction",
+        "doExecute",
+        method -> method.insertBefore(STAND_IN + "dropRemoteCaches();"));
+    each(
+        "org.apache.kafka.server.UncleanLeaderElectionTest",
+        "getLeaderElectionCount",
+        method -> method.setBody("return " + STAND_IN + "uncleanElections();"));
     CtClass epochs = open("org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache");
     epochs.setModifiers(Modifier.clear(epochs.getModifiers(), Modifier.FINAL));
     // Released brokers do not serve unstable versions of requests.
@@ -140,10 +150,12 @@ public final class Patch {
         "isUnstableApiEnabled",
         method -> method.setBody("return false;"));
     // Eligible leader replicas cannot be switched off, and these tests only prepare by doing so.
-    each(
-        "kafka.api.PlaintextAdminIntegrationTest",
-        "disableEligibleLeaderReplicas",
-        method -> method.setBody("{}"));
+    for (String test :
+        List.of(
+            "kafka.api.PlaintextAdminIntegrationTest",
+            "org.apache.kafka.server.UncleanLeaderElectionTest")) {
+      each(test, "disableEligibleLeaderReplicas", method -> method.setBody("{}"));
+    }
     // It reads the metric objects of Kafka's broker at the end of each test.
     each(
         "kafka.api.EndToEndAuthorizationTest",

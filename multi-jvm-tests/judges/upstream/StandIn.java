@@ -1,6 +1,10 @@
 package upstream;
 
+import dev.ritsem.log.LogView;
+import dev.ritsem.replication.Partition;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
 import kafka.server.BrokerServer;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaBroker;
@@ -30,6 +37,7 @@ import org.apache.kafka.metadata.BrokerState;
 public final class StandIn {
   private static final Duration WAIT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(10);
+  private static final int METER_POLLS = 200;
 
   private static final Map<String, TestCluster> CLUSTERS = new ConcurrentHashMap<>();
   private static final Map<Integer, Object> STORAGES = new ConcurrentHashMap<>();
@@ -129,6 +137,44 @@ public final class StandIn {
     if (configs.containsKey("broker.id")) {
       STORAGES.put(Integer.valueOf(configs.get("broker.id").toString()), storage);
     }
+  }
+
+  /** Makes the nodes forget the remote records that they have downloaded. Kafka keeps none. */
+  public static void dropRemoteCaches() throws ReflectiveOperationException {
+    for (TestCluster cluster : CLUSTERS.values()) {
+      for (TestNode node : cluster.brokers().filter(TestNode::isRunning).toList()) {
+        for (Partition partition : node.context().replicas().all()) {
+          LogView log = partition.view().log();
+          if (log != null && log.remote().endOffset() > 0) {
+            Object cache = field(field(log.remote(), "reader"), "cache");
+            synchronized (cache) {
+              ((Map<?, ?>) field(cache, "parts")).clear();
+            }
+          }
+        }
+      }
+    }
+  }
+
+  /** The controller's metric, which Kafka's tests read from the registry of its server. */
+  public static long uncleanElections() throws JMException {
+    MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+    ObjectName meters = new ObjectName("kafka.controller:name=UncleanLeaderElectionsPerSec,*");
+    long count = 0;
+    // The meter follows the election, so 0 is returned only after a while.
+    for (int poll = 0; count == 0 && poll < METER_POLLS; poll++) {
+      LockSupport.parkNanos(POLL.toNanos());
+      for (ObjectName meter : beans.queryNames(meters, null)) {
+        count = Math.max(count, ((Number) beans.getAttribute(meter, "Count")).longValue());
+      }
+    }
+    return count;
+  }
+
+  private static Object field(Object owner, String name) throws ReflectiveOperationException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
   }
 
   static Object storageOf(int broker) {

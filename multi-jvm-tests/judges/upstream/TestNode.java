@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
 
 /**
  * One node id of a test's cluster, with the settings of Kafka's server. Its ports survive restarts.
@@ -121,7 +122,7 @@ final class TestNode implements StartObserver, Feature {
   }
 
   CompletableFuture<?> launch(Map<String, String> settings) {
-    // Kafka ignores the last one, which is a slip of one test.
+    // Kafka ignores the last two, which are slips of its tests.
     settings
         .keySet()
         .removeAll(
@@ -129,9 +130,16 @@ final class TestNode implements StartObserver, Feature {
                 "broker.id",
                 "metadata.log.dir",
                 "controller.quorum.bootstrap.servers",
+                "log.unclean.leader.election.enable",
                 "retention.bytes"));
     // Ritsem keeps the metadata of tiered storage itself, where tests often name a dummy.
     settings.remove("remote.log.metadata.manager.class.name");
+    if (Runner.currentClass().contains("SaslOAuthBearer")) {
+      // Kafka accepts unsigned tokens by default, Ritsem only on request.
+      settings.put(
+          "listener.name.sasl_ssl.oauthbearer.sasl.server.callback.handler.class",
+          OAuthBearerUnsecuredValidatorCallbackHandler.class.getName());
+    }
     settings.put("node.id", Integer.toString(id));
     settings.put("ritsem.http.address", "");
     settings.putIfAbsent("num.network.threads", "1");

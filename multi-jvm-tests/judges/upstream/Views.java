@@ -4,6 +4,7 @@ import dev.ritsem.log.LogView;
 import dev.ritsem.metadata.access.ScramImage;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
+import dev.ritsem.metadata.token.DelegationTokensImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
@@ -14,6 +15,7 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -111,10 +113,16 @@ final class Views {
                       storage ->
                           new Fake().on("storageManager", a -> storage).as(RemoteLogManager.class)),
               type);
+      case "tokenCache" -> new Fake().on("tokens", a -> tokens()).as(type);
       case "credentialProvider" -> credentials();
       case "controller" -> controller().as(type);
       default -> throw StandIn.usesInternals(name);
     };
+  }
+
+  /** Tests only count them. */
+  private List<?> tokens() {
+    return List.copyOf(DelegationTokensImage.of(node.context().images().current()).all());
   }
 
   private Optional<Plugin<Authorizer>> authorizer() {

@@ -27,7 +27,7 @@ final class AgreedVersions {
   short best(ApiKeys api, short allowed) {
     Range range = served.get(api.id);
     if (range == null) {
-      throw new UnsupportedVersionException("The broker does not support " + api);
+      throw new UnsupportedVersionException("The broker does not support " + api + adviceFor(api));
     }
     short highest = (short) Math.min(range.highest(), allowed);
     if (highest < range.lowest() || highest < api.oldestVersion()) {
@@ -36,5 +36,15 @@ final class AgreedVersions {
               .formatted(api, range.lowest(), range.highest(), api.oldestVersion(), allowed));
     }
     return highest;
+  }
+
+  private static String adviceFor(ApiKeys api) {
+    return switch (api) {
+      case CONSUMER_GROUP_HEARTBEAT ->
+          ". Consumer groups need Ritsem or Apache Kafka 4.0 or later (KIP-848); with an older cluster, assign partitions manually";
+      case SHARE_GROUP_HEARTBEAT ->
+          ". Share groups need Ritsem or Apache Kafka 4.2 or later (KIP-932)";
+      default -> "";
+    };
   }
 }

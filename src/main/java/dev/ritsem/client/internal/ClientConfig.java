@@ -65,12 +65,20 @@ public final class ClientConfig {
    */
   public static ClientConfig of(List<Setting<?>> declared, Map<String, String> properties) {
     Map<String, Settings.Given> given = new TreeMap<>();
-    properties.forEach((name, text) -> given.put(name, new Settings.Given(text, SOURCE)));
+    properties.forEach(
+        (name, text) -> {
+          if (hasEffect(declared, name, text)) {
+            given.put(name, new Settings.Given(text, SOURCE));
+          }
+        });
     return new ClientConfig(
         declared, given, Settings.of(declared, given), null, event -> {}, SystemClock.INSTANCE);
   }
 
   public ClientConfig with(String name, String text) {
+    if (!hasEffect(declared, name, text)) {
+      return this;
+    }
     Map<String, Settings.Given> changed = new TreeMap<>(given);
     changed.put(name, new Settings.Given(text, SOURCE));
     return new ClientConfig(
@@ -138,6 +146,11 @@ public final class ClientConfig {
   public boolean isSecured() {
     String protocol = security().get(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG);
     return protocol != null && !protocol.equalsIgnoreCase(SecurityProtocol.PLAINTEXT.name);
+  }
+
+  private static boolean hasEffect(List<Setting<?>> declared, String name, String text) {
+    return declared.stream().anyMatch(setting -> setting.name().equals(name))
+        || !KafkaOnlyProperties.isHarmless(name, text);
   }
 
   private Map<String, String> security() {

@@ -3,6 +3,7 @@ package dev.ritsem.client;
 import akka.Done;
 import akka.actor.ClassicActorSystemProvider;
 import dev.ritsem.client.internal.ClientThreads;
+import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.admin.AdminConnection;
 import dev.ritsem.client.internal.admin.ClusterGroups;
 import dev.ritsem.client.internal.admin.ClusterTopics;
@@ -181,6 +182,7 @@ public final class Admin implements AutoCloseable {
    */
   public CompletionStage<List<GroupListing>> listGroups(
       Set<GroupState> states, Set<GroupType> types) {
+    KafkaClients.requireCurrent("Listing groups");
     return groups.list(states, types);
   }
 
@@ -190,6 +192,7 @@ public final class Admin implements AutoCloseable {
    */
   public CompletionStage<Map<Integer, CompletionStage<List<GroupListing>>>> listGroupsByBroker(
       Set<GroupState> states, Set<GroupType> types) {
+    KafkaClients.requireCurrent("Listing groups");
     return groups.listByBroker(states, types);
   }
 
@@ -198,12 +201,14 @@ public final class Admin implements AutoCloseable {
    * org.apache.kafka.common.errors.GroupIdNotFoundException} if it does not exist.
    */
   public CompletionStage<ConsumerGroupDescription> describeConsumerGroup(String groupId) {
+    KafkaClients.requireCurrent("Describing groups");
     return groups.describe(groupId);
   }
 
   /** Several consumer groups, by name, with few requests; unknown ones are missing. */
   public CompletionStage<Map<String, ConsumerGroupDescription>> describeConsumerGroups(
       Collection<String> groupIds) {
+    KafkaClients.requireCurrent("Describing groups");
     return groups.describe(groupIds);
   }
 
@@ -266,12 +271,14 @@ public final class Admin implements AutoCloseable {
    */
   public CompletionStage<Map<Integer, List<TransactionListing>>> listTransactions(
       ListTransactionsOptions options) {
+    KafkaClients.requireCurrent("Listing transactions");
     return transactions.list(options);
   }
 
   /** The same, each list when that broker responds. */
   public CompletionStage<Map<Integer, CompletionStage<List<TransactionListing>>>>
       listTransactionsByBroker(ListTransactionsOptions options) {
+    KafkaClients.requireCurrent("Listing transactions");
     return transactions.listByBroker(options);
   }
 

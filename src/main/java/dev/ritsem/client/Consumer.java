@@ -11,6 +11,7 @@ import dev.ritsem.client.ConsumerMessage.CommittableOffset;
 import dev.ritsem.client.ConsumerMessage.EndOfPartition;
 import dev.ritsem.client.ConsumerMessage.Progress;
 import dev.ritsem.client.ConsumerMessage.Received;
+import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.RestartingControl;
 import dev.ritsem.client.internal.consumer.PartitionEnd;
 import dev.ritsem.client.internal.source.ConsumerStage;
@@ -139,6 +140,7 @@ public final class Consumer {
    */
   public static <K, V> Source<ShareMessage<K, V>, Control> shareSource(
       ConsumerSettings<K, V> settings, Subscription subscription) {
+    KafkaClients.requireCurrent("A share source");
     return Source.fromGraph(new ShareStage<>(settings.config(), subscription));
   }
 

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.source;
 
+import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.consumer.RecordOrigin;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordHeader;
@@ -19,6 +20,11 @@ final class RecordDeserializer<K, V> {
   private final Deserializer<K> keyDeserializer;
   private final Deserializer<V> valueDeserializer;
 
+  private enum Part {
+    KEY,
+    VALUE
+  }
+
   RecordDeserializer(ConsumerConfig<K, V> config) {
     this.keyDeserializer = config.keyDeserializer();
     this.valueDeserializer = config.valueDeserializer();
@@ -30,7 +36,19 @@ final class RecordDeserializer<K, V> {
    * @throws RecordDeserializationException with topic, partition and offset
    */
   ConsumerRecord<K, V> read(RecordOrigin from, LogRecord record) {
-    return read(from, record, Optional.empty());
+    Headers headers = headers(record);
+    return new ConsumerRecord<>(
+        from.partition().topic(),
+        from.partition().partition(),
+        record.offset(),
+        record.timestamp(),
+        from.timestampType(),
+        size(record.key()),
+        size(record.value()),
+        deserialize(Part.KEY, keyDeserializer, from, record, headers),
+        deserialize(Part.VALUE, valueDeserializer, from, record, headers),
+        headers,
+        from.leaderEpoch());
   }
 
   /**
@@ -40,64 +58,62 @@ final class RecordDeserializer<K, V> {
    * @throws RecordDeserializationException with topic, partition and offset
    */
   ConsumerRecord<K, V> read(RecordOrigin from, LogRecord record, Optional<Short> deliveryCount) {
-    Headers headers = headers(record);
-    K key =
-        deserialize(
-            DeserializationExceptionOrigin.KEY,
-            keyDeserializer,
-            from,
-            record,
-            headers,
-            record.key());
-    V value =
-        deserialize(
-            DeserializationExceptionOrigin.VALUE,
-            valueDeserializer,
-            from,
-            record,
-            headers,
-            record.value());
+    ConsumerRecord<K, V> read = read(from, record);
     return new ConsumerRecord<>(
-        from.partition().topic(),
-        from.partition().partition(),
-        record.offset(),
-        record.timestamp(),
-        from.timestampType(),
-        size(record.key()),
-        size(record.value()),
-        key,
-        value,
-        headers,
-        from.leaderEpoch(),
+        read.topic(),
+        read.partition(),
+        read.offset(),
+        read.timestamp(),
+        read.timestampType(),
+        read.serializedKeySize(),
+        read.serializedValueSize(),
+        read.key(),
+        read.value(),
+        read.headers(),
+        read.leaderEpoch(),
         deliveryCount);
   }
 
   // Kafka's deserialisers take and give null; the generic type cannot say so.
   @SuppressWarnings("NullAway")
   private static <T> T deserialize(
-      DeserializationExceptionOrigin origin,
+      Part part,
       Deserializer<T> deserializer,
       RecordOrigin from,
       LogRecord record,
-      Headers headers,
-      @Nullable ByteBuffer bytes) {
+      Headers headers) {
+    String topic = from.partition().topic();
+    ByteBuffer bytes = duplicate(part == Part.KEY ? record.key() : record.value());
     try {
-      ByteBuffer own = bytes == null ? null : bytes.duplicate();
-      return deserializer.deserialize(from.partition().topic(), headers, own);
+      return KafkaClients.DESERIALIZES_BUFFERS
+          ? deserializer.deserialize(topic, headers, bytes)
+          : deserializer.deserialize(topic, headers, Utils.toNullableArray(bytes));
     } catch (RuntimeException e) {
-      throw new RecordDeserializationException(
-          origin,
-          from.partition(),
-          record.offset(),
-          record.timestamp(),
-          from.timestampType(),
-          duplicate(record.key()),
-          duplicate(record.value()),
-          headers,
-          "Error deserializing %s for partition %s at offset %d. If needed, please seek past the record to continue consumption."
-              .formatted(origin, from.partition(), record.offset()),
-          e);
+      throw failure(part, from, record, headers, e);
     }
+  }
+
+  // Before 3.8, kafka-clients has only the constructor that is deprecated now.
+  @SuppressWarnings("deprecation")
+  private static RecordDeserializationException failure(
+      Part part, RecordOrigin from, LogRecord record, Headers headers, RuntimeException cause) {
+    String message =
+        "Error deserializing %s for partition %s at offset %d. If needed, please seek past the record to continue consumption."
+            .formatted(part, from.partition(), record.offset());
+    if (!KafkaClients.ERRORS_CARRY_RECORDS) {
+      return new RecordDeserializationException(from.partition(), record.offset(), message, cause);
+    }
+    return new RecordDeserializationException(
+        DeserializationExceptionOrigin.valueOf(part.name()),
+        from.partition(),
+        record.offset(),
+        record.timestamp(),
+        from.timestampType(),
+        duplicate(record.key()),
+        duplicate(record.value()),
+        headers,
+        message,
+        cause);
   }
 
   private static Headers headers(LogRecord record) {

@@ -16,6 +16,7 @@ import dev.ritsem.client.ShareMessage;
 import dev.ritsem.client.Subscription;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.CorePump;
+import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.StageCallbacks;
 import dev.ritsem.client.internal.StageCalls;
 import dev.ritsem.client.internal.share.AcquiredRecord;
@@ -175,7 +176,7 @@ public final class ShareStage<K, V>
         answer.complete(Done.getInstance());
       } else {
         late += outcome instanceof InvalidRecordStateException ? 1 : 0;
-        answer.completeExceptionally(outcome);
+        answer.completeExceptionally(KafkaClients.withPublicType(outcome));
       }
     }
 

@@ -1,0 +1,73 @@
+package dev.ritsem.client.internal;
+
+import dev.ritsem.config.SettingsException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RecordDeserializationException;
+import org.apache.kafka.common.serialization.Deserializer;
+
+/**
+ * The version of kafka-clients on the application's class path, which can be as old as 3.3. The
+ * artifact {@code ritsem-client} uses its public types only, and has a private copy of the internal
+ * ones.
+ */
+public final class KafkaClients {
+  /** Whether deserializers accept buffers (KIP-863, since 3.6). */
+  public static final boolean DESERIALIZES_BUFFERS =
+      Arrays.stream(Deserializer.class.getMethods())
+          .anyMatch(method -> Arrays.asList(method.getParameterTypes()).contains(ByteBuffer.class));
+
+  /** Whether a deserialization error can carry its record (KIP-1036, since 3.8). */
+  public static final boolean ERRORS_CARRY_RECORDS =
+      Arrays.stream(RecordDeserializationException.class.getMethods())
+          .anyMatch(method -> method.getName().equals("origin"));
+
+  /** Whether it is 4.2 or later, which completed the types of share groups. */
+  private static final boolean IS_CURRENT =
+      has("org.apache.kafka.clients.consumer.AcknowledgeType")
+          && Arrays.stream(AcknowledgeType.values()).anyMatch(type -> type.name().equals("RENEW"));
+
+  private KafkaClients() {}
+
+  private static boolean has(String type) {
+    return KafkaException.class.getResource("/" + type.replace('.', '/') + ".class") != null;
+  }
+
+  /**
+   * Checks that the application has the types of kafka-clients 4.2.
+   *
+   * @param feature what needs them
+   * @throws SettingsException if its version is older
+   */
+  public static void requireCurrent(String feature) {
+    if (!IS_CURRENT) {
+      throw new SettingsException(
+          feature
+              + " needs kafka-clients 4.2 or later on the class path. With Spring Boot, set the property kafka.version");
+    }
+  }
+
+  /**
+   * The same error as an instance of the application's class. The artifact has private copies of
+   * the errors that are newer than 3.3, which applications cannot catch by their type.
+   */
+  public static RuntimeException withPublicType(RuntimeException error) {
+    String name = "org.apache.kafka.common.errors." + error.getClass().getSimpleName();
+    if (!(error instanceof KafkaException)
+        || error.getClass().getName().equals(name)
+        || !has(name)) {
+      return error;
+    }
+    try {
+      return Class.forName(name)
+          .asSubclass(RuntimeException.class)
+          .getConstructor(String.class)
+          .newInstance(error.getMessage());
+    } catch (ReflectiveOperationException e) {
+      error.addSuppressed(e);
+      return error;
+    }
+  }
+}

@@ -3,6 +3,7 @@ package dev.ritsem.node.assembly;
 import dev.ritsem.model.BrokerId;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -34,10 +35,13 @@ record AuthorizerStart(
       BrokerId self,
       List<dev.ritsem.metadata.broker.Endpoint> bound,
       String interBrokerListener) {
-    List<Endpoint> endpoints = bound.stream().map(AuthorizerStart::endpoint).toList();
+    // Endpoint's accessor for the name differs between versions of kafka-clients.
+    Map<Endpoint, String> names = new LinkedHashMap<>();
+    bound.forEach(one -> names.put(endpoint(one), one.listenerName()));
+    List<Endpoint> endpoints = List.copyOf(names.keySet());
     Endpoint interBroker =
         endpoints.stream()
-            .filter(endpoint -> endpoint.listener().equals(interBrokerListener))
+            .filter(endpoint -> interBrokerListener.equals(names.get(endpoint)))
             .findFirst()
             .orElseThrow();
     Map<String, CompletableFuture<Void>> ready = new HashMap<>();
@@ -45,7 +49,7 @@ record AuthorizerStart(
         .start(
             new AuthorizerStart(
                 new ClusterResource(clusterId), self.value(), endpoints, interBroker))
-        .forEach((endpoint, stage) -> ready.put(endpoint.listener(), stage.toCompletableFuture()));
+        .forEach((endpoint, stage) -> ready.put(names.get(endpoint), stage.toCompletableFuture()));
     ready.forEach(
         (listener, stage) -> {
           if (!stage.isDone()) {

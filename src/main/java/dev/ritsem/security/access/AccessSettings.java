@@ -10,16 +10,8 @@ import dev.ritsem.model.Clock;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.metrics.JmxReporter;
-import org.apache.kafka.common.metrics.KafkaMetricsContext;
-import org.apache.kafka.common.metrics.MetricConfig;
-import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.metrics.Monitorable;
-import org.apache.kafka.common.metrics.internals.PluginMetricsImpl;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.jspecify.annotations.Nullable;
@@ -98,15 +90,6 @@ public final class AccessSettings {
     return users;
   }
 
-  /** The registry for metrics of a plug-in: JMX beans with the domain of Kafka's brokers. */
-  private static Metrics metrics() {
-    return new Metrics(
-        new MetricConfig(),
-        List.of(new JmxReporter()),
-        Time.SYSTEM,
-        new KafkaMetricsContext("kafka.server"));
-  }
-
   // A plug-in may fail in any way; its name helps to find out why.
   @SuppressWarnings("IllegalCatch")
   private static Authorizer plugin(
@@ -115,9 +98,7 @@ public final class AccessSettings {
       Authorizer authorizer = Utils.newInstance(name, Authorizer.class);
 
       authorizer.configure(new HashMap<>(settings.originals()));
-      if (authorizer instanceof Monitorable monitorable) {
-        monitorable.withPluginMetrics(new PluginMetricsImpl(metrics(), Map.of("class", name)));
-      }
+      AuthorizerMetrics.offerTo(authorizer, name);
       if (MetadataAuthorizerPlugin.isImplementedBy(authorizer.getClass())) {
         MetadataAuthorizerPlugin.connect(authorizer, images, changes);
       }

@@ -27,9 +27,14 @@ final class BrokerLoggers {
 
   /** All loggers with the levels in force. */
   static List<Described> describe() {
-    return LoggerFactory.getILoggerFactory() instanceof LoggerContext context
+    return usesLogback() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context
         ? context.getLoggerList().stream().map(BrokerLoggers::describe).toList()
         : List.of();
+  }
+
+  /** By name, because Logback's classes may be missing. */
+  private static boolean usesLogback() {
+    return LoggerFactory.getILoggerFactory().getClass().getName().startsWith("ch.qos.logback.");
   }
 
   private static Described describe(Logger logger) {
@@ -87,7 +92,7 @@ final class BrokerLoggers {
 
   private static Logger logger(String name) {
     Logger logger =
-        LoggerFactory.getILoggerFactory() instanceof LoggerContext context
+        usesLogback() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context
             ? context.exists(name.equals(ROOT) ? Logger.ROOT_LOGGER_NAME : name)
             : null;
     if (logger == null) {

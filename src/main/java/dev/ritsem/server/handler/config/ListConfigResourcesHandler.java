@@ -32,12 +32,7 @@ public final class ListConfigResourcesHandler
   private static final short FIRST_VERSION_WITH_TYPES = 1;
 
   private static final Set<ConfigResource.Type> SUPPORTED =
-      EnumSet.of(
-          ConfigResource.Type.TOPIC,
-          ConfigResource.Type.BROKER,
-          ConfigResource.Type.BROKER_LOGGER,
-          ConfigResource.Type.CLIENT_METRICS,
-          ConfigResource.Type.GROUP);
+      EnumSet.complementOf(EnumSet.of(ConfigResource.Type.UNKNOWN));
 
   private final ImagePublisher images;
 

@@ -12,7 +12,6 @@ import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.SaslConfigs;
-import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.network.ListenerName;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +93,7 @@ final class ListenerConfigs {
   private static Map<String, Object> of(
       Map<String, String> given, ListenerName listener, String prefix) {
     try {
-      return new AbstractConfig(BrokerSecurityConfigs.CONFIG_DEF, given, false)
+      return new AbstractConfig(SecurityConfigDefinitions.ALL, given, false)
           .valuesWithPrefixOverride(prefix);
     } catch (KafkaException e) {
       throw new SettingsException(

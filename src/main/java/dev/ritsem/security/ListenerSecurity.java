@@ -75,7 +75,7 @@ public final class ListenerSecurity implements AutoCloseable {
   /** A client with a password needs no certificate, so as in Kafka none is requested. */
   private @Nullable String clientAuth(Settings settings) {
     boolean given = settings.isGiven(TlsSettings.CLIENT_AUTH.forListener(listener));
-    return authenticates() && !given ? BrokerSecurityConfigs.SSL_CLIENT_AUTH_DEFAULT : null;
+    return authenticates() && !given ? SecurityConfigDefinitions.NO_CLIENT_AUTH : null;
   }
 
   private List<SaslMechanism> mechanisms(Settings settings, ScramCredentials credentials) {

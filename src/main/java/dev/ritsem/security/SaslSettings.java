@@ -3,7 +3,6 @@ package dev.ritsem.security;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.SettingsCatalogue.Section;
 import java.util.List;
-import java.util.Objects;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
@@ -43,7 +42,7 @@ public final class SaslSettings {
       List.of(
           Setting.ofList(
                   BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG,
-                  BrokerSecurityConfigs.DEFAULT_SASL_ENABLED_MECHANISMS)
+                  SecurityConfigDefinitions.DEFAULT_MECHANISMS)
               .perListener()
               .documentation(
                   "How clients of SASL listeners authenticate: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512,"
@@ -140,8 +139,11 @@ public final class SaslSettings {
 
   /** A setting with the type and the default that Kafka declares. */
   static Setting<?> kafkas(String name, String documentation) {
-    ConfigKey key =
-        Objects.requireNonNull(BrokerSecurityConfigs.CONFIG_DEF.configKeys().get(name), name);
+    ConfigKey key = SecurityConfigDefinitions.ALL.configKeys().get(name);
+    if (key == null) {
+      // An older kafka-clients does not know it, or whether it is a secret.
+      return kafkas(Setting.ofPassword(name), null, documentation);
+    }
     return switch (key.type) {
       case BOOLEAN -> kafkas(Setting.ofBoolean(name), (Boolean) key.defaultValue, documentation);
       case INT -> kafkas(Setting.ofInt(name), (Integer) key.defaultValue, documentation);

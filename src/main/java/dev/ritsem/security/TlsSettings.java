@@ -33,7 +33,7 @@ public final class TlsSettings {
 
   public static final Setting<String> CLIENT_AUTH =
       text(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG)
-          .defaultValue(BrokerSecurityConfigs.SSL_CLIENT_AUTH_DEFAULT)
+          .defaultValue(SecurityConfigDefinitions.NO_CLIENT_AUTH)
           .oneOf("none", "requested", "required")
           .documentation(
               "Whether clients show a certificate. On a SASL_SSL listener only the value with"

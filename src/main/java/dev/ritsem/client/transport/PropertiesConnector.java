@@ -6,6 +6,7 @@ import dev.ritsem.transport.BrokerAddress;
 import dev.ritsem.transport.ConnectionSecurity;
 import dev.ritsem.transport.TransportOptions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SecurityConfig;
+import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.network.ConnectionMode;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -100,7 +102,10 @@ public record PropertiesConnector(String servers, Map<String, String> properties
    */
   @Override
   public Transport open(TransportOptions options) {
-    Map<String, ?> configs = new AbstractConfig(DEFINITIONS, properties, false).values();
+    Map<String, Object> configs =
+        new HashMap<>(new AbstractConfig(DEFINITIONS, properties, false).values());
+    // The default of an older kafka-clients is null.
+    configs.putIfAbsent(SslConfigs.SSL_CIPHER_SUITES_CONFIG, List.of());
     SecurityProtocol protocol =
         SecurityProtocol.forName(
             String.valueOf(configs.get(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG)));

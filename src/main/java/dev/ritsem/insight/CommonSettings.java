@@ -1,5 +1,6 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.protocol.WireConfigSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +15,6 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
  * What a node was started with, as far as all nodes should have the same: replication, retention
@@ -50,7 +50,8 @@ public record CommonSettings(Map<String, String> values, Set<String> secrets) {
     Set<String> secrets = new TreeSet<>();
     for (DescribeConfigsResourceResult setting : result.configs()) {
       for (DescribeConfigsSynonym given : setting.synonyms()) {
-        if (isCommon(setting.name()) && given.source() == ConfigSource.STATIC_BROKER_CONFIG.id()) {
+        if (isCommon(setting.name())
+            && given.source() == WireConfigSource.STATIC_BROKER_CONFIG.id()) {
           if (given.value() == null) {
             secrets.add(given.name());
           } else {

@@ -6,6 +6,7 @@ import dev.ritsem.http.HttpFault;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
+import dev.ritsem.protocol.WireConfigSource;
 import dev.ritsem.routing.ClusterClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,7 +28,6 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.Altera
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of topics, as REST Proxy v3 has them. */
@@ -143,10 +143,10 @@ record ConfigPaths(ClusterPaths cluster) {
     fields.put("topic_name", call.part("topic"));
     fields.put("name", config.name());
     fields.put("value", config.value());
-    fields.put("is_default", config.configSource() != ConfigSource.TOPIC_CONFIG.id());
+    fields.put("is_default", config.configSource() != WireConfigSource.DYNAMIC_TOPIC_CONFIG.id());
     fields.put("is_read_only", config.readOnly());
     fields.put("is_sensitive", config.isSensitive());
-    fields.put("source", ConfigSource.forId(config.configSource()).name());
+    fields.put("source", WireConfigSource.forId(config.configSource()).name());
     return fields;
   }
 

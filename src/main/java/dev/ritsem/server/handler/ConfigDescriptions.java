@@ -10,6 +10,7 @@ import dev.ritsem.log.config.TopicSetting.Candidate;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.config.EffectiveSettings;
 import dev.ritsem.metadata.telemetry.ClientMetricsSubscription;
+import dev.ritsem.protocol.WireConfigSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,7 @@ public final class ConfigDescriptions {
   public record Described(
       String name,
       @Nullable String value,
-      ConfigSource source,
+      WireConfigSource source,
       boolean readOnly,
       boolean sensitive,
       ConfigType type,
@@ -62,7 +62,7 @@ public final class ConfigDescriptions {
       List<Synonym> synonyms) {}
 
   /** A value that is effective, or would be without those before it. */
-  public record Synonym(String name, @Nullable String value, ConfigSource source) {}
+  public record Synonym(String name, @Nullable String value, WireConfigSource source) {}
 
   /** Every config of a topic with these overrides. */
   public List<Described> topic(Map<String, String> overrides) {
@@ -116,7 +116,7 @@ public final class ConfigDescriptions {
                         new Synonym(
                             setting.name(),
                             shown(setting.name(), values.get(setting.name())),
-                            ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG))))
+                            WireConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG))))
         .toList();
   }
 
@@ -125,11 +125,12 @@ public final class ConfigDescriptions {
     List<Synonym> values = new ArrayList<>();
     String own = effective.ofThisBroker().get(name);
     if (own != null) {
-      values.add(new Synonym(name, shown(name, own), ConfigSource.DYNAMIC_BROKER_CONFIG));
+      values.add(new Synonym(name, shown(name, own), WireConfigSource.DYNAMIC_BROKER_CONFIG));
     }
     String ofAll = effective.ofAllBrokers().get(name);
     if (ofAll != null) {
-      values.add(new Synonym(name, shown(name, ofAll), ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG));
+      values.add(
+          new Synonym(name, shown(name, ofAll), WireConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG));
     }
     return values;
   }
@@ -150,8 +151,8 @@ public final class ConfigDescriptions {
                     key,
                     configs.getOrDefault(key, ClientMetricsSubscription.DEFAULTS.get(key)),
                     configs.containsKey(key)
-                        ? ConfigSource.CLIENT_METRICS_CONFIG
-                        : ConfigSource.DEFAULT_CONFIG,
+                        ? WireConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG
+                        : WireConfigSource.DEFAULT_CONFIG,
                     false,
                     false,
                     key.equals(ClientMetricsSubscription.INTERVAL_MS)
@@ -160,7 +161,10 @@ public final class ConfigDescriptions {
                     "",
                     configs.containsKey(key)
                         ? List.of(
-                            new Synonym(key, configs.get(key), ConfigSource.CLIENT_METRICS_CONFIG))
+                            new Synonym(
+                                key,
+                                configs.get(key),
+                                WireConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG))
                         : List.of()))
         .toList();
   }
@@ -170,13 +174,15 @@ public final class ConfigDescriptions {
     List<Synonym> synonyms = new ArrayList<>();
     String own = overrides.get(setting.name());
     if (own != null) {
-      synonyms.add(new Synonym(setting.name(), own, ConfigSource.GROUP_CONFIG));
+      synonyms.add(new Synonym(setting.name(), own, WireConfigSource.DYNAMIC_GROUP_CONFIG));
     }
     Setting<?> ofBrokers = config.ofBrokers();
     if (ofBrokers == null) {
       synonyms.add(
           new Synonym(
-              setting.name(), String.valueOf(setting.defaultValue()), ConfigSource.DEFAULT_CONFIG));
+              setting.name(),
+              String.valueOf(setting.defaultValue()),
+              WireConfigSource.DEFAULT_CONFIG));
     } else {
       synonyms.addAll(brokerConfig(ofBrokers).synonyms());
     }
@@ -202,7 +208,7 @@ public final class ConfigDescriptions {
     return new Described(
         setting.name(),
         setting.setting().write(setting.inForce(overrides, effective.get())),
-        synonyms.isEmpty() ? ConfigSource.DEFAULT_CONFIG : synonyms.get(0).source(),
+        synonyms.isEmpty() ? WireConfigSource.DEFAULT_CONFIG : synonyms.get(0).source(),
         false,
         false,
         type(setting.setting()),
@@ -211,11 +217,11 @@ public final class ConfigDescriptions {
   }
 
   private static Synonym synonym(Candidate candidate) {
-    ConfigSource source =
+    WireConfigSource source =
         switch (candidate.source()) {
-          case TOPIC -> ConfigSource.TOPIC_CONFIG;
-          case BROKER -> ConfigSource.STATIC_BROKER_CONFIG;
-          case DEFAULT -> ConfigSource.DEFAULT_CONFIG;
+          case TOPIC -> WireConfigSource.DYNAMIC_TOPIC_CONFIG;
+          case BROKER -> WireConfigSource.STATIC_BROKER_CONFIG;
+          case DEFAULT -> WireConfigSource.DEFAULT_CONFIG;
         };
     return new Synonym(candidate.name(), candidate.value(), source);
   }
@@ -225,12 +231,12 @@ public final class ConfigDescriptions {
     List<Synonym> synonyms = dynamicValues(setting.name());
     if (settings.isGiven(setting)) {
       String given = sensitive ? null : setting.write(settings.get(setting));
-      synonyms.add(new Synonym(setting.name(), given, ConfigSource.STATIC_BROKER_CONFIG));
+      synonyms.add(new Synonym(setting.name(), given, WireConfigSource.STATIC_BROKER_CONFIG));
     }
     T defaultValue = setting.defaultValue();
     if (defaultValue != null) {
       String text = sensitive ? null : setting.write(defaultValue);
-      synonyms.add(new Synonym(setting.name(), text, ConfigSource.DEFAULT_CONFIG));
+      synonyms.add(new Synonym(setting.name(), text, WireConfigSource.DEFAULT_CONFIG));
     }
     return described(setting, synonyms);
   }
@@ -239,7 +245,7 @@ public final class ConfigDescriptions {
     return new Described(
         setting.name(),
         synonyms.isEmpty() ? null : synonyms.get(0).value(),
-        synonyms.isEmpty() ? ConfigSource.DEFAULT_CONFIG : synonyms.get(0).source(),
+        synonyms.isEmpty() ? WireConfigSource.DEFAULT_CONFIG : synonyms.get(0).source(),
         effective.dynamic().find(setting.name()) == null,
         setting.type() == Setting.Type.PASSWORD,
         type(setting),

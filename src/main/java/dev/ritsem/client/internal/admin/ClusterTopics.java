@@ -4,9 +4,9 @@ import akka.Done;
 import dev.ritsem.client.ClusterDescription;
 import dev.ritsem.client.OffsetQuery;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.protocol.WireConfigSource;
 import dev.ritsem.routing.ClusterClient;
 import dev.ritsem.routing.Retries;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -44,18 +44,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The admin operations on topics, configurations and the cluster itself. */
 public final class ClusterTopics {
-  /** The sources of a config's value, in the order of their ids in DescribeConfigs. */
-  private static final List<String> CONFIG_SOURCES =
-      List.of(
-          "UNKNOWN",
-          "DYNAMIC_TOPIC_CONFIG",
-          "DYNAMIC_BROKER_CONFIG",
-          "DYNAMIC_DEFAULT_BROKER_CONFIG",
-          "STATIC_BROKER_CONFIG",
-          "DEFAULT_CONFIG",
-          "DYNAMIC_BROKER_LOGGER_CONFIG",
-          "DYNAMIC_CLIENT_METRICS_CONFIG",
-          "DYNAMIC_GROUP_CONFIG");
 
   private static final LogContext LOG = new LogContext();
 
@@ -318,20 +306,11 @@ public final class ClusterTopics {
     return new Config(result.configs().stream().map(ClusterTopics::entry).toList());
   }
 
-  /** By name, because an older kafka-clients lacks the newest sources. */
-  private static ConfigEntry.ConfigSource sourceOf(byte id) {
-    String name = id >= 0 && id < CONFIG_SOURCES.size() ? CONFIG_SOURCES.get(id) : "";
-    return Arrays.stream(ConfigEntry.ConfigSource.values())
-        .filter(source -> source.name().equals(name))
-        .findFirst()
-        .orElse(ConfigEntry.ConfigSource.UNKNOWN);
-  }
-
   private static ConfigEntry entry(DescribeConfigsResourceResult entry) {
     return new ConfigEntry(
         entry.name(),
         entry.value(),
-        sourceOf(entry.configSource()),
+        WireConfigSource.forId(entry.configSource()).source(),
         entry.isSensitive(),
         entry.readOnly(),
         // Kafka's class for synonyms cannot be made outside of its package.

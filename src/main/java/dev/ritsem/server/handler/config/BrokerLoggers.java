@@ -7,11 +7,11 @@ import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.metadata.config.ConfigAlteration.OperationType;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.protocol.WireConfigSource;
 import dev.ritsem.server.handler.ConfigDescriptions.Described;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.config.LogLevelConfig;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,7 @@ final class BrokerLoggers {
     return new Described(
         logger.getName().equals(Logger.ROOT_LOGGER_NAME) ? ROOT : logger.getName(),
         logger.getEffectiveLevel().toString(),
-        ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG,
+        WireConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG,
         false,
         false,
         ConfigType.UNKNOWN,

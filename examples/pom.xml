@@ -21,12 +21,11 @@
     <assertj.version>3.27.6</assertj.version>
   </properties>
 
-  <!-- Ritsem's pom says which versions go together, those of Akka's own dependencies too. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
         <groupId>dev.ritsem</groupId>
-        <artifactId>ritsem</artifactId>
+        <artifactId>ritsem-bom</artifactId>
         <version>${ritsem.version}</version>
         <type>pom</type>
         <scope>import</scope>
@@ -38,7 +37,6 @@
     <dependency>
       <groupId>dev.ritsem</groupId>
       <artifactId>ritsem</artifactId>
-      <version>${ritsem.version}</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -5,24 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The project in {@code examples/}, built and tested as its user would: with the jar and the pom of
- * this build in the local repository, where "mvn install" puts them, and nothing else of it.
+ * The project in {@code examples/}, built and tested as its user would: with the artifacts that
+ * this build has installed, and nothing else of it.
  */
 @Tag("pre-merge")
 class ExamplesIT {
-  private static final Pattern VERSION =
-      Pattern.compile("<artifactId>ritsem</artifactId>\\s*<version>([^<]+)</version>");
 
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -39,7 +35,6 @@ class ExamplesIT {
 
   @Test
   void theExamplesBuildWithTheArtifactAndWork() throws IOException {
-    install();
 
     Judge.build(root.resolve("examples/pom.xml"), "test").mustSucceed();
 
@@ -68,21 +63,5 @@ class ExamplesIT {
           Judge.execute(List.of(root.resolve("examples/run").toString(), name), "", LIMIT);
       assertThat(run.mustSucceed().out()).as(name).contains(RESULTS.get(name));
     }
-  }
-
-  private void install() throws IOException {
-    Matcher version = VERSION.matcher(Files.readString(root.resolve("pom.xml")));
-    assertThat(version.find()).isTrue();
-    Path home =
-        Path.of(System.getProperty("ritsem.it.repository"), "dev", "ritsem", "ritsem")
-            .resolve(version.group(1));
-    Files.createDirectories(home);
-    String name = "ritsem-" + version.group(1);
-    copy(root.resolve("target/ritsem.jar"), home.resolve(name + ".jar"));
-    copy(root.resolve("pom.xml"), home.resolve(name + ".pom"));
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
   }
 }

@@ -38,6 +38,10 @@ import java.util.stream.Stream;
 class ArchitectureTest {
   private static final String[] AKKA = {"akka.."};
 
+  /** The libraries' types that have other names in the published artifacts. */
+  private static final String RELOCATED =
+      "io\\.netty\\..*|org\\.apache\\.kafka\\..*\\.(internals?|message|network|protocol|requests|utils)\\..*";
+
   /** Each package and those that it may use, besides itself, the JDK and libraries. */
   private static final Map<String, List<String>> MAY_USE =
       Map.ofEntries(
@@ -351,8 +355,11 @@ class ArchitectureTest {
             member ->
                 assertThat(member.getAllInvolvedRawTypes())
                     .as(member.getFullName())
+                    .extracting(JavaClass::getName)
                     .noneMatch(
-                        type -> type.getPackageName().startsWith("dev.ritsem.client.internal")));
+                        name ->
+                            name.startsWith("dev.ritsem.client.internal")
+                                || name.matches(RELOCATED)));
   }
 
   private static boolean isVisible(JavaClass type) {

@@ -31,7 +31,7 @@ import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslSer
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServerProvider;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
-import org.apache.kafka.common.security.scram.internals.ScramSaslServerProvider;
+import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,7 @@ final class SaslMechanism implements AutoCloseable {
       ScramCredentials credentials,
       List<ScramMechanism> alternatives) {
     PlainSaslServerProvider.initialize();
-    ScramSaslServerProvider.initialize();
+
     OAuthBearerSaslServerProvider.initialize();
     ListenerName listenerName = ListenerName.normalised(listener);
     this.name = name;
@@ -191,6 +191,11 @@ final class SaslMechanism implements AutoCloseable {
   /** Checks one client. */
   SaslServer newServer(String host) {
     try {
+      if (ScramMechanism.isScram(name)) {
+        // Not from the JVM's providers: an application's kafka-clients may have registered its own.
+        return new ScramSaslServer.ScramSaslServerFactory()
+            .createSaslServer(name, PROTOCOL, host, configs, callbacks);
+      }
       SaslServer server =
           kerberos == null
               ? Sasl.createSaslServer(name, PROTOCOL, host, configs, callbacks)

@@ -13,9 +13,10 @@ import java.util.List;
  * @param rackAware whether consumers are sent to a replica in their own rack (KIP-392)
  */
 public record FetchSettings(int responseBytesMax, int sessionsMax, boolean rackAware) {
-  private static final String LEADER = "org.apache.kafka.common.replica.LeaderSelector";
-  private static final String RACK_AWARE =
-      "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+  // Not one literal, which the published artifact would relocate like a class name.
+  private static final String PACKAGE = String.join(".", "org.apache.kafka", "common.replica");
+  private static final String LEADER = PACKAGE + ".LeaderSelector";
+  private static final String RACK_AWARE = PACKAGE + ".RackAwareReplicaSelector";
 
   static final Setting<String> REPLICA_SELECTOR =
       Setting.ofString("replica.selector.class", LEADER)

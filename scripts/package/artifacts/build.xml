@@ -1,0 +1,71 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!--
+  Cuts the published artifacts, by package, out of the one jar in which Netty and the internal classes of kafka-clients
+  are relocated. pom.xml runs this file, and installs the results from target/artifacts.
+-->
+<project name="artifacts" default="all">
+  <dirname property="here" file="${ant.file.artifacts}"/>
+  <property name="out" location="${project.build.directory}/artifacts"/>
+
+  <patternset id="ritsem-client.files">
+    <include name="dev/ritsem/client/**"/>
+    <include name="dev/ritsem/routing/**"/>
+    <include name="dev/ritsem/transport/**"/>
+    <include name="dev/ritsem/protocol/**"/>
+    <include name="dev/ritsem/record/**"/>
+    <include name="dev/ritsem/config/**"/>
+    <include name="dev/ritsem/model/**"/>
+    <include name="dev/ritsem/shaded/**"/>
+  </patternset>
+
+  <!-- Everything else, except the command line. -->
+  <patternset id="ritsem.files">
+    <invert>
+      <patternset refid="ritsem-client.files"/>
+    </invert>
+    <include name="dev/ritsem/**"/>
+    <include name="ritsem-akka.conf"/>
+    <exclude name="dev/ritsem/cli/**"/>
+    <exclude name="dev/ritsem/plan/**"/>
+  </patternset>
+
+  <macrodef name="artifact">
+    <attribute name="id"/>
+    <attribute name="module"/>
+    <attribute name="api" description="the packages in the Javadoc"/>
+    <sequential>
+      <jar destfile="${out}/@{id}.jar" modificationtime="${project.build.outputTimestamp}">
+        <zipfileset src="${out}/relocated.jar">
+          <patternset refid="@{id}.files"/>
+        </zipfileset>
+        <metainf dir="${project.basedir}" includes="LICENSE NOTICE"/>
+        <manifest>
+          <attribute name="Automatic-Module-Name" value="@{module}"/>
+          <attribute name="Implementation-Title" value="Ritsem"/>
+          <attribute name="Implementation-Version" value="${project.version}"/>
+        </manifest>
+      </jar>
+      <jar destfile="${out}/@{id}-sources.jar" modificationtime="${project.build.outputTimestamp}">
+        <fileset dir="${project.build.sourceDirectory}">
+          <patternset refid="@{id}.files"/>
+        </fileset>
+      </jar>
+      <javadoc destdir="${out}/@{id}-javadoc" sourcepath="${project.build.sourceDirectory}" packagenames="@{api}" encoding="UTF-8"
+               executable="${java.home}/bin/javadoc" classpath="${compile.classpath}" useexternalfile="true" failonerror="true">
+        <arg line="-quiet -notimestamp -Xdoclint:none -J-XX:TieredStopAtLevel=1"/>
+      </javadoc>
+      <jar destfile="${out}/@{id}-javadoc.jar" basedir="${out}/@{id}-javadoc" modificationtime="${project.build.outputTimestamp}"/>
+    </sequential>
+  </macrodef>
+
+  <target name="all">
+    <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client"/>
+    <artifact id="ritsem" module="dev.ritsem" api="dev.ritsem.node,dev.ritsem.testkit"/>
+    <copy todir="${out}" overwrite="true">
+      <fileset dir="${here}" includes="ritsem*.xml"/>
+      <filterchain>
+        <expandproperties/>
+      </filterchain>
+    </copy>
+  </target>
+</project>

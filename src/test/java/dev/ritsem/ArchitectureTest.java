@@ -2,12 +2,15 @@ package dev.ritsem;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.dependOnClassesThat;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.annotation.InternalApi;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
@@ -47,6 +50,7 @@ class ArchitectureTest {
       Map.ofEntries(
           Map.entry("model", List.of()),
           Map.entry("config", List.of("model")),
+          Map.entry("akkainternal", List.of("model")),
           Map.entry("metrics", List.of("model")),
           Map.entry("record", List.of("model")),
           Map.entry("schema", List.of("model")),
@@ -57,9 +61,10 @@ class ArchitectureTest {
           Map.entry("security", List.of("model", "config", "transport", "metadata")),
           Map.entry("log", List.of("model", "config", "metrics", "record")),
           Map.entry("metadata", List.of("model", "config", "metrics", "record", "log")),
-          Map.entry("liveness", List.of("model", "config", "metadata")),
+          Map.entry("liveness", List.of("model", "akkainternal", "config", "metadata")),
           Map.entry(
-              "replication", List.of("model", "config", "metrics", "record", "log", "metadata")),
+              "replication",
+              List.of("model", "akkainternal", "config", "metrics", "record", "log", "metadata")),
           Map.entry(
               "coordinator",
               List.of("model", "config", "metrics", "record", "log", "metadata", "replication")),
@@ -153,6 +158,7 @@ class ArchitectureTest {
               "node",
               List.of(
                   "model",
+                  "akkainternal",
                   "config",
                   "metrics",
                   "record",
@@ -293,6 +299,24 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.apache.kafka..");
+
+  /**
+   * Scala's {@code private[akka]} is public in bytecode, so this goes by names and Akka's
+   * annotation.
+   */
+  @ArchTest
+  static final ArchRule akkas_private_api_stays_in_one_package =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(inside("akkainternal"))
+          .should()
+          .dependOnClassesThat(
+              resideInAPackage("akka..")
+                  .and(
+                      annotatedWith(InternalApi.class)
+                          .or(
+                              nameMatching(
+                                  ".*(Internal|\\.internal\\.|\\.impl\\.|\\.sbr\\.|ActorCell|Tick\\$|RemoteActorRefProvider|\\.artery\\.[A-Z]).*"))));
 
   @ArchTest
   static final ArchRule netty_stays_behind_the_sockets =

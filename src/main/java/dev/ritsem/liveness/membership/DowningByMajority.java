@@ -5,6 +5,8 @@ import akka.actor.Props;
 import akka.cluster.Cluster;
 import akka.cluster.DowningProvider;
 import com.typesafe.config.Config;
+import dev.ritsem.akkainternal.VoterMajority;
+import dev.ritsem.liveness.ClusterRoles;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.SystemClock;
 import java.time.Duration;
@@ -22,6 +24,9 @@ import scala.jdk.javaapi.DurationConverters;
 public final class DowningByMajority extends DowningProvider {
   /** The path of {@link MembershipTimings#removal} in the configuration. */
   static final String REMOVAL_TIMEOUT = "akka.cluster.split-brain-resolver.removal-timeout";
+
+  static final VoterMajority.Roles ROLES =
+      new VoterMajority.Roles(ClusterRoles.VOTER, ClusterRoles::broker);
 
   private final ActorSystem system;
 
@@ -62,7 +67,11 @@ public final class DowningByMajority extends DowningProvider {
         MembershipTickScheduler.props(
             duration("akka.cluster.split-brain-resolver.stable-after"),
             new VoterMajority(
-                cluster.selfDataCenter(), cluster.selfUniqueAddress(), () -> voters.get(), delay)));
+                cluster.selfDataCenter(),
+                cluster.selfUniqueAddress(),
+                ROLES,
+                () -> voters.get(),
+                delay)));
   }
 
   private FiniteDuration duration(String path) {

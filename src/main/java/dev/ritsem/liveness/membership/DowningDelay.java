@@ -4,6 +4,7 @@ import akka.actor.Address;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
+import dev.ritsem.akkainternal.VoterMajority;
 import dev.ritsem.liveness.ClusterRoles;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  *       makes its clients turn to other nodes.
  * </ul>
  */
-final class DowningDelay {
+final class DowningDelay implements VoterMajority.Delay {
   private final UniqueAddress self;
   private final long timeoutNanos;
   private final Predicate<Address> hasEnded;
@@ -50,12 +51,14 @@ final class DowningDelay {
     this.nanoTime = nanoTime;
   }
 
-  void unreachable(UniqueAddress member) {
+  @Override
+  public void unreachable(UniqueAddress member) {
     unreachableSince.putIfAbsent(member, nanoTime.getAsLong());
   }
 
   /** A member is reachable again, or was removed. */
-  void forget(UniqueAddress member) {
+  @Override
+  public void forget(UniqueAddress member) {
     unreachableSince.remove(member);
   }
 
@@ -66,7 +69,8 @@ final class DowningDelay {
    * @param toDown not empty
    * @param members all members of the cluster
    */
-  boolean isOver(Set<UniqueAddress> toDown, Collection<Member> members) {
+  @Override
+  public boolean isOver(Set<UniqueAddress> toDown, Collection<Member> members) {
     return toDown.contains(self)
         || members.stream().anyMatch(member -> !member.status().equals(MemberStatus.up()))
         || containsOldest(toDown, members.stream())

@@ -1,9 +1,7 @@
 package dev.ritsem.liveness.membership;
 
 import akka.Done;
-import akka.actor.ActorSelection;
 import akka.actor.CoordinatedShutdown;
-import akka.actor.PoisonPill;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -11,11 +9,12 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent.ClusterDomainEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
-import akka.cluster.InternalClusterAction.LeaderActionsTick$;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
+import dev.ritsem.akkainternal.ClusterInternals;
+import dev.ritsem.akkainternal.ShardingInternals;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.StreamSupport;
@@ -30,8 +29,6 @@ public final class LastToLeave {
 
   /** A downed member ends after so many leader actions, even if the others have not seen it. */
   private static final int TICKS_UNTIL_END = 6;
-
-  private static final String SHARD_COORDINATORS = "/system/sharding/*Coordinator/singleton";
 
   private LastToLeave() {}
 
@@ -77,13 +74,11 @@ public final class LastToLeave {
     if (!cluster.isTerminated()) {
       cluster.down(cluster.selfAddress());
     }
-    ActorSelection membership = system.actorSelection(MembershipTickScheduler.MEMBERSHIP);
+    ClusterInternals internals = new ClusterInternals(system);
     for (int i = 0; i < TICKS_UNTIL_END; i++) {
-      membership.tell(LeaderActionsTick$.MODULE$, akka.actor.ActorRef.noSender());
+      internals.runLeaderActions();
     }
     // A coordinator ends only when a majority has its state, and there is none any more.
-    system
-        .actorSelection(SHARD_COORDINATORS)
-        .tell(PoisonPill.getInstance(), akka.actor.ActorRef.noSender());
+    ShardingInternals.stopCoordinators(system);
   }
 }

@@ -2,22 +2,17 @@ package dev.ritsem.liveness.membership;
 
 import akka.actor.AbstractActorWithTimers;
 import akka.actor.ActorRef;
-import akka.actor.ActorSelection;
 import akka.actor.Props;
+import akka.actor.typed.javadsl.Receive;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterEvent.ClusterDomainEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
-import akka.cluster.ClusterHeartbeatSender.HeartbeatTick$;
-import akka.cluster.InternalClusterAction.GossipTick$;
-import akka.cluster.InternalClusterAction.LeaderActionsTick$;
-import akka.cluster.InternalClusterAction.ReapUnreachableTick$;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import akka.cluster.sbr.DowningStrategy;
-import akka.cluster.sbr.SplitBrainResolver;
+import dev.ritsem.akkainternal.ClusterInternals;
+import dev.ritsem.akkainternal.VoterMajority;
 import java.time.Duration;
-import java.util.List;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
@@ -28,14 +23,10 @@ import scala.concurrent.duration.FiniteDuration;
  * second, because a new controller cannot start before the members agree that the old one is gone.
  */
 final class MembershipTickScheduler extends AbstractActorWithTimers {
-  /** The path of the actor that keeps the membership. */
-  static final String MEMBERSHIP = "/system/cluster/core/daemon";
 
   private static final Duration STABLE_INTERVAL = Duration.ofMillis(250);
   private static final Duration CHANGING_INTERVAL = Duration.ofMillis(100);
   private static final Object CHECK = "check";
-  private static final List<Object> MEMBERSHIP_TICKS =
-      List.of(ReapUnreachableTick$.MODULE$, LeaderActionsTick$.MODULE$);
 
   /**
    * The first checks after a membership event all send gossip and heartbeats; after this number,
@@ -45,17 +36,15 @@ final class MembershipTickScheduler extends AbstractActorWithTimers {
 
   private final Cluster cluster = Cluster.get(getContext().getSystem());
   private final WatchedMembers watched = WatchedMembers.of(cluster);
-  private final ActorSelection membership = getContext().actorSelection(MEMBERSHIP);
-  private final ActorSelection heartbeats =
-      getContext().actorSelection(MEMBERSHIP + "/heartbeatSender");
+  private final ClusterInternals internals = new ClusterInternals(getContext().getSystem());
   private final ActorRef resolver;
   private boolean changing;
   private int checksSinceEvent;
 
-  static Props props(FiniteDuration stableAfter, DowningStrategy strategy) {
+  static Props props(FiniteDuration stableAfter, VoterMajority strategy) {
     return Props.create(
         MembershipTickScheduler.class,
-        () -> new MembershipTickScheduler(SplitBrainResolver.props(stableAfter, strategy)));
+        () -> new MembershipTickScheduler(ClusterInternals.resolver(stableAfter, strategy)));
   }
 
   private MembershipTickScheduler(Props resolver) {
@@ -109,14 +98,15 @@ final class MembershipTickScheduler extends AbstractActorWithTimers {
       }
     }
     if (quiet && (sendsGossip || !changing)) {
-      heartbeats.tell(HeartbeatTick$.MODULE$, getSelf());
+      internals.sendHeartbeats();
     }
     if (!stable) {
-      MEMBERSHIP_TICKS.forEach(tick -> membership.tell(tick, getSelf()));
+      internals.markUnreachable();
+      internals.runLeaderActions();
       if (sendsGossip) {
-        membership.tell(GossipTick$.MODULE$, getSelf());
+        internals.gossip();
       }
-      resolver.tell(SplitBrainResolver.Tick$.MODULE$, getSelf());
+      ClusterInternals.decide(resolver);
     }
     setChanging(!stable);
   }

@@ -1,6 +1,5 @@
 package dev.ritsem.liveness.membership;
 
-import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -8,12 +7,9 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent.MemberRemoved;
 import akka.cluster.MemberStatus;
-import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
-import akka.remote.RemoteActorRefProvider;
-import akka.remote.artery.ArteryTransport;
-import akka.remote.artery.Quarantined;
+import dev.ritsem.akkainternal.ClusterInternals;
 
 /**
  * The notice to a downed member that it was removed. Akka sends no gossip to an unreachable member,
@@ -39,20 +35,9 @@ public final class RemovalNotice {
           if (removed.previousStatus().equals(MemberStatus.down())
               && !cluster.isTerminated()
               && !removed.member().address().equals(cluster.selfMember().address())) {
-            send(system, removed.member().uniqueAddress());
+            new ClusterInternals(system).sendQuarantined(removed.member().uniqueAddress());
           }
           return Behaviors.same();
         });
-  }
-
-  private static void send(ActorSystem<?> system, UniqueAddress member) {
-    ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
-    ArteryTransport artery =
-        (ArteryTransport) ((RemoteActorRefProvider) classic.provider()).transport();
-    artery.sendControl(
-        member.address(),
-        new Quarantined(
-            artery.localAddress(),
-            new akka.remote.UniqueAddress(member.address(), member.longUid())));
   }
 }

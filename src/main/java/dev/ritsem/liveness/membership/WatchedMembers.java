@@ -2,23 +2,18 @@ package dev.ritsem.liveness.membership;
 
 import akka.actor.Address;
 import akka.cluster.Cluster;
-import akka.remote.DefaultFailureDetectorRegistry;
+import dev.ritsem.akkainternal.ClusterInternals;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The members that this node monitors for Akka Cluster, at most nine. Thread-safe.
- *
- * @param detectors Akka's registry of failure detectors
- */
-record WatchedMembers(DefaultFailureDetectorRegistry<Address> detectors) {
+/** The members that this node monitors for Akka Cluster, at most nine. Thread-safe. */
+record WatchedMembers(ClusterInternals cluster) {
   static WatchedMembers of(Cluster cluster) {
-    return new WatchedMembers((DefaultFailureDetectorRegistry<Address>) cluster.failureDetector());
+    return new WatchedMembers(new ClusterInternals(cluster.system()));
   }
 
   /** The failure detector of a member; null if it is not monitored. */
   @Nullable MemberDetector detectorOf(Address member) {
-    return detectors.isMonitoring(member)
-            && detectors.failureDetector(member).get() instanceof MemberDetector detector
+    return cluster.failureDetector(member).orElse(null) instanceof MemberDetector detector
         ? detector
         : null;
   }

@@ -10,6 +10,7 @@ import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.akkainternal.RemotingInternals;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.Clock;
@@ -47,9 +48,6 @@ public final class RemotingTls implements SSLEngineProvider {
    * certificates, also where the listener itself does not encrypt.
    */
   private static final Set<String> AUTHENTICATED = Set.of("SSL", "SASL_SSL", "SASL_PLAINTEXT");
-
-  /** Akka's actors for the TLS connections of an actor system. */
-  private static final String CONNECTIONS = "/system/Materializers/*/TLS-*";
 
   /** Longer than remoting needs to send its last messages. */
   private static final Duration CONNECTIONS_LIMIT = Duration.ofSeconds(2);
@@ -174,8 +172,7 @@ public final class RemotingTls implements SSLEngineProvider {
                           CONNECTIONS_LIMIT,
                           CONNECTIONS_LIMIT,
                           () ->
-                              classic
-                                  .actorSelection(CONNECTIONS)
+                              RemotingInternals.tlsConnections(classic)
                                   .tell(PoisonPill.getInstance(), ActorRef.noSender()),
                           classic.dispatcher());
               return CompletableFuture.completedFuture(Done.getInstance());

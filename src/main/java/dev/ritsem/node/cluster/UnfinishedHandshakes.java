@@ -1,10 +1,10 @@
 package dev.ritsem.node.cluster;
 
-import akka.actor.ActorCell;
 import akka.actor.ActorRef;
 import akka.actor.ActorSystem;
 import akka.actor.Cancellable;
 import akka.actor.PoisonPill;
+import dev.ritsem.akkainternal.RemotingInternals;
 import dev.ritsem.model.Clock;
 import dev.ritsem.transport.BoundedLog;
 import dev.ritsem.transport.SharedBudget;
@@ -50,8 +50,7 @@ final class UnfinishedHandshakes {
    * there it shows which connection an engine belongs to.
    */
   void begin(SSLEngine engine) {
-    // Akka has marked the actor as begun by a null above it.
-    ActorRef connection = ActorCell.contextStack().get().apply(1).self();
+    ActorRef connection = RemotingInternals.actorUnderConstruction();
     Cancellable limit =
         system
             .scheduler()

@@ -3,10 +3,11 @@ package dev.ritsem.replication.hosting;
 import akka.actor.AbstractActor;
 import akka.actor.ActorRef;
 import akka.actor.Props;
+import akka.actor.typed.javadsl.Receive;
 import akka.cluster.Cluster;
-import akka.cluster.sharding.ShardCoordinator$Internal$Register;
 import akka.cluster.sharding.ShardRegion;
 import akka.cluster.sharding.ShardRegion.CurrentRegions;
+import dev.ritsem.akkainternal.ShardingInternals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +50,7 @@ final class RegionRegistration extends AbstractActor {
     boolean registered = !sender().equals(region);
     if (registered && !known.getRegions().contains(Cluster.get(context().system()).selfAddress())) {
       logger.info("The coordinator of the shards has forgotten this node; registering it again");
-      sender().tell(new ShardCoordinator$Internal$Register(region), region);
+      ShardingInternals.register(region, sender());
     }
   }
 }

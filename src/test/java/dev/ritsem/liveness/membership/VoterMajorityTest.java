@@ -8,6 +8,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.Reachability;
 import akka.cluster.UniqueAddress;
 import akka.util.Version;
+import dev.ritsem.akkainternal.VoterMajority;
 import dev.ritsem.liveness.ClusterRoles;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.testing.ManualClock;
@@ -42,6 +43,7 @@ class VoterMajorityTest {
       new VoterMajority(
           "default",
           SELF,
+          DowningByMajority.ROLES,
           () -> voters,
           new DowningDelay(SELF, Duration.ofMillis(TIMEOUT_MS), ended::contains, clock::nanoTime));
 
@@ -325,6 +327,7 @@ class VoterMajorityTest {
         new VoterMajority(
             "default",
             SECOND,
+            DowningByMajority.ROLES,
             () -> voters,
             new DowningDelay(SECOND, Duration.ZERO, ended::contains, clock::nanoTime));
     ofSecond.add(member(SECOND, MemberStatus.up()));

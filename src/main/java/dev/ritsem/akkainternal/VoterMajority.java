@@ -1,4 +1,4 @@
-package dev.ritsem.liveness.membership;
+package dev.ritsem.akkainternal;
 
 import akka.actor.Address;
 import akka.cluster.Member;
@@ -7,8 +7,10 @@ import akka.cluster.Reachability;
 import akka.cluster.UniqueAddress;
 import akka.cluster.sbr.DowningStrategy;
 import akka.cluster.sbr.KeepMajority;
-import dev.ritsem.liveness.ClusterRoles;
 import dev.ritsem.model.BrokerId;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import scala.Option;
 import scala.collection.immutable.Set;
@@ -32,9 +34,29 @@ import scala.jdk.javaapi.CollectionConverters;
  * many such members make the same one. It also ignores the reports of a member that has fallen
  * silent since. A member without a majority downs only itself.
  *
- * <p>This class decides which members are downed, and {@link DowningDelay} decides when.
+ * <p>This class decides which members are downed, and {@link Delay} decides when.
  */
-final class VoterMajority extends DowningStrategy {
+public final class VoterMajority extends DowningStrategy {
+  /** Decides when unreachable members are downed. */
+  public interface Delay {
+    /** A member has become unreachable. */
+    void unreachable(UniqueAddress member);
+
+    /** A member is reachable again, or was removed. */
+    void forget(UniqueAddress member);
+
+    /** Whether these members are to be downed now. */
+    boolean isOver(java.util.Set<UniqueAddress> toDown, Collection<Member> members);
+  }
+
+  /**
+   * The meaning of the members' roles.
+   *
+   * @param voter the role of members that can vote
+   * @param nodeId finds the id among the roles of a member
+   */
+  public record Roles(String voter, Function<java.util.Set<String>, Optional<BrokerId>> nodeId) {}
+
   /**
    * If so many members report the same one as unreachable, the reports count without a voter's. In
    * a large cluster, nine members monitor each one, perhaps none of them a voter; with up to ten
@@ -43,8 +65,9 @@ final class VoterMajority extends DowningStrategy {
   private static final int OBSERVERS_WITHOUT_VOTER_MIN = 5;
 
   private final UniqueAddress self;
+  private final Roles roles;
   private final Supplier<java.util.Set<BrokerId>> currentVoters;
-  private final DowningDelay delay;
+  private final Delay delay;
 
   /** Its members have the role of a voter only if they are among {@link #voters}. */
   private final KeepMajority majority;
@@ -55,16 +78,18 @@ final class VoterMajority extends DowningStrategy {
   /**
    * @param currentVoters empty while they are unknown
    */
-  VoterMajority(
+  public VoterMajority(
       String selfDataCenter,
       UniqueAddress self,
+      Roles roles,
       Supplier<java.util.Set<BrokerId>> currentVoters,
-      DowningDelay delay) {
+      Delay delay) {
     super(selfDataCenter, self);
     this.self = self;
+    this.roles = roles;
     this.currentVoters = currentVoters;
     this.delay = delay;
-    this.majority = new KeepMajority(selfDataCenter, Option.apply(ClusterRoles.VOTER), self);
+    this.majority = new KeepMajority(selfDataCenter, Option.apply(roles.voter()), self);
   }
 
   @Override
@@ -146,12 +171,12 @@ final class VoterMajority extends DowningStrategy {
   private Member counted(Member member) {
     boolean votes =
         voters.isEmpty()
-            || ClusterRoles.broker(member.getRoles()).filter(voters::contains).isPresent();
+            || roles.nodeId().apply(member.getRoles()).filter(voters::contains).isPresent();
     return new Member(
         member.uniqueAddress(),
         member.upNumber(),
         member.status().equals(MemberStatus.leaving()) ? MemberStatus.up() : member.status(),
-        votes ? member.roles() : member.roles().excl(ClusterRoles.VOTER),
+        votes ? member.roles() : member.roles().excl(roles.voter()),
         member.appVersion());
   }
 
@@ -207,7 +232,7 @@ final class VoterMajority extends DowningStrategy {
         .exists(
             member ->
                 member.uniqueAddress().equals(address)
-                    && member.hasRole(ClusterRoles.VOTER)
+                    && member.hasRole(roles.voter())
                     && !member.status().equals(MemberStatus.down()));
   }
 

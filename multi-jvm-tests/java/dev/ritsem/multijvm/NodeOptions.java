@@ -49,7 +49,7 @@ public record NodeOptions(
   /**
    * A small disk in memory, which a test can fill: see {@link RealNode#fillDisk}. It belongs to the
    * node's process and ends with it, so the next start has an empty one. Needs {@code unshare}
-   * (Linux), and root or the right to create user namespaces.
+   * (Linux), and root or the permission to create user namespaces.
    */
   public NodeOptions withDisk(String size) {
     return new NodeOptions(settings, heap, jvmOptions, size);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Judges: Kafka Streams, Kafka Connect and MirrorMaker 2 as clients of clusters with SASL_SSL and
  * access control, as {@code ritsem secure init} makes them. Streams and Connect log in as a user
- * with the rights that Kafka's documentation asks for, and no more.
+ * with the permissions that Kafka's documentation asks for, and no more.
  */
 @Tag("nightly")
 class SecuredProgramsIT {

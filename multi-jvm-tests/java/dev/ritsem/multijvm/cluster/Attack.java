@@ -44,7 +44,7 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 
-/** What strangers, and a user without rights, do to a node. One step is one connection. */
+/** What strangers, and a user without permissions, do to a node. One step is one connection. */
 enum Attack {
   /** Connections that say nothing, or only begin a TLS handshake, at any port. */
   SILENCE {
@@ -81,7 +81,7 @@ enum Attack {
     }
   },
 
-  /** A request directly behind the login must not run with the rights of anybody else. */
+  /** A request directly behind the login must not run with the permissions of anybody else. */
   LOGIN_RACE {
     @Override
     void step(Victim victim, Random random) throws IOException {
@@ -100,7 +100,7 @@ enum Attack {
       wire.receive();
       DescribeAclsResponseData acls = (DescribeAclsResponseData) wire.receive();
       if (acls.errorCode() != Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
-        throw new AssertionError("a user without rights got " + acls);
+        throw new AssertionError("a user without permissions got " + acls);
       }
     }
   },

@@ -50,9 +50,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A secured cluster under load while strangers and a user without rights attack it, in an order
- * chosen by a seed: does every node stay, and every acknowledged record, and is an honest user
- * served as before?
+ * A secured cluster under load while strangers and a user without permissions attack it, in an
+ * order chosen by a seed: does every node stay, and every acknowledged record, and is an honest
+ * user served as before?
  *
  * <p>{@code -Dritsem.attack.seconds=N} makes it shorter than an hour.
  */
@@ -168,7 +168,9 @@ class AttackedClusterIT {
           honest.p99(),
           cluster.nodes().stream().map(node -> node.residentBytes() >> 20).toList());
       assertThat(cluster.nodes()).as("nodes after " + attack).allMatch(RealNode::isRunning);
-      assertThat(attackers).as(attack + " gave no rights").allMatch(one -> one.success == null);
+      assertThat(attackers)
+          .as(attack + " gave no permissions")
+          .allMatch(one -> one.success == null);
     }
     victims.forEach(victim -> victim.held().forEach(AttackedClusterIT::close));
     return honest.takeP99();

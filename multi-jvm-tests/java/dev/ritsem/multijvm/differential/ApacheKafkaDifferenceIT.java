@@ -138,13 +138,13 @@ class ApacheKafkaDifferenceIT {
   }
 
   @Test
-  void answersUsersWithoutARightAsApacheKafkaDoes() throws IOException {
+  void answersUsersWithoutAPermissionAsApacheKafkaDoes() throws IOException {
     playAs(shuffledUsers().subList(0, USERS_OF_SHORT_RUN));
   }
 
   @Test
   @Tag("nightly")
-  void answersUsersWithoutEachOtherRightAsApacheKafkaDoes() throws IOException {
+  void answersUsersWithoutEachOtherPermissionAsApacheKafkaDoes() throws IOException {
     List<Users.Limited> users = shuffledUsers();
     playAs(users.subList(USERS_OF_SHORT_RUN, users.size()));
   }

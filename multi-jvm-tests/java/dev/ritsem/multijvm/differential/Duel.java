@@ -98,20 +98,20 @@ final class Duel {
    */
   Outcome play(Story story, Duration answerLimit) throws IOException {
     try (Opponent left = new Opponent(kafka, answerLimit);
-        Opponent right = new Opponent(ritsem, answerLimit)) {
-      Outcome outcome = play(story, left, right);
+        Opponent permission = new Opponent(ritsem, answerLimit)) {
+      Outcome outcome = play(story, left, permission);
       left.deleteTopics(story.names());
-      right.deleteTopics(story.names());
+      permission.deleteTopics(story.names());
       return outcome;
     }
   }
 
-  private Outcome play(Story story, Opponent left, Opponent right) throws IOException {
+  private Outcome play(Story story, Opponent left, Opponent permission) throws IOException {
     for (int i = 0; i < story.steps().size(); i++) {
       Step step = story.steps().get(i);
-      List<Difference> all = play(step, story.names(), left, right);
+      List<Difference> all = play(step, story.names(), left, permission);
       if (CHANGING_TOPICS.contains(step.api())) {
-        settle(story.names(), left, right);
+        settle(story.names(), left, permission);
       }
       List<Difference> unknown = unknown(all);
       if (!unknown.isEmpty() || (!READING.contains(step.api()) && isInState(all))) {
@@ -125,14 +125,14 @@ final class Duel {
    * Apache Kafka responds before its broker has applied a change: repeats a request to both until
    * the responses are equal.
    */
-  private static void settle(Names names, Opponent left, Opponent right) throws IOException {
+  private static void settle(Names names, Opponent left, Opponent permission) throws IOException {
     Step topics = Beginning.allTopics();
     for (int i = 1; i <= TRIES; i++) {
       left.send(topics);
-      right.send(topics);
+      permission.send(topics);
       JsonNode leftAnswer = left.receive(topics);
-      JsonNode rightAnswer = right.receive(topics);
-      if (compare(topics, names, left, leftAnswer, right, rightAnswer).isEmpty()) {
+      JsonNode rightAnswer = permission.receive(topics);
+      if (compare(topics, names, left, leftAnswer, permission, rightAnswer).isEmpty()) {
         return;
       }
       LockSupport.parkNanos(PAUSE_NANOS * i);
@@ -149,13 +149,13 @@ final class Duel {
         : differences.stream().filter(isKnown.negate()).toList();
   }
 
-  private List<Difference> play(Step step, Names names, Opponent left, Opponent right)
+  private List<Difference> play(Step step, Names names, Opponent left, Opponent permission)
       throws IOException {
     left.send(step);
-    right.send(step);
+    permission.send(step);
     JsonNode leftAnswer = left.receive(step);
-    JsonNode rightAnswer = right.receive(step);
-    List<Difference> differences = compare(step, names, left, leftAnswer, right, rightAnswer);
+    JsonNode rightAnswer = permission.receive(step);
+    List<Difference> differences = compare(step, names, left, leftAnswer, permission, rightAnswer);
     for (int i = 1; i < TRIES && !unknown(differences).isEmpty(); i++) {
       boolean isReading = isReading(step);
       boolean againLeft = isReading || isPassing(leftAnswer);
@@ -169,10 +169,10 @@ final class Duel {
         leftAnswer = left.receive(step);
       }
       if (againRight) {
-        right.send(step);
-        rightAnswer = right.receive(step);
+        permission.send(step);
+        rightAnswer = permission.receive(step);
       }
-      differences = compare(step, names, left, leftAnswer, right, rightAnswer);
+      differences = compare(step, names, left, leftAnswer, permission, rightAnswer);
     }
     return differences;
   }
@@ -182,10 +182,10 @@ final class Duel {
       Names names,
       Opponent left,
       JsonNode leftAnswer,
-      Opponent right,
+      Opponent permission,
       JsonNode rightAnswer) {
     return Difference.between(
-        step.name(), left.comparable(leftAnswer, names), right.comparable(rightAnswer, names));
+        step.name(), left.comparable(leftAnswer, names), permission.comparable(rightAnswer, names));
   }
 
   /** Whether the step can be repeated; a fetch request can if it has no session. */

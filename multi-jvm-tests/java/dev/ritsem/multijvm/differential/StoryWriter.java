@@ -44,11 +44,11 @@ final class StoryWriter {
     return new Story(seed, names, steps);
   }
 
-  /** A story whose calls are those of a user without some right. */
+  /** A story whose calls are those of a user without some permission. */
   static Story write(long seed, String prefix, List<Call> calls, Users.Limited user) {
     Names names = new Names(prefix);
     List<Step> steps = new ArrayList<>(Beginning.of(names));
-    steps.add(user.rights());
+    steps.add(user.permissions());
     steps.addAll(requests(seed, names, calls, user.name()));
     return new Story(seed, names, steps);
   }

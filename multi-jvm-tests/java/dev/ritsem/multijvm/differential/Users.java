@@ -25,14 +25,14 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * The users of both servers, who log in by SASL/PLAIN: an administrator, and others who have every
- * right but one.
+ * permission but one.
  */
 final class Users {
   static final String ADMIN = "admin";
   private static final String PASSWORD = "secret";
 
-  /** Every right that there is. */
-  private static final Map<ResourceType, Set<AclOperation>> RIGHTS =
+  /** Every permission that there is. */
+  private static final Map<ResourceType, Set<AclOperation>> PERMISSIONS =
       new EnumMap<>(
           Map.of(
               ResourceType.TOPIC,
@@ -69,7 +69,7 @@ final class Users {
               EnumSet.of(AclOperation.DESCRIBE)));
 
   /**
-   * A user without a right.
+   * A user without a permission.
    *
    * @param types of the resources on which the user lacks the operation
    */
@@ -81,10 +81,10 @@ final class Users {
               .toLowerCase(Locale.ROOT);
     }
 
-    /** Gives all users every right, and takes this one away. */
-    Step rights() {
+    /** Gives all users every permission, and takes this one away. */
+    Step permissions() {
       ArrayNode creations = JsonNodeFactory.instance.arrayNode();
-      for (ResourceType type : RIGHTS.keySet()) {
+      for (ResourceType type : PERMISSIONS.keySet()) {
         add(creations, type, "*", AclOperation.ALL, AclPermissionType.ALLOW);
       }
       for (ResourceType type : types) {
@@ -116,11 +116,14 @@ final class Users {
 
   private Users() {}
 
-  /** One for each right, one for each operation on all resources, and one without any right. */
+  /**
+   * One for each permission, one for each operation on all resources, and one without any
+   * permission.
+   */
   static List<Limited> limited() {
     List<Limited> all = new ArrayList<>();
     Map<AclOperation, Set<ResourceType>> byOperation = new EnumMap<>(AclOperation.class);
-    RIGHTS.forEach(
+    PERMISSIONS.forEach(
         (type, operations) -> {
           for (AclOperation operation : operations) {
             all.add(new Limited(operation, EnumSet.of(type)));
@@ -135,7 +138,7 @@ final class Users {
             all.add(new Limited(operation, types));
           }
         });
-    all.add(new Limited(AclOperation.ALL, EnumSet.copyOf(RIGHTS.keySet())));
+    all.add(new Limited(AclOperation.ALL, EnumSet.copyOf(PERMISSIONS.keySet())));
     return all;
   }
 

@@ -159,7 +159,7 @@ public final class HttpCall {
         : user.toString();
   }
 
-  /** What the user may do, beyond the right that the path demands. */
+  /** What the user may do, beyond the permission that the path demands. */
   public RequestAccess access() {
     return access;
   }

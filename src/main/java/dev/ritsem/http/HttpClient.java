@@ -19,7 +19,7 @@ record HttpClient(KafkaPrincipal principal, InetAddress clientAddress, boolean e
     return encrypted ? SecurityProtocol.SASL_SSL : SecurityProtocol.SASL_PLAINTEXT;
   }
 
-  /** Authorizers know only Kafka's requests. This one needs the fewest rights. */
+  /** Authorizers know only Kafka's requests. This one needs the fewest permissions. */
   @Override
   public int requestType() {
     return ApiKeys.DESCRIBE_CLUSTER.id;

@@ -303,7 +303,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                         permitted(path, access(visitor, user)),
                         parts.users().hasSession(visitor)),
                 // Only authorizers take time.
-                parts.authorizer() == null || path.right() == null
+                parts.authorizer() == null || path.permission() == null
                     ? context.executor()
                     : parts.workers());
     return beforeAnswer(context, request, path, call)
@@ -345,12 +345,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private static RequestAccess permitted(HttpPath path, RequestAccess access) {
-    AclOperation right = path.right();
-    if (right != null && !access.allowsOnCluster(right)) {
-      throw HttpFault.missingRight(
+    AclOperation permission = path.permission();
+    if (permission != null && !access.allowsOnCluster(permission)) {
+      throw HttpFault.missingPermission(
           access,
-          SecurityUtils.operationName(right) + " on the cluster",
-          "--cluster " + right.name().toLowerCase(Locale.ROOT));
+          SecurityUtils.operationName(permission) + " on the cluster",
+          "--cluster " + permission.name().toLowerCase(Locale.ROOT));
     }
     return access;
   }

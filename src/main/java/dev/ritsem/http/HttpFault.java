@@ -95,11 +95,11 @@ public final class HttpFault extends RuntimeException {
    *
    * @param option of {@code ritsem acls allow}, quoted with {@link ShellWords}
    */
-  public static HttpFault missingRight(RequestAccess access, String needed, String option) {
+  public static HttpFault missingPermission(RequestAccess access, String needed, String option) {
     String user = access.request().principal().getName();
     return new HttpFault(
         FORBIDDEN,
-        "%s may not do this: it needs the right %s. An administrator gives it with: ritsem acls allow %s %s"
+        "%s may not do this: it needs the %s permission. An administrator gives it with: ritsem acls allow %s %s"
             .formatted(user, needed, ShellWords.option("--user", user), option));
   }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param login whether the client has to log in. If not, the request is answered on the event loop,
  *     so probes do not wait for other requests
  * @param isUnsafeGet whether it changes something although its method is GET
- * @param right what the user must be allowed to do on the cluster; null for nothing
+ * @param permission what the user must be allowed to do on the cluster; null for nothing
  * @param answer responds to a request. Runs on one of the server's few threads, so it must not wait
  *     for long. Failures become responses: see {@link HttpFault}
  */
@@ -34,7 +34,7 @@ public record HttpPath(
     Map<String, String> options,
     boolean login,
     boolean isUnsafeGet,
-    @Nullable AclOperation right,
+    @Nullable AclOperation permission,
     Body body,
     Function<HttpCall, CompletionStage<HttpReply>> answer) {
 
@@ -79,7 +79,7 @@ public record HttpPath(
    * A path that may change something. Pages of other sites cannot call it.
    *
    * @param bodyBytesMax the length of the longest body; 0 for none. A body is received only from a
-   *     user who has the right
+   *     user who has the permission
    */
   public static Plan change(HttpMethod method, String template, String about, int bodyBytesMax) {
     Body body = new Body(bodyBytesMax, false, List.of(HttpReply.JSON));
@@ -94,11 +94,11 @@ public record HttpPath(
       Map<String, String> options,
       boolean login,
       boolean isUnsafeGet,
-      @Nullable AclOperation right,
+      @Nullable AclOperation permission,
       Body body) {
     public Plan {
-      if (!login && (right != null || body.bytesMax() > 0)) {
-        throw new IllegalArgumentException("strangers have no right to " + template);
+      if (!login && (permission != null || body.bytesMax() > 0)) {
+        throw new IllegalArgumentException("strangers have no permission to " + template);
       }
     }
 
@@ -106,7 +106,7 @@ public record HttpPath(
     public Plan option(String name, String does) {
       Map<String, String> more = new TreeMap<>(options);
       more.put(name, does);
-      return new Plan(method, template, about, more, login, isUnsafeGet, right, body);
+      return new Plan(method, template, about, more, login, isUnsafeGet, permission, body);
     }
 
     /** Only for users who may do this on the cluster. */
@@ -116,7 +116,7 @@ public record HttpPath(
 
     /** Also for clients that have not logged in. */
     public Plan forEveryone() {
-      return new Plan(method, template, about, options, false, isUnsafeGet, right, body);
+      return new Plan(method, template, about, options, false, isUnsafeGet, permission, body);
     }
 
     /** Takes a body of JSON although its method is GET, because another API has defined it so. */
@@ -135,7 +135,7 @@ public record HttpPath(
     }
 
     private Plan with(Body other) {
-      return new Plan(method, template, about, options, login, isUnsafeGet, right, other);
+      return new Plan(method, template, about, options, login, isUnsafeGet, permission, other);
     }
 
     /** Responds at once. */
@@ -153,7 +153,7 @@ public record HttpPath(
           options,
           login,
           isUnsafeGet,
-          right,
+          permission,
           body,
           call -> answer.apply(call).thenApply(reply -> reply));
     }
@@ -170,7 +170,7 @@ public record HttpPath(
               call.wantsEvents()
                   ? CompletableFuture.completedFuture(
                       new HttpReply.Events(
-                          stream -> new LiveState(call, right, state, stream).update()))
+                          stream -> new LiveState(call, permission, state, stream).update()))
                   : state.apply(call).thenApply(HttpReply::json));
     }
   }

@@ -21,7 +21,7 @@ final class LiveState {
   private static final byte[] NOTHING = "{}".getBytes(StandardCharsets.UTF_8);
 
   private final HttpCall call;
-  private final @Nullable AclOperation right;
+  private final @Nullable AclOperation permission;
   private final Function<HttpCall, CompletionStage<?>> state;
   private final EventStream stream;
 
@@ -29,22 +29,22 @@ final class LiveState {
   private byte[] last = {};
 
   /**
-   * @param right what the user must be allowed to do on the cluster
+   * @param permission what the user must be allowed to do on the cluster
    */
   LiveState(
       HttpCall call,
-      @Nullable AclOperation right,
+      @Nullable AclOperation permission,
       Function<HttpCall, CompletionStage<?>> state,
       EventStream stream) {
     this.call = call;
-    this.right = right;
+    this.permission = permission;
     this.state = state;
     this.stream = stream;
   }
 
   /** Computes the state, sends it if it is new, and so on. */
   void update() {
-    if (right != null && !call.access().allowsQuietlyOnCluster(right)) {
+    if (permission != null && !call.access().allowsQuietlyOnCluster(permission)) {
       // A page may stay open for days. The browser connects again, and gets the reason.
       stream.end();
       return;

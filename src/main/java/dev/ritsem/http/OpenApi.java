@@ -41,8 +41,9 @@ final class OpenApi {
   private static Map<String, Object> operation(HttpPath path) {
     Map<String, Object> operation = new LinkedHashMap<>();
     operation.put("summary", path.about());
-    if (path.right() != null) {
-      operation.put("description", "Needs the right " + path.right().name() + " on the cluster.");
+    if (path.permission() != null) {
+      operation.put(
+          "description", "Needs the permission " + path.permission().name() + " on the cluster.");
     }
     List<Object> parameters = new ArrayList<>();
     path.template()

@@ -219,7 +219,7 @@ public final class ClusterChecks {
       add(
           Level.WARNING,
           "settings",
-          "those of nodes %s are not known: it needs the right DescribeConfigs on the cluster"
+          "those of nodes %s are not known: it needs the DescribeConfigs permission on the cluster"
               .formatted(secret));
     }
     if (findings.size() == before) {

@@ -131,14 +131,14 @@ public final class ClusterReader {
   }
 
   /**
-   * The same, with the right that the user lacks.
+   * The same, with the permission that the user lacks.
    *
    * @param user for example "the user"
    * @param needed on the cluster
    */
   static String reason(Throwable failure, String user, AclOperation needed) {
     return CompletionCause.of(failure) instanceof ClusterAuthorizationException
-        ? "%s lacks the right %s on the cluster"
+        ? "%s lacks the %s permission on the cluster"
             .formatted(user, SecurityUtils.operationName(needed))
         : reason(failure);
   }

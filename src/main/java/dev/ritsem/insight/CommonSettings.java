@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 public record CommonSettings(Map<String, String> values, Set<String> secrets) {
   private static final List<String> TIER_PREFIXES = List.of("ritsem.tier", "remote.log.");
 
-  /** Reads those of a node that runs. The stage fails without the right DescribeConfigs. */
+  /** Reads those of a node that runs. The stage fails without the DescribeConfigs permission. */
   public static CompletionStage<CommonSettings> read(ClusterReader cluster, int node) {
     DescribeConfigsResource resource =
         new DescribeConfigsResource()

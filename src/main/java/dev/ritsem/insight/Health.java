@@ -429,7 +429,7 @@ public record Health(
         "unknown",
         "Not known: " + subjects.stream().limit(EXAMPLES).collect(Collectors.joining("; ")),
         subjects,
-        "A node that does not respond, or a missing right of the user, hides problems");
+        "A node that does not respond, or a missing permission of the user, hides problems");
   }
 
   /** Whether the cluster does its work. Some problems of groups and settings stay for long. */

@@ -102,7 +102,8 @@ public final class LogDirectoryReader {
     }
 
     /**
-     * Whether a broker has replicas of topics that a state lacks, as for a user with few rights.
+     * Whether a broker has replicas of topics that a state lacks, as for a user with few
+     * permissions.
      */
     boolean hasOtherTopics(int broker, ClusterState state) {
       return known.stream()

@@ -87,7 +87,7 @@ final class StateReader {
         topics.values().stream().filter(topic -> topic.minIsr() == null).map(Topic::name).toList();
     if (!withoutMinIsr.isEmpty()) {
       unknown.add(
-          "min.insync.replicas of %s: it needs the right DescribeConfigs on the topic"
+          "min.insync.replicas of %s: it needs the DescribeConfigs permission on the topic"
               .formatted(Health.list(withoutMinIsr)));
     }
     SortedMap<Integer, Broker> brokers = new TreeMap<>();

@@ -1,9 +1,9 @@
 package dev.ritsem.model;
 
 /**
- * A time-limited right to serve the partitions that this node leads. After a pause or a network
- * partition the lease has expired, so the node serves nothing before it learns about new leaders.
- * Thread-safe and fast, because it is checked for each append and read.
+ * A time-limited permission to serve the partitions that this node leads. After a pause or a
+ * network partition the lease has expired, so the node serves nothing before it learns about new
+ * leaders. Thread-safe and fast, because it is checked for each append and read.
  */
 @FunctionalInterface
 public interface LeadershipLease {

@@ -53,7 +53,7 @@ public final class PatternThread {
     return run(() -> ClientPattern.compile(regex).select(from, text, cpuNanos));
   }
 
-  /** Runs a task that belongs to a pattern, such as checks of rights for what it matches. */
+  /** Runs a task that belongs to a pattern, such as checks of permissions for what it matches. */
   public <T> CompletionStage<T> run(Supplier<T> task) {
     try {
       return CompletableFuture.supplyAsync(task, thread);

@@ -29,14 +29,16 @@ final class AdminAnswers {
    * Waits for something that is read.
    *
    * @param what it is, for the error of a user who may not see it
-   * @param right what that user needs
+   * @param needed what that user needs
    */
-  static <T> T read(String what, String right, KafkaFuture<T> response) {
+  static <T> T read(String what, String needed, KafkaFuture<T> response) {
     try {
       return get(response);
     } catch (AuthorizationException e) {
       throw new ClusterAuthorizationException(
-          "cannot read %s: the user of this command needs the right %s".formatted(what, right), e);
+          "cannot read %s: the user of this command needs the permission %s"
+              .formatted(what, needed),
+          e);
     }
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param topics by name
  * @param logins users with a password for SCRAM-SHA-512
  * @param quotas by user, and by the names of {@link QuotaNames}
- * @param acls null if the cluster checks no rights
+ * @param acls null if the cluster checks no permissions
  * @param subjects of the schema registry, by name; only those that files name. Null if there is no
  *     registry
  * @param connectors of Kafka Connect, by name; null if no worker runs

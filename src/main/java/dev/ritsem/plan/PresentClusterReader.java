@@ -37,7 +37,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a cluster has, and only what is compared: other parts may need more rights. */
+/** Reads what a cluster has, and only what is compared: other parts may need more permissions. */
 public final class PresentClusterReader {
   /** Topics in one request. */
   private static final int BATCH = 500;
@@ -81,7 +81,7 @@ public final class PresentClusterReader {
     Collection<WantedUser> users = wanted.users().values();
     return new PresentCluster(
         topics(names, wanted.topics()),
-        // Apache Kafka does not respond if a user without the right asks for all.
+        // Apache Kafka does not respond if a user without the permission asks for all.
         logins(users.stream().filter(WantedUser::login).map(WantedUser::name).toList()),
         users.stream().anyMatch(user -> user.quotas() != null) ? quotas() : Map.of(),
         users.stream().anyMatch(user -> user.acls() != null) ? acls() : Set.of(),

@@ -47,7 +47,7 @@ final class UserComparison {
     }
     if (present.acls() == null && wanted.stream().anyMatch(user -> user.acls() != null)) {
       planner.notice(
-          "Not compared: ACLs, because this cluster checks no rights (authorizer.class.name)");
+          "Not compared: ACLs, because this cluster checks no permissions (authorizer.class.name)");
     }
   }
 

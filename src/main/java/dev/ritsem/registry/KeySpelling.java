@@ -26,7 +26,7 @@ final class KeySpelling {
 
   /**
    * Replaces some of these records: a tombstone for the old key, and what it stood for under the
-   * right one. Nothing else changes. Empty if all keys are right.
+   * permission one. Nothing else changes. Empty if all keys are right.
    */
   static List<RegistryEvent> correct(RegistryState state) {
     List<RegistryEvent> events = new ArrayList<>();

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What other brokers have responded to the question of every consumer: which schema has an id. That
- * never changes, so consumers can also start while the registry has no leader. The rights of users
- * change, so a reply is only for the same user, under the same ACLs, and for a short time.
+ * never changes, so consumers can also start while the registry has no leader. The permissions of
+ * users change, so a reply is only for the same user, under the same ACLs, and for a short time.
  * Thread-safe.
  */
 final class RecentReplies {

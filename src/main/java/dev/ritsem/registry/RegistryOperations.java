@@ -32,7 +32,7 @@ public final class RegistryOperations {
                     CONTEXTS + "/{context}",
                     "Removes the settings of a context without subjects.",
                     session -> {
-                      session.rights().require(AclOperation.ALTER_CONFIGS, "");
+                      session.permissions().require(AclOperation.ALTER_CONFIGS, "");
                       String context = session.call().value("context");
                       return session
                           .writer()

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * The memory for schemas and settings. Those of one topic get half of it at most, with all their
- * contexts: so a user with rights on one topic leaves room for the others.
+ * contexts: so a user with permissions on one topic leaves room for the others.
  *
  * @param sizeMax of the whole registry, in bytes
  */
@@ -28,7 +28,7 @@ record RegistryRoom(RegistryState state, long sizeMax) {
           "The registry has schemas of %,d bytes and takes no more: delete some for good, or give the nodes more heap."
               .formatted(state.sizeInBytes()));
     }
-    String topic = SubjectRights.topicOf(subject);
+    String topic = SubjectPermissions.topicOf(subject);
     if (all > sizeMax / 2 && !topic.isEmpty() && sizeOf(topic) + more > sizeMax / 2) {
       throw RegistryFault.tooLarge(
           "The schemas of topic '%s' take half of the registry, and get no more: delete some for good, or give the nodes more heap."
@@ -41,7 +41,7 @@ record RegistryRoom(RegistryState state, long sizeMax) {
     Set<SchemaContent> counted = Collections.newSetFromMap(new IdentityHashMap<>());
     long schemas =
         state.subjects().values().stream()
-            .filter(subject -> SubjectRights.topicOf(subject.name()).equals(topic))
+            .filter(subject -> SubjectPermissions.topicOf(subject.name()).equals(topic))
             .flatMap(subject -> subject.versions().values().stream())
             .mapToLong(
                 version ->
@@ -51,7 +51,7 @@ record RegistryRoom(RegistryState state, long sizeMax) {
     long settings =
         Stream.of(SettingKind.values())
             .flatMap(kind -> state.settings(kind).values().stream())
-            .filter(setting -> SubjectRights.topicOf(setting.subject()).equals(topic))
+            .filter(setting -> SubjectPermissions.topicOf(setting.subject()).equals(topic))
             .mapToLong(Setting::sizeInBytes)
             .sum();
     return schemas + settings;

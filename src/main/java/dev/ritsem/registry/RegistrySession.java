@@ -14,7 +14,7 @@ import java.util.function.Function;
  */
 record RegistrySession(
     RegistryCall call,
-    SubjectRights rights,
+    SubjectPermissions permissions,
     RegistryState state,
     RegistryWriter writer,
     Executor workers,
@@ -24,7 +24,7 @@ record RegistrySession(
     return writer
         .decide(Decision::of)
         .thenApplyAsync(
-            now -> new RegistrySession(call, rights, now, writer, workers, sizeMax), workers);
+            now -> new RegistrySession(call, permissions, now, writer, workers, sizeMax), workers);
   }
 
   /** Changes the state, and makes the response on a worker. */

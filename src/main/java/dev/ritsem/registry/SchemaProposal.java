@@ -37,7 +37,8 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
           Optional.ofNullable(session.state().subject(subject))
               .filter(
                   found ->
-                      (metadata != null || ruleSet != null) && session.rights().mayRead(subject))
+                      (metadata != null || ruleSet != null)
+                          && session.permissions().mayRead(subject))
               .flatMap(found -> found.latest(false))
               .orElseThrow(() -> RegistryFault.badSchema("the field 'schema' must have its text"))
               .content();
@@ -63,7 +64,7 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
       }
       SchemaReference reference = new SchemaReference(name, used, one.path("version").asInt(-1));
       Place place = reference.place(context);
-      session.rights().requireRead(place.subject());
+      session.permissions().requireRead(place.subject());
       references.add(
           reference.version() == SchemaControl.LATEST
               ? new SchemaReference(name, used, latest(session, place.subject()))

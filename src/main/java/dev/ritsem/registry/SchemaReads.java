@@ -135,7 +135,7 @@ final class SchemaReads {
     String prefix = session.call().parameter("subjectPrefix").orElse(ALL_CONTEXTS);
     return session.state().subjects().values().stream()
         .filter(subject -> prefix.equals(ALL_CONTEXTS) || subject.name().startsWith(prefix))
-        .filter(subject -> session.rights().mayRead(subject.name()));
+        .filter(subject -> session.permissions().mayRead(subject.name()));
   }
 
   private static RegistryReply versions(RegistrySession session) {
@@ -157,7 +157,7 @@ final class SchemaReads {
 
   private static Subject subject(RegistrySession session) {
     String name = session.call().subject();
-    session.rights().requireRead(name);
+    session.permissions().requireRead(name);
     return SchemaControl.present(session.state(), name);
   }
 
@@ -270,7 +270,7 @@ final class SchemaReads {
     String subject = session.call().parameter("subject").orElse("");
     found.places().values().stream()
         .filter(place -> place.subject().equals(SubjectName.of(subject).text()))
-        .filter(place -> session.rights().mayRead(place.subject()))
+        .filter(place -> session.permissions().mayRead(place.subject()))
         .reduce((before, after) -> after)
         .ifPresent(place -> view.put("subject", place.subject()).put("version", place.version()));
     return RegistryReply.json(view);
@@ -298,12 +298,12 @@ final class SchemaReads {
 
   static boolean mayRead(RegistrySession session, Registered found) {
     return found.places().values().stream()
-        .anyMatch(place -> session.rights().mayRead(place.subject()));
+        .anyMatch(place -> session.permissions().mayRead(place.subject()));
   }
 
   private static Stream<SchemaVersion> places(RegistrySession session) {
     return registered(session).places().values().stream()
-        .filter(place -> session.rights().mayRead(place.subject()))
+        .filter(place -> session.permissions().mayRead(place.subject()))
         .map(place -> session.state().version(place.subject(), place.version()))
         .flatMap(Stream::ofNullable)
         .filter(one -> session.call().isSet(DELETED) || !one.deleted());

@@ -274,7 +274,7 @@ public final class SchemaRegistry {
       RegistryCall call, RegistryOperation operation, RequestAccess user, RegistryState state) {
     return new RegistrySession(
         call,
-        new SubjectRights(user),
+        new SubjectPermissions(user),
         state,
         new RegistryWriter() {
           @Override

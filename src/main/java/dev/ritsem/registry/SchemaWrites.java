@@ -37,10 +37,10 @@ final class SchemaWrites {
                 "Registers a schema, unless the subject has it.",
                 session -> {
                   String subject = session.call().subject();
-                  session.rights().require(AclOperation.WRITE, subject);
+                  session.permissions().require(AclOperation.WRITE, subject);
                   requireContext(session, SubjectName.of(subject).ofContext());
                   if (session.call().isSet(FORCE)) {
-                    session.rights().require(AclOperation.ALTER_CONFIGS, subject);
+                    session.permissions().require(AclOperation.ALTER_CONFIGS, subject);
                   }
                   return register(session, ATTEMPTS_MAX);
                 })
@@ -76,7 +76,7 @@ final class SchemaWrites {
                   String subject = session.call().subject();
                   int version = session.call().version();
                   boolean permanent = session.call().isSet(PERMANENT);
-                  session.rights().require(AclOperation.DELETE, subject);
+                  session.permissions().require(AclOperation.DELETE, subject);
                   return session.change(
                       state -> SchemaControl.deleteVersion(state, subject, version, permanent),
                       deleted -> deleted);
@@ -89,7 +89,7 @@ final class SchemaWrites {
                 session -> {
                   String subject = session.call().subject();
                   boolean permanent = session.call().isSet(PERMANENT);
-                  session.rights().require(AclOperation.DELETE, subject);
+                  session.permissions().require(AclOperation.DELETE, subject);
                   return session.change(
                       state -> SchemaControl.deleteSubject(state, subject, permanent),
                       deleted -> deleted);
@@ -101,7 +101,7 @@ final class SchemaWrites {
   private static void requireContext(RegistrySession session, SubjectName context) {
     if (!context.isInDefaultContext()
         && session.state().contexts().get(context.context()) == null) {
-      session.rights().require(AclOperation.CREATE, context.text());
+      session.permissions().require(AclOperation.CREATE, context.text());
     }
   }
 
@@ -200,7 +200,7 @@ final class SchemaWrites {
 
   private static RegistryReply find(RegistrySession session) {
     SchemaProposal proposal = SchemaProposal.of(session);
-    session.rights().requireRead(proposal.subject());
+    session.permissions().requireRead(proposal.subject());
     boolean withDeleted = session.call().isSet("deleted");
     Subject subject = session.state().subject(proposal.subject());
     if (subject == null || (subject.isDeleted() && !withDeleted)) {
@@ -228,7 +228,7 @@ final class SchemaWrites {
   /** The level of the subject with one version only. */
   private static Comparison withVersion(RegistrySession session) {
     String name = session.call().subject();
-    session.rights().requireRead(name);
+    session.permissions().requireRead(name);
     int number = session.call().version();
     Subject subject = session.state().subject(name);
     Optional<SchemaVersion> version =
@@ -246,7 +246,7 @@ final class SchemaWrites {
 
   private static RegistryReply compatible(RegistrySession session, Comparison comparison) {
     SchemaProposal proposal = SchemaProposal.of(session);
-    session.rights().requireRead(proposal.subject());
+    session.permissions().requireRead(proposal.subject());
     List<String> problems = problems(session, proposal.read(session.state()), comparison);
     ObjectNode reply =
         JsonNodeFactory.instance.objectNode().put("is_compatible", problems.isEmpty());

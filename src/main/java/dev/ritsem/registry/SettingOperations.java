@@ -78,14 +78,14 @@ final class SettingOperations {
   private static String readable(RegistrySession session) {
     String subject = subject(session);
     if (!subject.isEmpty()) {
-      session.rights().requireRead(subject);
+      session.permissions().requireRead(subject);
     }
     return subject;
   }
 
   private static String changeable(RegistrySession session) {
     String subject = subject(session);
-    session.rights().require(AclOperation.ALTER_CONFIGS, subject);
+    session.permissions().require(AclOperation.ALTER_CONFIGS, subject);
     return subject;
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What brokers ask to validate the records of their clients. Clients cannot ask it, because it does
- * not depend on their rights.
+ * not depend on their permissions.
  */
 final class ValidationReads {
   static final String SCHEMA = "schema";

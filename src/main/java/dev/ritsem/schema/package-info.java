@@ -2,7 +2,7 @@
  * The three kinds of schemas that a registry keeps: reads their texts, gives the texts that are
  * stored and compared, finds what keeps the data of one schema from being read with another, and
  * reads and checks values. No I/O, no state, no clock. Texts and values come from users with few
- * rights, so all work has limits.
+ * permissions, so all work has limits.
  *
  * <p>May use: {@code model}, Jackson, and the libraries of the kinds of schemas, which are loaded
  * with the first schema. Start reading at {@link dev.ritsem.schema.ParsedSchema}; behind it are

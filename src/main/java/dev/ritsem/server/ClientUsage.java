@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a client uses at one broker, in all since its connections were opened.
  *
- * <p>Kafka's protocol has no request for that. DescribeClientQuotas needs the right that is wanted
- * here, and its response has numbers by client. So with a private entity type it describes the
- * usage instead of the quotas. Brokers that do not know the type refuse it.
+ * <p>Kafka's protocol has no request for that. DescribeClientQuotas needs the permission that is
+ * wanted here, and its response has numbers by client. So with a private entity type it describes
+ * the usage instead of the quotas. Brokers that do not know the type refuse it.
  */
 public record ClientUsage(Client client, long connections, long requests, long in, long out) {
   private static final String ENTITY_TYPE = "ritsem-usage";

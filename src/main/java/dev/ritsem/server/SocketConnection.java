@@ -64,7 +64,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   private final Supplier<SocketServer.Phase> phase;
   private final Channel channel;
 
-  /** Retained for rights that are checked after the connection has closed. */
+  /** Retained for permissions that are checked after the connection has closed. */
   private final @Nullable InetAddress remoteAddress;
 
   private final ClientNetwork network;

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What operators must be told when something is wrong, by situation and command. {@link
  * GroupCausesTest} has open transactions and share groups, {@link LostMajorityTest} a cluster that
  * serves nobody, {@link SilentNodeTest} lists, {@link ExpiredCertificateTest} and {@link
- * WrongClockTest} what their names say, and {@link SecureToolsTest} a user without rights.
+ * WrongClockTest} what their names say, and {@link SecureToolsTest} a user without permissions.
  */
 @Tag("pre-merge")
 @RitsemTest(

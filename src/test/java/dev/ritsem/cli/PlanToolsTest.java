@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** export, plan and apply against three nodes that check rights. */
+/** export, plan and apply against three nodes that check permissions. */
 @Tag("pre-merge")
 @RitsemTest(
     nodes = 3,

@@ -90,7 +90,7 @@ class SecureToolsTest {
 
   /** What the user may not see must not look healthy. */
   @Test
-  void aUserWithoutRightsIsToldWhatIsNotKnown() throws IOException {
+  void aUserWithoutPermissionsIsToldWhatIsNotKnown() throws IOException {
     client("", "topics", "--create", "--topic", "hidden");
     client("guest secret\n", "users", "add", "guest");
     Path guest =
@@ -105,15 +105,15 @@ class SecureToolsTest {
             "health",
             "UNKNOWN: Not known: the voters of the metadata: Cluster authorization failed;",
             "doctor",
-            "needs the right DescribeConfigs on the cluster",
+            "needs the DescribeConfigs permission on the cluster",
             "disks",
-            "Node 1: the user lacks the right Describe on the cluster",
+            "Node 1: the user lacks the Describe permission on the cluster",
             "top --count 1",
             "Without clients of node 1",
             "can-restart 1",
             "no: not known",
             "verify",
-            "node 1: the user lacks the right Alter on the cluster",
+            "node 1: the user lacks the Alter permission on the cluster",
             "why hidden-0",
             "or you may not see it",
             "tail hidden",
@@ -251,7 +251,7 @@ class SecureToolsTest {
   }
 
   @Test
-  void rightsAreGrantedExplainedAndRevoked() {
+  void permissionsAreGrantedExplainedAndRevoked() {
     assertThat(
             client("", "acls", "allow", "--user", "shop", "--read", "orders*", "--group", "shop")
                 .out()

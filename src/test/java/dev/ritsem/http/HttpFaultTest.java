@@ -26,7 +26,7 @@ class HttpFaultTest {
 
   @Test
   void aRefusalOfTheRegistryIsNoFailureOfTheNode() {
-    byte[] body = "{\"error_code\":40301,\"message\":\"no right\"}".getBytes(UTF_8);
+    byte[] body = "{\"error_code\":40301,\"message\":\"no permission\"}".getBytes(UTF_8);
     ByteBuffer refusal = ByteBuffer.allocate(Integer.BYTES + body.length).putInt(403).put(body);
     RemoteRegistry registry =
         new RemoteRegistry(
@@ -43,6 +43,6 @@ class HttpFaultTest {
             .join();
 
     assertThat(fault.status()).isEqualTo(403);
-    assertThat(fault).hasMessage("no right");
+    assertThat(fault).hasMessage("no permission");
   }
 }

@@ -18,9 +18,9 @@ class BalancingTest {
   private static final BrokerId OPEN = new BrokerId(1);
   private static final BrokerId CLOSED = new BrokerId(2);
 
-  /** As with a user that has the right ClusterAction alone. */
+  /** As with a user that has the ClusterAction permission alone. */
   @Test
-  void theMissingRightIsNamed() {
+  void theMissingPermissionIsNamed() {
     ClusterReader cluster =
         new ClusterReader(
             (broker, api, request, version) ->
@@ -44,10 +44,10 @@ class BalancingTest {
         .isEqualTo(
             Map.of(
                 OPEN,
-                "the traffic of node 1 is not known: the user of the nodes lacks the right"
+                "the traffic of node 1 is not known: the user of the nodes lacks the permission"
                     + " DescribeConfigs on the cluster",
                 CLOSED,
-                "the load of node 2 is not known: the user of the nodes lacks the right Describe on"
+                "the load of node 2 is not known: the user of the nodes lacks the Describe permission on"
                     + " the cluster"));
   }
 

@@ -180,7 +180,7 @@ class PlannerTest {
     assertThat(plan.extras()).isEmpty();
   }
 
-  /** One team's files removed the topics of another, and the rights of the tool itself. */
+  /** One team's files removed the topics of another, and the permissions of the tool itself. */
   @Test
   void teamsDoNotTouchEachOther() {
     ModelCluster cluster =
@@ -391,7 +391,7 @@ class PlannerTest {
     assertThat(plan.notices())
         .containsExactly(
             "Not compared: schemas, because this cluster has no registry of its own",
-            "Not compared: ACLs, because this cluster checks no rights (authorizer.class.name)");
+            "Not compared: ACLs, because this cluster checks no permissions (authorizer.class.name)");
   }
 
   @Test

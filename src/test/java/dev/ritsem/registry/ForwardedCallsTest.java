@@ -96,7 +96,7 @@ class ForwardedCallsTest {
     }
   }
 
-  /** It does not depend on the user's rights. */
+  /** It does not depend on the user's permissions. */
   @Test
   void onlyBrokersAskForTheSchemasOfRecords() throws Exception {
     SchemaRegistry registry = leader.registry();

@@ -23,7 +23,7 @@ class RecentRepliesTest {
   }
 
   @Test
-  void aReplyIsForTheSameUserWithTheSameRights() {
+  void aReplyIsForTheSameUserWithTheSamePermissions() {
     replies.add(withId(1), ada, ACLS, SCHEMA);
 
     assertThat(replies.find(withId(1), ada, ACLS)).isSameAs(SCHEMA);

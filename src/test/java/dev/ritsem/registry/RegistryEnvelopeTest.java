@@ -38,7 +38,7 @@ class RegistryEnvelopeTest {
     assertThat(RegistryEnvelope.call(request)).isEqualTo(CALL);
     assertThat(user.request().principal().getName()).isEqualTo("ada");
     assertThat(user.request().clientAddress()).isEqualTo(ada.request().clientAddress());
-    assertThat(user.authorizer()).as("the rights are checked here").isSameAs(BROKERS);
+    assertThat(user.authorizer()).as("the permissions are checked here").isSameAs(BROKERS);
   }
 
   @Test

@@ -197,7 +197,7 @@ final class RegistryInMemory implements RegistryWriter {
     RegistrySession session =
         new RegistrySession(
             call,
-            new SubjectRights(new RequestAccess(new SomeRequest("ada"), authorizer)),
+            new SubjectPermissions(new RequestAccess(new SomeRequest("ada"), authorizer)),
             state,
             this,
             Runnable::run,

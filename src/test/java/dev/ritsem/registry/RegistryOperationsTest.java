@@ -424,7 +424,7 @@ class RegistryOperationsTest {
     assertThat(registry.register("rides-value", RIDE)).startsWith("200 {\"id\":1,");
   }
 
-  /** Whatever a user with rights on one topic makes: schemas, configs, modes or long names. */
+  /** Whatever a user with permissions on one topic makes: schemas, configs, modes or long names. */
   @Test
   void oneTopicLeavesHalfOfTheRegistryToOthers() {
     registry.limit(100_000);

@@ -169,7 +169,7 @@ class InterBrokerTlsTest {
   }
 
   @Test
-  void aUserWithoutTheRightOfBrokersIsRejectedAsAFollower() throws Exception {
+  void aUserWithoutThePermissionOfBrokersIsRejectedAsAFollower() throws Exception {
     try (Socket socket = connectToBrokers()) {
       DataInputStream in = new DataInputStream(socket.getInputStream());
       ask(

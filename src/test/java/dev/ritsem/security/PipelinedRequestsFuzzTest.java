@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Clients that log in, log in again, send requests and half frames, and close, in any order and
- * without waiting for responses. Each request is served with the rights of the user who had logged
- * in before it, or not at all; responses keep the order of the requests.
+ * without waiting for responses. Each request is served with the permissions of the user who had
+ * logged in before it, or not at all; responses keep the order of the requests.
  */
 class PipelinedRequestsFuzzTest {
   private static final int STORIES = 300;
@@ -86,14 +86,14 @@ class PipelinedRequestsFuzzTest {
 
   @Test
   @Timeout(120)
-  void requestsHaveTheRightsOfTheirUser() {
+  void requestsHaveThePermissionsOfTheirUser() {
     Seeds.forEach(PipelinedRequestsFuzzTest.class, STORIES, PipelinedRequestsFuzzTest::tell);
   }
 
   @Test
   @Tag("nightly")
   @Timeout(1_800)
-  void requestsHaveTheRightsOfTheirUserInManyMoreStories() {
+  void requestsHaveThePermissionsOfTheirUserInManyMoreStories() {
     Seeds.forEach(PipelinedRequestsFuzzTest.class, LONG_STORIES, PipelinedRequestsFuzzTest::tell);
   }
 

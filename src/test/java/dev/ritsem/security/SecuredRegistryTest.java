@@ -89,7 +89,7 @@ class SecuredRegistryTest {
     StartedNode.closeAll(nodes);
   }
 
-  /** A broker asks for the schemas with its own rights: the user has none on the subjects. */
+  /** A broker asks for the schemas with its own permissions: the user has none on the subjects. */
   @Test
   void eachBrokerValidatesTheRecordsOfUsers() throws Exception {
     byte id = (byte) register("rides-com.acme.Ride", "\"int\"");

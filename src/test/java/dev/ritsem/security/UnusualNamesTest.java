@@ -32,7 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users whose names mean something elsewhere: each has its own rights and quota, no others. */
+/**
+ * Users whose names mean something elsewhere: each has its own permissions and quota, no others.
+ */
 @Tag("pre-merge")
 @Timeout(180)
 class UnusualNamesTest {

@@ -42,8 +42,8 @@ public final class StartedNode implements AutoCloseable {
   }
 
   /**
-   * Starts a node that checks rights. Clients log in at its second listener; those of the first one
-   * may do everything.
+   * Starts a node that checks permissions. Clients log in at its second listener; those of the
+   * first one may do everything.
    *
    * @param passwords by user
    * @param settings further ones, each as {@code name=value}

@@ -176,7 +176,7 @@ public final class LeaveCommand extends InsightCommand {
     } else if (step instanceof HiddenReplicas) {
       throw new ToolException(
           ExitCode.FAILED,
-          "node %d has replicas of topics that you may not see. Repeat this as a user with the right Describe on all topics"
+          "node %d has replicas of topics that you may not see. Repeat this as a user with the Describe permission on all topics"
               .formatted(node));
     } else if (step instanceof AddVoter voter) {
       report("Node %d keeps the metadata in its place.".formatted(voter.node()));

@@ -2,7 +2,7 @@ package dev.ritsem.cli.secure;
 
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.security.access.NamedRight;
+import dev.ritsem.security.access.NamedPermission;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -97,13 +97,13 @@ final class AclSelection {
       throw new ToolException(ExitCode.USAGE, "name the user: --user");
     }
     List<AclBinding> bindings = new ArrayList<>();
-    rights()
+    permissions()
         .forEach(
-            (right, names) ->
+            (named, names) ->
                 names.forEach(
                     name ->
                         bindings.addAll(
-                            right.bindings(
+                            named.bindings(
                                 name, principal, host == null ? ANYTHING : host, permission))));
     for (String operation : cluster) {
       bindings.add(
@@ -135,18 +135,18 @@ final class AclSelection {
     }
   }
 
-  private Map<NamedRight, List<String>> rights() {
+  private Map<NamedPermission, List<String>> permissions() {
     return new EnumMap<>(
         Map.of(
-            NamedRight.READ, read,
-            NamedRight.WRITE, write,
-            NamedRight.CREATE, create,
-            NamedRight.DELETE, delete,
-            NamedRight.ALTER, alter,
-            NamedRight.DESCRIBE, describe,
-            NamedRight.GROUP, groups,
-            NamedRight.DELETE_GROUP, deletedGroups,
-            NamedRight.TRANSACTIONAL_ID, transactionalIds));
+            NamedPermission.READ, read,
+            NamedPermission.WRITE, write,
+            NamedPermission.CREATE, create,
+            NamedPermission.DELETE, delete,
+            NamedPermission.ALTER, alter,
+            NamedPermission.DESCRIBE, describe,
+            NamedPermission.GROUP, groups,
+            NamedPermission.DELETE_GROUP, deletedGroups,
+            NamedPermission.TRANSACTIONAL_ID, transactionalIds));
   }
 
   /**

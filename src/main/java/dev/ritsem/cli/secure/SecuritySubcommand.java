@@ -18,7 +18,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaFuture;
 import picocli.CommandLine.Mixin;
 
-/** What the commands about users and their rights have in common: Kafka's admin client. */
+/** What the commands about users and their permissions have in common: Kafka's admin client. */
 abstract class SecuritySubcommand extends RitsemCommand {
   /** Longer than the admin client's own limit, whose error has the reason. */
   private static final Duration REPORT_TIME = Duration.ofMillis(500);

@@ -155,7 +155,7 @@ public final class PartialResponses {
       }
       return leaderless.isEmpty();
     } catch (TopicAuthorizationException e) {
-      // A user without the right to see the topic.
+      // A user without the permission to see the topic.
       return true;
     }
   }

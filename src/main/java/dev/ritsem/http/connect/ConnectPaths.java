@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * The paths of Connect's REST API with the rights that they need on the cluster.
+ * The paths of Connect's REST API with the permissions that they need on the cluster.
  *
  * <p>A user who changes connectors reads and writes topics with the login of the workers, and the
- * settings of connectors may have passwords. So both need the right to change the rights of others,
- * Alter.
+ * settings of connectors may have passwords. So both need the permission to change the permissions
+ * of others, Alter.
  */
 public final class ConnectPaths {
   private static final int BODY_BYTES_MAX = 1_000_000;
@@ -115,10 +115,10 @@ public final class ConnectPaths {
     read(path, about, AclOperation.ALTER);
   }
 
-  private void read(String path, String about, AclOperation right) {
+  private void read(String path, String about, AclOperation permission) {
     add(
         HttpPath.get(prefix + path, about)
-            .needs(right)
+            .needs(permission)
             .answerLater(call -> forward(HttpMethod.GET, path, call)));
   }
 
@@ -133,7 +133,7 @@ public final class ConnectPaths {
     boolean onlyStates =
         call.parameters().getOrDefault("expand", List.of()).stream().allMatch("status"::equals);
     if (!onlyStates && !call.access().allowsOnCluster(AclOperation.ALTER)) {
-      throw HttpFault.missingRight(call.access(), "Alter on the cluster", "--cluster alter");
+      throw HttpFault.missingPermission(call.access(), "Alter on the cluster", "--cluster alter");
     }
     return forward(HttpMethod.GET, CONNECTORS, call);
   }

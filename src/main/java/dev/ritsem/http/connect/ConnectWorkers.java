@@ -53,7 +53,7 @@ public final class ConnectWorkers {
               all -> all.stream().allMatch(ConnectWorkers::isAddress))
           .documentation(
               "Workers of one cluster of Kafka Connect. Nodes serve their REST API below /connect,"
-                  + " for users with the right Describe or Alter on the cluster. Each request goes"
+                  + " for users with the Describe permission or Alter on the cluster. Each request goes"
                   + " to the first worker that can be reached.")
           .build();
 

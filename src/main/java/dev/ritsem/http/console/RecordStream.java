@@ -83,7 +83,7 @@ final class RecordStream {
       FairLimit<RecordStream> running) {
     String topic = call.part("topic");
     if (!call.access().allows(AclOperation.READ, ResourceType.TOPIC, topic)) {
-      throw HttpFault.missingRight(
+      throw HttpFault.missingPermission(
           call.access(), "Read on the topic", ShellWords.option("--read", topic));
     }
     long partition = call.number("partition", -1, Integer.MAX_VALUE);

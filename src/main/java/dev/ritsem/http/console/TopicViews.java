@@ -128,7 +128,7 @@ final class TopicViews {
         (int) topic.partitions().stream().filter(Partition::isImpaired).count());
   }
 
-  /** Log directories need a right on the cluster, as in Kafka's protocol. */
+  /** Log directories need a permission on the cluster, as in Kafka's protocol. */
   private Map<String, Size> sizes(HttpCall call) {
     return call.access().allowsQuietlyOnCluster(AclOperation.DESCRIBE) ? sizes() : Map.of();
   }
@@ -220,7 +220,8 @@ final class TopicViews {
       missing.add("coordinators that have not sent their offsets");
     }
     if (!VisibleParts.seesAllGroups(call, lags)) {
-      missing.add("other users, if there are any: that needs the right Describe on all groups");
+      missing.add(
+          "other users, if there are any: that needs the Describe permission on all groups");
     }
     return missing;
   }

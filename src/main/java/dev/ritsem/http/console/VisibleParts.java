@@ -43,7 +43,7 @@ final class VisibleParts {
     return call.access().allowsQuietly(AclOperation.DESCRIBE, ResourceType.GROUP, group.group());
   }
 
-  /** False without the right on all groups, so that it does not show whether others exist. */
+  /** False without the permission on all groups, so that it does not show whether others exist. */
   static boolean seesAllGroups(HttpCall call, GroupLags all) {
     return call.access()
             .allowsQuietly(

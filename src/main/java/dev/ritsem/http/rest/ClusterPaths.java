@@ -90,7 +90,7 @@ record ClusterPaths(BrokerClient brokers, BrokerId self, Supplier<String> cluste
     return call;
   }
 
-  /** Sends a request with the rights of the user. */
+  /** Sends a request with the permissions of the user. */
   <T extends ApiMessage> CompletionStage<T> send(
       HttpCall call, ApiKeys api, ApiMessage request, Class<T> response) {
     return new UserBrokers(brokers, self, call.access(), CLIENT_ID)

@@ -139,7 +139,8 @@ final class HttpConsumers implements ForwardedCalls {
     ConsumerOperation operation = ConsumerOperation.of(call.operation()).orElseThrow();
     String group = call.values().getOrDefault("group", "");
     if (!user.allows(AclOperation.READ, ResourceType.GROUP, group)) {
-      throw HttpFault.missingRight(user, "Read on the group", ShellWords.option("--group", group));
+      throw HttpFault.missingPermission(
+          user, "Read on the group", ShellWords.option("--group", group));
     }
     Key key = new Key(group, call.values().getOrDefault("instance", ""));
     if (operation == ConsumerOperation.CREATE) {
@@ -309,7 +310,8 @@ final class HttpConsumers implements ForwardedCalls {
 
   private static void requireRead(String topic, RequestAccess user) {
     if (!user.allows(AclOperation.READ, ResourceType.TOPIC, topic)) {
-      throw HttpFault.missingRight(user, "Read on the topic", ShellWords.option("--read", topic));
+      throw HttpFault.missingPermission(
+          user, "Read on the topic", ShellWords.option("--read", topic));
     }
   }
 

@@ -72,7 +72,7 @@ record LagPaths(ClusterPaths cluster, ClusterReader reader, GroupReader groups) 
   private CompletionStage<GroupLag> group(HttpCall call) {
     String name = call.part("group");
     if (!mayDescribe(call, name)) {
-      throw HttpFault.missingRight(
+      throw HttpFault.missingPermission(
           call.access(), "Describe on the group", ShellWords.option("--group", name));
     }
     return reader

@@ -169,7 +169,7 @@ record ProducePaths(
   }
 
   /**
-   * Writes records with the rights and the quota of the user.
+   * Writes records with the permissions and the quota of the user.
    *
    * @param sentBytes that the client has sent for them; a key that it sent once may be in each
    */

@@ -39,7 +39,7 @@ public final class RestPaths {
   /**
    * What the paths use.
    *
-   * @param brokers send requests with the rights of this node
+   * @param brokers send requests with the permissions of this node
    * @param quotas of the users, or null if there are none; known when clients are served
    * @param schemas decode keys and values, for each user
    * @param ids makes names of consumers

@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the topics that a user wants to write or read, and checks the right to it. */
+/** Finds the topics that a user wants to write or read, and checks the permission to it. */
 record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
   private static final int NOT_FOUND = 404;
   private static final int TOPIC_NOT_FOUND = 40_401;
@@ -48,14 +48,15 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
   /** Throws an {@link HttpFault} unless the user may write to the topic. */
   private void requireWrite(RequestAccess user, String name) {
     if (!user.allows(AclOperation.WRITE, ResourceType.TOPIC, name)) {
-      throw HttpFault.missingRight(user, "Write on the topic", ShellWords.option("--write", name));
+      throw HttpFault.missingPermission(
+          user, "Write on the topic", ShellWords.option("--write", name));
     }
     if (!user.isTrustedWith(name)) {
-      throw HttpFault.missingRight(user, "ClusterAction", "--cluster cluster-action");
+      throw HttpFault.missingPermission(user, "ClusterAction", "--cluster cluster-action");
     }
     if (!DelayedDelivery.mayFeed(user, name, this::find)) {
       String target = DelayedDelivery.targetOf(name).orElseThrow();
-      throw HttpFault.missingRight(
+      throw HttpFault.missingPermission(
           user, "Write on the topic that gets these records", ShellWords.option("--write", target));
     }
   }
@@ -67,7 +68,8 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
    */
   TopicImage toRead(RequestAccess user, String name) {
     if (!user.allows(AclOperation.READ, ResourceType.TOPIC, name)) {
-      throw HttpFault.missingRight(user, "Read on the topic", ShellWords.option("--read", name));
+      throw HttpFault.missingPermission(
+          user, "Read on the topic", ShellWords.option("--read", name));
     }
     return existing(name);
   }

@@ -59,7 +59,7 @@ public final class SchemaDecoder {
   private final boolean certain;
 
   /** Null if the reader may see all schemas. */
-  private final @Nullable ReaderRights rights;
+  private final @Nullable ReaderPermissions permissions;
 
   /**
    * Whether values are in the JSON encodings of the specifications, and not in those for people.
@@ -80,9 +80,12 @@ public final class SchemaDecoder {
   }
 
   private SchemaDecoder(
-      KnownSchemas schemas, boolean certain, @Nullable ReaderRights rights, boolean standard) {
+      KnownSchemas schemas,
+      boolean certain,
+      @Nullable ReaderPermissions permissions,
+      boolean standard) {
     this.standard = standard;
-    this.rights = rights;
+    this.permissions = permissions;
     this.schemas = schemas;
     this.certain = certain;
   }
@@ -140,15 +143,15 @@ public final class SchemaDecoder {
    * A decoder with the same cache, for one reader. Values whose schemas it may not read stay as
    * they are.
    *
-   * @param registry checks the rights of that reader
+   * @param registry checks the permissions of that reader
    */
   public SchemaDecoder forReader(RemoteRegistry registry, Clock clock) {
-    return new SchemaDecoder(schemas, certain, new ReaderRights(registry, clock), standard);
+    return new SchemaDecoder(schemas, certain, new ReaderPermissions(registry, clock), standard);
   }
 
   /** The same for programs: see {@link ParsedSchema#writeStandardJson}. */
   public SchemaDecoder inStandardJson() {
-    return new SchemaDecoder(schemas, certain, rights, true);
+    return new SchemaDecoder(schemas, certain, permissions, true);
   }
 
   /** The id of the schema of a key or value; 0 if it has none. */
@@ -182,7 +185,7 @@ public final class SchemaDecoder {
     if (parsed == null) {
       return new Decoded(id, "", null, schema.problem());
     }
-    Boolean mayRead = rights == null ? Boolean.TRUE : rights.mayRead(id);
+    Boolean mayRead = permissions == null ? Boolean.TRUE : permissions.mayRead(id);
     if (mayRead == null) {
       return notKnown(id, missing);
     }
@@ -228,7 +231,7 @@ public final class SchemaDecoder {
     List<Integer> wanted = List.copyOf(ids);
     CompletionStage<Void> read =
         schemas.read(wanted.stream().filter(id -> schemas.find(id) == null).toList());
-    ReaderRights reader = rights;
+    ReaderPermissions reader = permissions;
     return reader == null
         ? read
         : read.thenCompose(done -> reader.request(wanted.stream().filter(this::exists).toList()));

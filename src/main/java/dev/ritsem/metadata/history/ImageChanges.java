@@ -328,7 +328,7 @@ public final class ImageChanges {
     }
   }
 
-  /** Whom a change of rights, passwords or quotas is about. */
+  /** Whom a change of permissions, passwords or quotas is about. */
   private static Stream<String> owner(MetadataEvent event) {
     if (event instanceof AclEvent change) {
       return Stream.of(change.acl().principal());

@@ -20,7 +20,7 @@ final class NodeSchemas {
 
   /**
    * The decoder of each reader: with the registry of the settings, else with that of the cluster,
-   * which checks the reader's rights.
+   * which checks the reader's permissions.
    */
   static Function<RequestAccess, SchemaDecoder> decoders(NodeContext node) {
     Optional<SchemaDecoder> other =

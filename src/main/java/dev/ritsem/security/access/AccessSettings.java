@@ -65,7 +65,7 @@ public final class AccessSettings {
         : plugin(name, settings, images, new AclChanges(controller));
   }
 
-  /** Whether clients need rights. */
+  /** Whether clients need permissions. */
   public static boolean isControlled(Settings settings) {
     return !settings.get(AUTHORIZER_CLASS_NAME).isBlank();
   }

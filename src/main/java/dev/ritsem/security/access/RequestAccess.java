@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * What the client of one request may do. Thread-safe; does not block.
  *
  * <p>A decision is logged if the client gets an error because of it. The <em>quiet</em> ones are
- * for responses that omit what the client may not see, and for one of several sufficient rights.
+ * for responses that omit what the client may not see, and for one of several sufficient
+ * permissions.
  *
  * @param authorizer decides; null if everything is allowed
  */
@@ -56,7 +57,7 @@ public record RequestAccess(AuthorizableRequestContext request, @Nullable Author
     return allows(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }
 
-  /** Whether the client may change the records of a topic, given its right on the topic. */
+  /** Whether the client may change the records of a topic, given its permission on the topic. */
   public boolean isTrustedWith(String topic) {
     return !TopicImage.hasStateOfBrokers(topic) || allowsOnCluster(AclOperation.CLUSTER_ACTION);
   }
@@ -98,7 +99,7 @@ public record RequestAccess(AuthorizableRequestContext request, @Nullable Author
     require(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }
 
-  /** The error for a missing right. It does not name the resource, which may be a secret. */
+  /** The error for a missing permission. It does not name the resource, which may be a secret. */
   public static WireException refusal(AclOperation operation, ResourceType type) {
     ErrorCode error =
         switch (type) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The topics for records that groups have given up (KIP-1191). The broker writes with its own
- * rights, so a topic must allow it by a setting and its name. Thread-safe; does not block.
+ * permissions, so a topic must allow it by a setting and its name. Thread-safe; does not block.
  */
 public final class DeadLetterTopics {
   private static final Duration CREATION_LIMIT = Duration.ofSeconds(10);

@@ -51,7 +51,7 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData
 
   /**
    * @param dispatcher has the handlers of all APIs, and for Envelope that of the registry
-   * @param services check the rights of users
+   * @param services check the permissions of users
    */
   public EnvelopeHandler(RequestDispatcher dispatcher, RequestServices services, Clock clock) {
     this.dispatcher = dispatcher;

@@ -10,7 +10,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * The connection of a user whose request a broker has passed on, as handlers see it.
  *
  * @param sender the connection of that broker
- * @param services of this node: those of a sender in the same JVM check no rights
+ * @param services of this node: those of a sender in the same JVM check no permissions
  */
 record ForwardedConnection(Connection sender, EnvelopeUser user, RequestServices services)
     implements Connection {

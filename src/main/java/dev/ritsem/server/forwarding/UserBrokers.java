@@ -14,8 +14,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The brokers of a cluster for one user of this node. They check the rights of that user, not those
- * of the node. Thread-safe; does not block.
+ * The brokers of a cluster for one user of this node. They check the permissions of that user, not
+ * those of the node. Thread-safe; does not block.
  *
  * @param clientId by which the user's changes are recorded
  */

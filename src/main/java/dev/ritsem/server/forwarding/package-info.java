@@ -1,7 +1,7 @@
 /**
  * Requests that a broker sends for one of its users, for example of the console. They travel in
- * Kafka's Envelope request with the user, whose rights the answering broker checks as if the user
- * had sent them itself.
+ * Kafka's Envelope request with the user, whose permissions the answering broker checks as if the
+ * user had sent them itself.
  *
  * <p>May use: as {@code server}. Start reading at {@link dev.ritsem.server.forwarding.UserBrokers}.
  */

@@ -31,7 +31,7 @@ public final class NamedGroups {
   /**
    * Groups or transactions of a request, each with its refusal if the client may not name it.
    *
-   * @param operation the client needs the right to it on each of them
+   * @param operation the client needs the permission to it on each of them
    * @param type GROUP or TRANSACTIONAL_ID
    */
   public static NamedGroups of(

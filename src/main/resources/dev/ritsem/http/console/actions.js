@@ -2,7 +2,7 @@
 import { createContext } from '/lib/preact.js';
 import { html, request, useContext, useEffect, useRef, useState } from '/parts.js';
 
-// ---- Rights: the node says which actions the user may not do, and why
+// ---- Permissions: the node says which actions the user may not do, and why
 
 const Rights = createContext({});
 

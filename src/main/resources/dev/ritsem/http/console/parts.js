@@ -34,7 +34,7 @@ export function change(name, value) {
 // ---- Data
 
 // Receives events until the returned function is called. Browsers do not connect again after a refusal, for which a
-// node that starts or a missing right is the reason.
+// node that starts or a missing permission is the reason.
 export function listen(path, { fault, lost, ...handlers }) {
   let source;
   let timer;

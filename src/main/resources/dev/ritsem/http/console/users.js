@@ -1,4 +1,4 @@
-// The users: their passwords, rights and quotas.
+// The users: their passwords, permissions and quotas.
 import { Action, ActionDialog, Field, option, WithRights, written } from '/actions.js';
 import { bytes, count, go, html, Live, Search, useAddress, useState } from '/parts.js';
 
@@ -27,7 +27,7 @@ export function UsersPage() {
           <td class="minor">${user.password ? 'yes' : '–'}</td>
           <td>${!user.acls ? html`<span class="warn">everything: no authorizer</span>` : user.acls.length === 0 ? html`<span class="muted">nothing of its own</span>` : user.acls.slice(0, 3).map(aclText).join(', ') + (user.acls.length > 3 ? ` and ${user.acls.length - 3} more` : '')}</td>
           <td class="minor small">${quotaText(user.quotas) || '–'}</td></tr>`)}</tbody></table>`}</div>`}<//>
-    <p class="muted small">Users with certificates, tokens, or passwords in files are here only with their rights and quotas. Super users may do everything.</p><//>`;
+    <p class="muted small">Users with certificates, tokens, or passwords in files are here only with their permissions and quotas. Super users may do everything.</p><//>`;
 }
 
 export function UserPage({ name }) {
@@ -37,10 +37,10 @@ export function UserPage({ name }) {
       <${Action} name="change-quotas" label="Quotas" dialog=${Quotas} user=${user} />
       ${user.password && html`<${Action} name="delete-user" label="Delete" dialog=${Delete} user=${user} />`}</div></div>
     <p>${quotaText(user.quotas) || 'No quotas.'}</p>
-    <div class="head section"><h2>Rights</h2>${user.acls && html`<${Action} name="allow" label="Allow or deny" dialog=${Allow} user=${user} />`}</div>
+    <div class="head section"><h2>Permissions</h2>${user.acls && html`<${Action} name="allow" label="Allow or deny" dialog=${Allow} user=${user} />`}</div>
     <div class="panel table">${!user.acls ? html`<p class="empty">This cluster has no authorizer, so every client may do everything. Set <code>authorizer.class.name</code> to enable ACLs.</p>`
       : user.acls.length === 0 ? html`<p class="empty">Nothing is allowed or denied to ${name === EVERYBODY ? 'all users' : 'this user alone'}.</p>` : html`<table>
-      <thead><tr><th>Right</th><th>On</th><th class="minor">From</th><th></th></tr></thead>
+      <thead><tr><th>Permission</th><th>On</th><th class="minor">From</th><th></th></tr></thead>
       <tbody>${user.acls.map(acl => html`<tr key=${JSON.stringify(acl)}><td><span class=${acl.permission === 'deny' ? 'bad' : 'ok'}>${acl.permission}</span> ${acl.operation.replace('-', ' ')}</td>
         <td>${acl.type === 'cluster' ? 'the cluster' : html`${acl.type.replace('-', ' ')} <b>${acl.name}</b>`}</td><td class="minor">${acl.host === '*' ? 'anywhere' : acl.host}</td>
         <td class="number"><${Action} name="remove-right" label="Remove" dialog=${RemoveRight} user=${user} acl=${acl} /></td></tr>`)}</tbody></table>`}</div>`}<//><//>`;
@@ -67,7 +67,7 @@ function Password({ user, close }) {
 function Delete({ user, close }) {
   return html`<${ActionDialog} title=${'Delete ' + user.name} verb="Delete user" danger=${user.name} close=${close} after=${() => go('/users')}
     request=${{ method: 'DELETE', path: of(user.name) }} command=${['ritsem users remove', user.name]}>
-    <p class="loss">Clients can no longer log in as <b>${user.name}</b>. Open connections, rights and quotas stay.</p><//>`;
+    <p class="loss">Clients can no longer log in as <b>${user.name}</b>. Open connections, permissions and quotas stay.</p><//>`;
 }
 
 // '10M' as a number; null without text, undefined if it is none.
@@ -105,7 +105,7 @@ function Allow({ user, close }) {
   const [name, setName] = useState('');
   const [operation, setOperation] = useState(OPERATIONS[0]);
   const value = right === 'cluster' ? operation : name;
-  return html`<${ActionDialog} title=${'Rights of ' + called(user.name).toLowerCase()} verb=${permission === 'allow' ? 'Allow' : 'Deny'} close=${close}
+  return html`<${ActionDialog} title=${'Permissions of ' + called(user.name).toLowerCase()} verb=${permission === 'allow' ? 'Allow' : 'Deny'} close=${close}
     request=${{ method: 'POST', path: of(user.name) + '/rights', body: { right, name: value, deny: permission === 'deny' } }}
     command=${['ritsem acls ' + permission, option('--user', user.name), option('--' + right, value || 'NAME')]}>
     <${Field} label="Permission" value=${permission} set=${setPermission} options=${[['allow', 'Allow'], ['deny', 'Deny, whatever else allows it']]} />
@@ -115,14 +115,14 @@ function Allow({ user, close }) {
   <//>`;
 }
 
-// The option of the command for a right; undefined if it has none.
+// The option of the command for a permission; undefined if it has none.
 const optionOf = ({ type, operation }) => type === 'cluster' ? 'cluster'
   : ({ topic: { read: 'read', write: 'write', create: 'create', delete: 'delete', describe: 'describe' }, group: { read: 'group', delete: 'delete-group' }, 'transactional-id': { write: 'transactional-id' } })[type]?.[operation];
 
 function RemoveRight({ user, acl, close }) {
   const isPrefix = acl.name.endsWith('*') && acl.name.length > 1;
   const known = optionOf(acl);
-  return html`<${ActionDialog} title="Remove a right" verb="Remove" close=${close} request=${{ method: 'DELETE', path: of(user.name) + '/rights', body: acl }}
+  return html`<${ActionDialog} title="Remove a permission" verb="Remove" close=${close} request=${{ method: 'DELETE', path: of(user.name) + '/rights', body: acl }}
     command=${known ? ['ritsem acls remove', option('--user', user.name), option('--' + known, acl.type === 'cluster' ? acl.operation : acl.name)]
       : ['kafka-acls --remove', option(`--${acl.permission}-principal`, 'User:' + user.name), option('--operation', acl.operation.replace('-', '')),
         option('--' + acl.type, isPrefix ? acl.name.slice(0, -1) : acl.name), isPrefix ? ['--resource-pattern-type', 'prefixed'] : []]}>

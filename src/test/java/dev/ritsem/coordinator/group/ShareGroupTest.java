@@ -46,7 +46,7 @@ class ShareGroupTest {
               () -> image,
               IdSource.from(Seeds.random(3)),
               new GroupMeters(new Metrics()),
-              (group, patterns, rights) -> {}),
+              (group, patterns, permissions) -> {}),
           GroupTypes.RECORDS);
 
   ShareGroupTest() {

@@ -67,7 +67,7 @@ final class WholeGroup {
                 () -> image,
                 IdSource.from(Seeds.random(3)),
                 new GroupMeters(new Metrics()),
-                (group, patterns, rights) -> {}),
+                (group, patterns, permissions) -> {}),
             GroupTypes.RECORDS);
     driver.topics(image);
   }

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A node in front of a worker. Root is the administrator, ada may look at the cluster, and eve has
- * no rights.
+ * no permissions.
  */
 class ConnectPathsTest {
   private static final long LIMIT_S = 60;

@@ -61,7 +61,7 @@ class ConsoleInTroubleTest {
   private static final String PARTITIONS = "/partitions";
   private static final String CHANGES = "/changes";
 
-  private static final String NO_RIGHTS = "the user has no rights";
+  private static final String NO_PERMISSIONS = "the user has no permissions";
 
   private static final List<Trouble> TROUBLES =
       List.of(
@@ -113,7 +113,7 @@ class ConsoleInTroubleTest {
               .shows(HEALTH, "1 group is behind by more than 5 min", "workers")
               .shows(TOPIC, "workers\tStable\t2 h")
               .shows(GROUPS, "300 records to finish, the oldest written 2 h", "up to date"),
-          new Trouble(NO_RIGHTS, cluster -> {})
+          new Trouble(NO_PERMISSIONS, cluster -> {})
               .shows(TOPICS, "There is no such topic, or you may not see it")
               .shows(TOPIC, "topic orders")
               .shows(GROUPS, "There is no such group, or you may not see it")
@@ -214,7 +214,7 @@ class ConsoleInTroubleTest {
       TroubledCluster cluster = new TroubledCluster();
       trouble.cause().accept(cluster);
       browser.forgetErrors();
-      boolean refuses = trouble.name().equals(NO_RIGHTS);
+      boolean refuses = trouble.name().equals(NO_PERMISSIONS);
       String url = serve(1, cluster, refuses ? refusing() : null);
       for (var page : trouble.pages().entrySet()) {
         browser.open(url + page.getKey());

@@ -113,7 +113,7 @@ class ConsoleLoginTest {
     browser.open(url + "/");
     browser.awaitText("orders");
     browser.evaluate("document.querySelector('nav a[href=\"/\"].view').click()");
-    browser.awaitText("ada may not do this: it needs the right Describe on the cluster");
+    browser.awaitText("ada may not do this: it needs the Describe permission on the cluster");
     browser.screenshot(SCREENSHOTS.resolve("refused.png"));
 
     browser.evaluate("document.querySelector('nav .me button').click()");

@@ -95,10 +95,10 @@ class BalancerCoreTest {
     assertThat(replicas(3)).isZero();
     assertThat(status.text()).startsWith("the load of node 3 is not known");
 
-    missing = Map.of(new BrokerId(3), "a right is missing at node 3");
+    missing = Map.of(new BrokerId(3), "a permission is missing at node 3");
     pass(Duration.ofMinutes(6));
     assertThat(status.text())
-        .isEqualTo("a right is missing at node 3; it is read again within 5 minutes");
+        .isEqualTo("a permission is missing at node 3; it is read again within 5 minutes");
 
     silent = null;
     pass(Duration.ofMinutes(15));

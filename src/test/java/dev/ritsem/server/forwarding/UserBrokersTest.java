@@ -58,7 +58,7 @@ class UserBrokersTest {
   private final List<BrokerId> asked = new ArrayList<>();
 
   /** What the broker that sends the request may do, and its user. */
-  private AllowedOperations rights =
+  private AllowedOperations permissions =
       new AllowedOperations("CLUSTER_ACTION kafka-cluster", "DELETE billing");
 
   private final UserBrokers ofAda =
@@ -77,7 +77,7 @@ class UserBrokersTest {
   }
 
   private ApiMessage answer(BrokerId broker, EnvelopeRequestData request) {
-    RequestServices services = RequestServices.NONE.with(rights);
+    RequestServices services = RequestServices.NONE.with(permissions);
     Connection sender =
         broker.equals(HERE)
             ? new InProcessConnection("PLAINTEXT", loop)
@@ -120,8 +120,8 @@ class UserBrokersTest {
   }
 
   @Test
-  void theRightsAreThoseOfTheUserAlsoInTheSameProcess() {
-    rights = new AllowedOperations("CLUSTER_ACTION kafka-cluster");
+  void thePermissionsAreThoseOfTheUserAlsoInTheSameProcess() {
+    permissions = new AllowedOperations("CLUSTER_ACTION kafka-cluster");
 
     for (BrokerId broker : List.of(HERE, THERE)) {
       DeleteGroupsResponseData response =
@@ -133,7 +133,7 @@ class UserBrokersTest {
 
   @Test
   void onlyBrokersMaySendRequestsForOthers() {
-    rights = new AllowedOperations("DELETE billing");
+    permissions = new AllowedOperations("DELETE billing");
 
     assertThatThrownBy(() -> join(ofAda.send(THERE, ApiKeys.DELETE_GROUPS, DELETE_GROUP)))
         .isInstanceOf(ClusterAuthorizationException.class);

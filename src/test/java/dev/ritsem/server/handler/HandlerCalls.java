@@ -98,7 +98,7 @@ public final class HandlerCalls {
     }
   }
 
-  /** A connection of which only its addresses and its rights are known. */
+  /** A connection of which only its addresses and its permissions are known. */
   public record SomeConnection(
       String listenerName, @Nullable InetAddress localAddress, RequestServices services)
       implements Connection {

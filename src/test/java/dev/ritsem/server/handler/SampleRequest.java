@@ -31,7 +31,7 @@ final class SampleRequest {
           "owned_partitions",
           "acknowledgement_batches");
 
-  /** Nullable texts without which a request is refused before its rights are checked. */
+  /** Nullable texts without which a request is refused before its permissions are checked. */
   private static final Set<String> NEEDED_TEXTS =
       Set.of("transactional_id", "name", "protocol_type", "protocol_name", "value");
 

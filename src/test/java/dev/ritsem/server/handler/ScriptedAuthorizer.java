@@ -24,13 +24,13 @@ public final class ScriptedAuthorizer implements Authorizer {
   /** A setting that only this class knows. */
   static final String OWN_SETTING = "scripted.authorizer.text";
 
-  public record Right(AclOperation operation, ResourceType type) {}
+  public record Permission(AclOperation operation, ResourceType type) {}
 
-  private static volatile Predicate<Right> allowed = right -> true;
+  private static volatile Predicate<Permission> allowed = permission -> true;
   private static volatile String ownSetting = "";
 
-  public static void allow(Predicate<Right> rights) {
-    allowed = rights;
+  public static void allow(Predicate<Permission> permissions) {
+    allowed = permissions;
   }
 
   public static String ownSetting() {
@@ -38,7 +38,7 @@ public final class ScriptedAuthorizer implements Authorizer {
   }
 
   private static AuthorizationResult decide(AclOperation operation, ResourceType type) {
-    return allowed.test(new Right(operation, type))
+    return allowed.test(new Permission(operation, type))
         ? AuthorizationResult.ALLOWED
         : AuthorizationResult.DENIED;
   }

@@ -71,7 +71,7 @@ final class GroupEnvironment {
             this::image,
             ids,
             new GroupMeters(new Metrics()),
-            (group, patterns, rights) -> {});
+            (group, patterns, permissions) -> {});
     this.partitions = scenario.partitions();
     this.image =
         ClusterImage.EMPTY.apply(

@@ -67,7 +67,7 @@ final class GroupPartition {
             () -> ClusterImage.EMPTY,
             IdSource.from(environment.random),
             new GroupMeters(new Metrics()),
-            (group, patterns, rights) -> {});
+            (group, patterns, permissions) -> {});
   }
 
   DataPartition log() {

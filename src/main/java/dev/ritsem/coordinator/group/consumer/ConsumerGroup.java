@@ -108,7 +108,7 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
 
   private void decide(GroupRequest request, long nowMs, StateMachineOutput<GroupEvent> output) {
     if (request instanceof ConsumerHeartbeat heartbeat) {
-      noteRights(heartbeat, nowMs, output);
+      notePermissions(heartbeat, nowMs, output);
       heartbeats.handle(heartbeat, nowMs, output);
       PatternMatch match = heartbeat.match();
       if (match != null && match.imageVersion() < core.image().version()) {
@@ -141,7 +141,7 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
   }
 
   /** Patterns match what the client of the last heartbeat may describe. */
-  private void noteRights(
+  private void notePermissions(
       ConsumerHeartbeat heartbeat, long nowMs, StateMachineOutput<GroupEvent> output) {
     String pattern = heartbeat.subscribedTopicRegex();
     if (pattern == null) {

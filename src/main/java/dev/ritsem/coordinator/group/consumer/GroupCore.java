@@ -232,28 +232,28 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
     }
   }
 
-  /** Starts to match all patterns again, if the rights of a client are known. */
+  /** Starts to match all patterns again, if the permissions of a client are known. */
   void matchPatterns(TopicMatcher matcher, StateMachineOutput<GroupEvent> output) {
-    Predicate<String> rights = matchable;
+    Predicate<String> permissions = matchable;
     Set<String> patterns = subscriptions().patterns();
-    if (rights != null && !patterns.isEmpty()) {
-      output.answer(new Matching(matcher, groupId(), patterns, rights), patterns);
+    if (permissions != null && !patterns.isEmpty()) {
+      output.answer(new Matching(matcher, groupId(), patterns, permissions), patterns);
     }
   }
 
   /** Matches patterns after the group's present decision. */
   private record Matching(
-      TopicMatcher matcher, String groupId, Set<String> patterns, Predicate<String> rights)
+      TopicMatcher matcher, String groupId, Set<String> patterns, Predicate<String> permissions)
       implements ResponseCallback<Set<String>> {
     @Override
     public void send(Set<String> same) {
-      matcher.match(groupId, patterns, rights);
+      matcher.match(groupId, patterns, permissions);
     }
 
     /** The result of an earlier append may be unknown: then the group is still here. */
     @Override
     public void refuse(ErrorCode error, @Nullable String message) {
-      matcher.match(groupId, patterns, rights);
+      matcher.match(groupId, patterns, permissions);
     }
   }
 

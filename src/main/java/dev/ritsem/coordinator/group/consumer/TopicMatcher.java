@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 @FunctionalInterface
 public interface TopicMatcher {
   /**
-   * Matches a group's patterns again, because topics or rights may have changed. Responds with
+   * Matches a group's patterns again, because topics or permissions may have changed. Responds with
    * {@link PatternsMatched}.
    *
    * @param mayDescribe the topics that the patterns can match

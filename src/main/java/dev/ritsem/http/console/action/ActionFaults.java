@@ -42,7 +42,7 @@ final class ActionFaults {
   private ActionFaults() {}
 
   /** The response to an action that has failed; null if it is none of the brokers' errors. */
-  static @Nullable HttpFault explain(Throwable failure, HttpCall call, Right right) {
+  static @Nullable HttpFault explain(Throwable failure, HttpCall call, Permission permission) {
     Throwable cause = CompletionCause.of(failure);
     if (cause instanceof WireException refusal) {
       cause = Errors.forCode(refusal.error().code()).exception(refusal.getMessage());
@@ -56,7 +56,7 @@ final class ActionFaults {
     if (cause instanceof AuthorizationException) {
       return new HttpFault(
           FORBIDDEN,
-          right.explain(call.access(), call.parts().getOrDefault(right.parameter(), "")));
+          permission.explain(call.access(), call.parts().getOrDefault(permission.parameter(), "")));
     }
     if (cause instanceof TimeoutException
         || cause instanceof java.util.concurrent.TimeoutException) {

@@ -27,7 +27,7 @@ final class BalanceActions {
                     "Has the balancer do something: now, pause or resume.",
                     0)
                 .needs(AclOperation.ALTER),
-            Right.onCluster(AclOperation.ALTER),
+            Permission.onCluster(AclOperation.ALTER),
             BalanceActions::control));
   }
 

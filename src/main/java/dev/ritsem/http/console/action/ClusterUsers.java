@@ -54,7 +54,7 @@ record ClusterUsers(
       String name, boolean password, @Nullable List<Acl> acls, Map<String, Double> quotas) {}
 
   /**
-   * A right that a user has or is denied, in Kafka's words in lower case.
+   * A permission that a user has or is denied, in Kafka's words in lower case.
    *
    * @param name with an asterisk at the end if it is a prefix
    */
@@ -74,7 +74,7 @@ record ClusterUsers(
     }
   }
 
-  /** All users that have a password, a right or a quota. */
+  /** All users that have a password, a permission or a quota. */
   static CompletionStage<?> all(HttpCall call, UserCluster cluster) {
     String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
     return read(cluster)

@@ -33,7 +33,7 @@ final class ConnectorActions {
                     "Starts what has failed of a connector again, or else all of it.",
                     0)
                 .needs(AclOperation.ALTER),
-            Right.onCluster(AclOperation.ALTER),
+            Permission.onCluster(AclOperation.ALTER),
             ConnectorActions::restart));
   }
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param name by which the pages ask whether the user may do it
  * @param work sends the requests to the brokers
  */
-record ConsoleAction(String name, HttpPath.Plan path, Right right, Work work) {
-  /** The requests to the brokers that an action consists of, sent with the user's rights. */
+record ConsoleAction(String name, HttpPath.Plan path, Permission permission, Work work) {
+  /** The requests to the brokers that an action consists of, sent with the user's permissions. */
   @FunctionalInterface
   interface Work {
     CompletionStage<Outcome> run(HttpCall call, UserCluster cluster);

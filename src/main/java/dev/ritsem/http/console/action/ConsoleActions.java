@@ -83,7 +83,7 @@ public final class ConsoleActions {
         HttpPath.get("/api/rights", "Actions that the user may not do, with the reason.")
             .option("topic", "The topic that they are about.")
             .option("group", "The group that they are about.")
-            .answer(call -> HttpReply.json(missingRights(call))));
+            .answer(call -> HttpReply.json(missingPermissions(call))));
     paths.add(
         HttpPath.get("/api/topic-settings", "The settings that a topic can have.")
             .answer(
@@ -121,25 +121,25 @@ public final class ConsoleActions {
                         "/api/groups/{group}/offsets", "What a reset of offsets would change.")),
                 (call, cluster) -> OffsetPlan.of(call).steps(cluster.admin())),
             actions.read(
-                HttpPath.get("/api/users", "The users with their rights and quotas.")
+                HttpPath.get("/api/users", "The users with their permissions and quotas.")
                     .option("search", "Only names with this text.")
                     .needs(AclOperation.DESCRIBE),
                 ClusterUsers::all),
             actions.read(
-                HttpPath.get("/api/users/{user}", "A user with its rights and quotas.")
+                HttpPath.get("/api/users/{user}", "A user with its permissions and quotas.")
                     .needs(AclOperation.DESCRIBE),
                 ClusterUsers::one)));
     return List.copyOf(paths);
   }
 
   /** What the user of a call may not do, by the name of the action. */
-  private static Map<String, String> missingRights(HttpCall call) {
+  private static Map<String, String> missingPermissions(HttpCall call) {
     Map<String, String> missing = new TreeMap<>();
     for (ConsoleAction action : ALL) {
       String reason =
           action
-              .right()
-              .missing(call.access(), call.parameter(action.right().parameter()).orElse(""));
+              .permission()
+              .missing(call.access(), call.parameter(action.permission().parameter()).orElse(""));
       if (reason != null) {
         missing.put(action.name(), reason);
       }
@@ -169,7 +169,7 @@ public final class ConsoleActions {
               if (failure == null) {
                 return CompletableFuture.completedFuture(outcome);
               }
-              HttpFault fault = ActionFaults.explain(failure, call, action.right());
+              HttpFault fault = ActionFaults.explain(failure, call, action.permission());
               return CompletableFuture.<Outcome>failedFuture(fault == null ? failure : fault);
             })
         .thenCompose(result -> result)

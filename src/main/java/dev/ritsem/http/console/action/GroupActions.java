@@ -36,18 +36,18 @@ final class GroupActions {
                 GROUP + "/offsets",
                 "Sets offsets of a group without members.",
                 BODY_BYTES_MAX),
-            new Right(AclOperation.READ, ResourceType.GROUP, "--group"),
+            new Permission(AclOperation.READ, ResourceType.GROUP, "--group"),
             GroupActions::setOffsets),
         new ConsoleAction(
             "remove-member",
             HttpPath.change(
                 HttpMethod.DELETE, GROUP + "/members/{member}", "Removes a member of a group.", 0),
-            new Right(AclOperation.READ, ResourceType.GROUP, "--group"),
+            new Permission(AclOperation.READ, ResourceType.GROUP, "--group"),
             GroupActions::removeMember),
         new ConsoleAction(
             "delete-group",
             HttpPath.change(HttpMethod.DELETE, GROUP, "Deletes a group with its offsets.", 0),
-            new Right(AclOperation.DELETE, ResourceType.GROUP, "--delete-group"),
+            new Permission(AclOperation.DELETE, ResourceType.GROUP, "--delete-group"),
             GroupActions::delete));
   }
 

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts the entries that each user adds to the history of changes. Many actions need few rights
- * and can be repeated without end, so without a limit one user could replace the whole history.
- * Thread-safe.
+ * Counts the entries that each user adds to the history of changes. Many actions need few
+ * permissions and can be repeated without end, so without a limit one user could replace the whole
+ * history. Thread-safe.
  */
 final class ListedActions {
   /** The entries of one user and kind in an hour. */

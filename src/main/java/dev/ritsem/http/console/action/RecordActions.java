@@ -39,8 +39,10 @@ final class RecordActions {
 
   private static final String TOPIC = "/api/topics/{topic}";
 
-  private static final Right READ = new Right(AclOperation.READ, ResourceType.TOPIC, "--read");
-  private static final Right WRITE = new Right(AclOperation.WRITE, ResourceType.TOPIC, "--write");
+  private static final Permission READ =
+      new Permission(AclOperation.READ, ResourceType.TOPIC, "--read");
+  private static final Permission WRITE =
+      new Permission(AclOperation.WRITE, ResourceType.TOPIC, "--write");
 
   private RecordActions() {}
 
@@ -149,7 +151,7 @@ final class RecordActions {
         .thenApply(resent -> outcome(topic, records.size(), resent, explain(call, resent, to)));
   }
 
-  /** Two topics need a right: this one, and that which gets the records. */
+  /** Two topics need a permission: this one, and that which gets the records. */
   private static String explain(HttpCall call, Resent resent, @Nullable String to) {
     Throwable failure = resent.failure();
     if (to != null

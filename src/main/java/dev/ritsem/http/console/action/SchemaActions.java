@@ -30,7 +30,7 @@ final class SchemaActions {
                 SUBJECT,
                 "Registers a schema, as the registry does.",
                 BODY_BYTES_MAX),
-            new Right(AclOperation.WRITE, ResourceType.TOPIC, "--write"),
+            new Permission(AclOperation.WRITE, ResourceType.TOPIC, "--write"),
             SchemaActions::register),
         new ConsoleAction(
             "delete-schemas",
@@ -39,7 +39,7 @@ final class SchemaActions {
                 SUBJECT,
                 "Deletes a subject; records with its schemas stay readable.",
                 0),
-            new Right(AclOperation.DELETE, ResourceType.TOPIC, "--delete"),
+            new Permission(AclOperation.DELETE, ResourceType.TOPIC, "--delete"),
             SchemaActions::delete));
   }
 

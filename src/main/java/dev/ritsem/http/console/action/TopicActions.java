@@ -43,7 +43,7 @@ final class TopicActions {
         new ConsoleAction(
             "create-topic",
             HttpPath.change(HttpMethod.POST, "/api/topics", "Creates a topic.", BODY_BYTES_MAX),
-            new Right(AclOperation.CREATE, ResourceType.TOPIC, "--create"),
+            new Permission(AclOperation.CREATE, ResourceType.TOPIC, "--create"),
             TopicActions::create),
         new ConsoleAction(
             "change-topic",
@@ -52,24 +52,24 @@ final class TopicActions {
                 TOPIC + "/settings",
                 "Changes settings of a topic; null means the default.",
                 BODY_BYTES_MAX),
-            new Right(AclOperation.ALTER_CONFIGS, ResourceType.TOPIC, "--alter"),
+            new Permission(AclOperation.ALTER_CONFIGS, ResourceType.TOPIC, "--alter"),
             TopicActions::change),
         new ConsoleAction(
             "grow-topic",
             HttpPath.change(
                 HttpMethod.POST, TOPIC + "/partitions", "Adds partitions.", BODY_BYTES_MAX),
-            new Right(AclOperation.ALTER, ResourceType.TOPIC, "--alter"),
+            new Permission(AclOperation.ALTER, ResourceType.TOPIC, "--alter"),
             TopicActions::grow),
         new ConsoleAction(
             "empty-topic",
             HttpPath.change(
                 HttpMethod.DELETE, TOPIC + "/records", "Deletes all records of a topic.", 0),
-            new Right(AclOperation.DELETE, ResourceType.TOPIC, "--delete"),
+            new Permission(AclOperation.DELETE, ResourceType.TOPIC, "--delete"),
             TopicActions::empty),
         new ConsoleAction(
             "delete-topic",
             HttpPath.change(HttpMethod.DELETE, TOPIC, "Deletes a topic with its records.", 0),
-            new Right(AclOperation.DELETE, ResourceType.TOPIC, "--delete"),
+            new Permission(AclOperation.DELETE, ResourceType.TOPIC, "--delete"),
             TopicActions::delete));
   }
 

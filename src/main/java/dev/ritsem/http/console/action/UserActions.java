@@ -7,7 +7,7 @@ import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
 import dev.ritsem.routing.ClusterClient;
-import dev.ritsem.security.access.NamedRight;
+import dev.ritsem.security.access.NamedPermission;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,13 +37,13 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/** What administrators do with users: passwords, rights and quotas. */
+/** What administrators do with users: passwords, permissions and quotas. */
 final class UserActions {
   private static final int BODY_BYTES_MAX = 16_384;
   private static final String USER = "/api/users/{user}";
   private static final String ANYWHERE = "*";
 
-  private static final Right ALTER = Right.onCluster(AclOperation.ALTER);
+  private static final Permission ALTER = Permission.onCluster(AclOperation.ALTER);
 
   private UserActions() {}
 
@@ -67,7 +67,7 @@ final class UserActions {
             "delete-user",
             HttpMethod.DELETE,
             USER,
-            "Takes the password of a user away; rights and quotas stay.",
+            "Takes the password of a user away; permissions and quotas stay.",
             ALTER,
             UserActions::delete),
         action(
@@ -83,13 +83,13 @@ final class UserActions {
             USER + "/rights",
             "Removes what was allowed or denied.",
             ALTER,
-            UserActions::removeRight),
+            UserActions::removePermission),
         action(
             "change-quotas",
             HttpMethod.PUT,
             USER + "/quotas",
             "Sets quotas of a user; null removes one.",
-            Right.onCluster(AclOperation.ALTER_CONFIGS),
+            Permission.onCluster(AclOperation.ALTER_CONFIGS),
             UserActions::changeQuotas));
   }
 
@@ -98,10 +98,10 @@ final class UserActions {
       HttpMethod method,
       String path,
       String about,
-      Right right,
+      Permission permission,
       ConsoleAction.Work work) {
     return new ConsoleAction(
-        name, HttpPath.change(method, path, about, BODY_BYTES_MAX), right, work);
+        name, HttpPath.change(method, path, about, BODY_BYTES_MAX), permission, work);
   }
 
   private static CompletionStage<Outcome> create(HttpCall call, UserCluster cluster) {
@@ -143,7 +143,8 @@ final class UserActions {
     return ClusterUsers.mechanisms(cluster)
         .thenCompose(
             known -> alter(cluster, Passwords.remove(user, known.getOrDefault(user, List.of()))))
-        .thenApply(done -> Outcome.of("Deleted user %s. Rights and quotas stay.".formatted(user)));
+        .thenApply(
+            done -> Outcome.of("Deleted user %s. Permissions and quotas stay.".formatted(user)));
   }
 
   private static CompletionStage<?> alter(
@@ -177,9 +178,9 @@ final class UserActions {
     AclPermissionType permission =
         body.json().path("deny").asBoolean() ? AclPermissionType.DENY : AclPermissionType.ALLOW;
     String host = body.optionalText("host").orElse(ANYWHERE);
-    String right = body.text("right");
+    String kind = body.text("right");
     List<AclBinding> acls =
-        right.equals("cluster")
+        kind.equals("cluster")
             ? List.of(
                 new AclBinding(
                     new ResourcePattern(
@@ -189,8 +190,8 @@ final class UserActions {
                         host,
                         operation(body.text("name")),
                         permission)))
-            : NamedRight.of(right)
-                .orElseThrow(() -> HttpFault.badRequest("There is no right " + right + "."))
+            : NamedPermission.of(kind)
+                .orElseThrow(() -> HttpFault.badRequest("There is no permission " + kind + "."))
                 .bindings(body.text("name"), ClusterUsers.principal(user), host, permission);
     return cluster
         .client()
@@ -206,7 +207,7 @@ final class UserActions {
                   .forEach(
                       one ->
                           ClusterClient.throwIfFailed(one.errorCode(), user, one.errorMessage()));
-              return Outcome.of("Changed the rights of %s.".formatted(user));
+              return Outcome.of("Changed the permissions of %s.".formatted(user));
             });
   }
 
@@ -218,7 +219,7 @@ final class UserActions {
     return operation;
   }
 
-  private static CompletionStage<Outcome> removeRight(HttpCall call, UserCluster cluster) {
+  private static CompletionStage<Outcome> removePermission(HttpCall call, UserCluster cluster) {
     String user = call.part("user");
     ActionBody body = ActionBody.of(call);
     String name = body.text("name");
@@ -248,7 +249,7 @@ final class UserActions {
                   .forEach(
                       one ->
                           ClusterClient.throwIfFailed(one.errorCode(), user, one.errorMessage()));
-              return Outcome.of("Changed the rights of %s.".formatted(user));
+              return Outcome.of("Changed the permissions of %s.".formatted(user));
             });
   }
 

@@ -1,6 +1,7 @@
 /**
- * What users do in the console. One table has the actions: the path, the right, the requests to the
- * brokers, and what stands in the history of changes. The brokers check the rights of the user.
+ * What users do in the console. One table has the actions: the path, the permission, the requests
+ * to the brokers, and what stands in the history of changes. The brokers check the permissions of
+ * the user.
  *
  * <p>May use: as {@code http}. Start reading at {@link
  * dev.ritsem.http.console.action.ConsoleActions}.

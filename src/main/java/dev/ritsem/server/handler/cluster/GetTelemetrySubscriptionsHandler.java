@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/** Tells a client which metrics to push (KIP-714). Needs no right, as in Kafka. */
+/** Tells a client which metrics to push (KIP-714). Needs no permission, as in Kafka. */
 public final class GetTelemetrySubscriptionsHandler
     implements RequestHandler<GetTelemetrySubscriptionsRequestData> {
   private static final List<Byte> COMPRESSION_TYPES =

@@ -17,7 +17,7 @@ import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/** Receives the metrics of a client (KIP-714). Needs no right, as in Kafka. */
+/** Receives the metrics of a client (KIP-714). Needs no permission, as in Kafka. */
 public final class PushTelemetryHandler implements RequestHandler<PushTelemetryRequestData> {
   private final ClientMetricsSubscriptions manager;
   private final ClientMetricsReceiver receiver;

@@ -201,7 +201,7 @@ final class ConfigChanges {
   private @Nullable Outcome known(Change change, boolean validateOnly, RequestAccess access) {
     try {
       ConfigOperation.check(change.operations());
-      ConfigRights.require(access, AclOperation.ALTER_CONFIGS, change.type(), change.name());
+      ConfigPermissions.require(access, AclOperation.ALTER_CONFIGS, change.type(), change.name());
       checkKind(change);
       if (kind(change) == ConfigResource.Type.TOPIC) {
         change

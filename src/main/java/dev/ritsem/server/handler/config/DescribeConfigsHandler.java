@@ -86,7 +86,7 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
             .setResourceType(resource.resourceType())
             .setResourceName(resource.resourceName());
     try {
-      ConfigRights.require(
+      ConfigPermissions.require(
           access, AclOperation.DESCRIBE_CONFIGS, resource.resourceType(), resource.resourceName());
       List<String> keys = resource.configurationKeys();
       Set<String> wanted = keys == null ? Set.of() : new HashSet<>(keys);

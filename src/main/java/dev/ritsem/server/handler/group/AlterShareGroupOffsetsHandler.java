@@ -17,7 +17,7 @@ import dev.ritsem.server.handler.GroupLimits;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.Refusal;
 import dev.ritsem.server.handler.ResponseSender;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.share.ShareGroupStates;
 import java.util.HashMap;
 import java.util.Map;
@@ -53,7 +53,7 @@ public final class AlterShareGroupOffsetsHandler
       AlterShareGroupOffsetsRequestData request, RequestContext context, Reply reply) {
     context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
     GroupLimits.checkGroupId(request.groupId());
-    TopicRights rights = new TopicRights(context.access(), AclOperation.READ);
+    TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.READ);
     AlterShareGroupOffsetsResponseData response = new AlterShareGroupOffsetsResponseData();
     Map<TopicId, TopicPartitions> altered = new HashMap<>();
     Map<SharePartitionKey, Long> offsets = new HashMap<>();
@@ -62,7 +62,7 @@ public final class AlterShareGroupOffsetsHandler
       AlterShareGroupOffsetsResponseTopic answer =
           new AlterShareGroupOffsetsResponseTopic().setTopicName(topic.topicName());
       response.responses().add(answer);
-      boolean isAllowed = rights.allow(topic.topicName());
+      boolean isAllowed = permissions.allow(topic.topicName());
       TopicImage image = isAllowed ? partitions.topic(topic.topicName()) : null;
       if (image != null) {
         answer.setTopicId(WireIds.uuid(image.id()));

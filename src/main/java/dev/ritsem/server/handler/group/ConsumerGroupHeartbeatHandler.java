@@ -15,7 +15,7 @@ import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.CoordinatorReply;
 import dev.ritsem.server.handler.GroupLimits;
 import dev.ritsem.server.handler.Refusal;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,8 +67,8 @@ public final class ConsumerGroupHeartbeatHandler
     access.require(AclOperation.READ, ResourceType.GROUP, request.groupId());
     List<String> subscribed = request.subscribedTopicNames();
     if (subscribed != null) {
-      TopicRights rights = new TopicRights(access, AclOperation.DESCRIBE);
-      subscribed.forEach(rights::require);
+      TopicPermissions permissions = new TopicPermissions(access, AclOperation.DESCRIBE);
+      subscribed.forEach(permissions::require);
     }
     GroupClientInfo client = GroupClientInfo.of(context);
     boolean dynamic = request.instanceId() == null;

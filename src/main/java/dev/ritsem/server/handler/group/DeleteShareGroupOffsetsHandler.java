@@ -10,7 +10,7 @@ import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.GroupLimits;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.ResponseSender;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.share.ShareGroupStates;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,7 +41,7 @@ public final class DeleteShareGroupOffsetsHandler
       DeleteShareGroupOffsetsRequestData request, RequestContext context, Reply reply) {
     context.access().require(AclOperation.DELETE, ResourceType.GROUP, request.groupId());
     GroupLimits.checkGroupId(request.groupId());
-    TopicRights rights = new TopicRights(context.access(), AclOperation.READ);
+    TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.READ);
     DeleteShareGroupOffsetsResponseData response = new DeleteShareGroupOffsetsResponseData();
     Map<TopicId, DeleteShareGroupOffsetsResponseTopic> deleted = new HashMap<>();
     for (DeleteShareGroupOffsetsRequestTopic topic : request.topics()) {
@@ -49,7 +49,7 @@ public final class DeleteShareGroupOffsetsHandler
           new DeleteShareGroupOffsetsResponseTopic().setTopicName(topic.topicName());
       response.responses().add(answer);
       TopicImage image = partitions.topic(topic.topicName());
-      if (!rights.allow(topic.topicName())) {
+      if (!permissions.allow(topic.topicName())) {
         answer.setErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
         continue;
       }

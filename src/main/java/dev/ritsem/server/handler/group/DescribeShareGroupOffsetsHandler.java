@@ -16,7 +16,7 @@ import dev.ritsem.server.handler.CoordinatorReply;
 import dev.ritsem.server.handler.NamedGroups;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.Refusal;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.share.LogEnds;
 import dev.ritsem.server.share.SharePersister;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ public final class DescribeShareGroupOffsetsHandler
   @Override
   public void handle(
       DescribeShareGroupOffsetsRequestData request, RequestContext context, Reply reply) {
-    TopicRights rights = new TopicRights(context.access(), AclOperation.DESCRIBE);
+    TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.DESCRIBE);
     NamedGroups.of(
             request.groups().stream().map(DescribeShareGroupOffsetsRequestGroup::groupId).toList(),
             context.access(),
@@ -72,8 +72,8 @@ public final class DescribeShareGroupOffsetsHandler
             DescribeShareGroupOffsetsHandler::refused,
             part -> {
               DescribeShareGroupOffsetsRequestGroup group = request.groups().get(part.place());
-              if (isDenied(group.topics(), rights)) {
-                describe(group, Map.of(), rights).thenAccept(part::put);
+              if (isDenied(group.topics(), permissions)) {
+                describe(group, Map.of(), permissions).thenAccept(part::put);
                 return;
               }
               groups.tell(
@@ -82,39 +82,39 @@ public final class DescribeShareGroupOffsetsHandler
                       new CoordinatorReply<
                           Map<TopicId, TopicPartitions>,
                           CompletionStage<DescribeShareGroupOffsetsResponseGroup>>(
-                          known -> describe(group, known, rights),
-                          why -> refusedOrUnknown(group, why, rights),
+                          known -> describe(group, known, permissions),
+                          why -> refusedOrUnknown(group, why, permissions),
                           answer -> answer.thenAccept(part::put),
                           reply)));
             });
   }
 
   private static boolean isDenied(
-      @Nullable List<DescribeShareGroupOffsetsRequestTopic> wanted, TopicRights rights) {
+      @Nullable List<DescribeShareGroupOffsetsRequestTopic> wanted, TopicPermissions permissions) {
     return wanted != null
         && !wanted.isEmpty()
-        && wanted.stream().noneMatch(topic -> rights.allow(topic.topicName()));
+        && wanted.stream().noneMatch(topic -> permissions.allow(topic.topicName()));
   }
 
   /** As in Kafka, partitions of a missing group are partitions without an offset. */
   private CompletionStage<DescribeShareGroupOffsetsResponseGroup> refusedOrUnknown(
-      DescribeShareGroupOffsetsRequestGroup group, Refusal why, TopicRights rights) {
+      DescribeShareGroupOffsetsRequestGroup group, Refusal why, TopicPermissions permissions) {
     return why.error() == ErrorCode.GROUP_ID_NOT_FOUND
-        ? describe(group, Map.of(), rights)
+        ? describe(group, Map.of(), permissions)
         : CompletableFuture.completedFuture(refused(group.groupId(), why));
   }
 
   private CompletionStage<DescribeShareGroupOffsetsResponseGroup> describe(
       DescribeShareGroupOffsetsRequestGroup group,
       Map<TopicId, TopicPartitions> known,
-      TopicRights rights) {
+      TopicPermissions permissions) {
     List<DescribeShareGroupOffsetsResponseTopic> topics = new ArrayList<>();
     List<CompletableFuture<?>> open = new ArrayList<>();
     List<DescribeShareGroupOffsetsRequestTopic> wanted = group.topics();
     if (wanted == null) {
       known.forEach(
           (id, topic) -> {
-            if (rights.allow(topic.topic())) {
+            if (permissions.allow(topic.topic())) {
               topics.add(topic(group.groupId(), topic.topic(), id, topic.partitions(), open));
             }
           });
@@ -122,7 +122,7 @@ public final class DescribeShareGroupOffsetsHandler
       for (DescribeShareGroupOffsetsRequestTopic topic : wanted) {
         TopicImage image = partitions.topic(topic.topicName());
         topics.add(
-            !rights.allow(topic.topicName())
+            !permissions.allow(topic.topicName())
                 ? refused(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED)
                 : topic(
                     group.groupId(),

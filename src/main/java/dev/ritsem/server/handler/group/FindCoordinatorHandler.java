@@ -103,7 +103,7 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
     }
   }
 
-  /** What the keys name; null if that needs no right of its own, or is unknown. */
+  /** What the keys name; null if that needs no permission of its own, or is unknown. */
   private static @Nullable ResourceType resourceType(byte keyType) {
     if (keyType == CoordinatorType.GROUP.id()) {
       return ResourceType.GROUP;

@@ -10,7 +10,7 @@ import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.handler.AuthorizedOperations;
 import dev.ritsem.server.handler.NamedGroups;
 import dev.ritsem.server.handler.Refusal;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -71,8 +71,9 @@ record GroupDescriber<D, T>(
                       part.with(
                           description -> {
                             T group = answer.apply(description, operations);
-                            TopicRights rights = new TopicRights(access, AclOperation.DESCRIBE);
-                            return topics.apply(group).allMatch(rights::allow)
+                            TopicPermissions permissions =
+                                new TopicPermissions(access, AclOperation.DESCRIBE);
+                            return topics.apply(group).allMatch(permissions::allow)
                                 ? group
                                 : refused.apply(part.id(), TOPIC_REFUSED);
                           })));

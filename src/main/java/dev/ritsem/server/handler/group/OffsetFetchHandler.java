@@ -126,7 +126,7 @@ public final class OffsetFetchHandler implements RequestHandler<OffsetFetchReque
 
     private final RequestAccess access;
 
-    /** Topics with unknown ids, or without the right to them: not sent to the coordinator. */
+    /** Topics with unknown ids, or without the permission to them: not sent to the coordinator. */
     private final List<OffsetFetchResponseTopics> refused = new ArrayList<>();
 
     GroupFetch(

@@ -7,7 +7,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class OffsetsToCommit {
   private final ClusterImage image;
   private final boolean byId;
-  private final TopicRights rights;
+  private final TopicPermissions permissions;
   private final List<CommitOffsets.Partition> partitions = new ArrayList<>();
 
   /** The response entries of {@link #partitions}, in the same order. */
@@ -39,7 +39,7 @@ final class OffsetsToCommit {
    */
   OffsetsToCommit(ClusterImage image, boolean byId, RequestAccess access) {
     this.image = image;
-    this.rights = new TopicRights(access, AclOperation.READ);
+    this.permissions = new TopicPermissions(access, AclOperation.READ);
     this.byId = byId;
   }
 
@@ -50,7 +50,7 @@ final class OffsetsToCommit {
     if (byId && found == null) {
       return new Topic(null, ErrorCode.UNKNOWN_TOPIC_ID);
     }
-    return rights.allow(found == null ? name : found.name())
+    return permissions.allow(found == null ? name : found.name())
         ? new Topic(found, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
         : new Topic(null, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   }

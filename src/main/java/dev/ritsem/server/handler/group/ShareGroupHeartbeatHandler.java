@@ -14,7 +14,7 @@ import dev.ritsem.server.handler.CoordinatorReply;
 import dev.ritsem.server.handler.GroupLimits;
 import dev.ritsem.server.handler.Refusal;
 import dev.ritsem.server.handler.ShareVersion;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.share.ShareGroupStates;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,8 +61,8 @@ public final class ShareGroupHeartbeatHandler
     List<String> topics = request.subscribedTopicNames();
     if (topics != null) {
       GroupLimits.checkCount(topics, GroupLimits.SUBSCRIPTION_MAX, "topics");
-      TopicRights rights = new TopicRights(context.access(), AclOperation.DESCRIBE);
-      topics.forEach(rights::require);
+      TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.DESCRIBE);
+      topics.forEach(permissions::require);
     }
     new Beat(request, context, reply).tell(request.memberEpoch(), topics);
   }

@@ -22,7 +22,7 @@ import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.CoordinatorReply;
 import dev.ritsem.server.handler.GroupLimits;
 import dev.ritsem.server.handler.Refusal;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.handler.topic.InternalTopicCreation;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -115,8 +115,8 @@ public final class StreamsGroupHeartbeatHandler
       refuseIf(
           names.stream().filter(name -> !Topic.isValid(name)).toList(),
           "Topic names %s are not valid topic names.");
-      TopicRights rights = new TopicRights(access, AclOperation.DESCRIBE);
-      names.forEach(rights::require);
+      TopicPermissions permissions = new TopicPermissions(access, AclOperation.DESCRIBE);
+      names.forEach(permissions::require);
     }
   }
 

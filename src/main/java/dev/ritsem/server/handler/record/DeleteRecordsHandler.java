@@ -13,7 +13,7 @@ import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.Refusal;
 import dev.ritsem.server.handler.RequestDeadline;
 import dev.ritsem.server.handler.ResponseSender;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,7 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
 
   @Override
   public void handle(DeleteRecordsRequestData request, RequestContext context, Reply reply) {
-    TopicRights rights = new TopicRights(context.access(), AclOperation.DELETE);
+    TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.DELETE);
     DeleteRecordsResponseData response =
         new DeleteRecordsResponseData()
             .setTopics(
@@ -68,7 +68,7 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
             RequestDeadline.within(
                     Math.max(TIMEOUT_MS_MIN, request.timeoutMs()),
                     context,
-                    delete(topic.name(), partition, rights, context.access()),
+                    delete(topic.name(), partition, permissions, context.access()),
                     failed(ErrorCode.REQUEST_TIMED_OUT))
                 .exceptionally(failure -> failed(Refusal.of(failure).error()))
                 .thenAccept(
@@ -87,8 +87,11 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
   }
 
   private CompletableFuture<DeleteRecordsResult> delete(
-      String topic, DeleteRecordsPartition wanted, TopicRights rights, RequestAccess access) {
-    if (!rights.allow(topic)) {
+      String topic,
+      DeleteRecordsPartition wanted,
+      TopicPermissions permissions,
+      RequestAccess access) {
+    if (!permissions.allow(topic)) {
       return CompletableFuture.completedFuture(failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     }
     if (TopicImage.isInternal(topic)) {

@@ -32,8 +32,8 @@ record FetchContext(
   private static final int FULL = 0;
 
   /**
-   * Unknown or forbidden ones in one session. A client needs no right to name them, so their memory
-   * must not stay.
+   * Unknown or forbidden ones in one session. A client needs no permission to name them, so their
+   * memory must not stay.
    */
   private static final int INACCESSIBLE_PARTITIONS_MAX = 100;
 

@@ -21,7 +21,7 @@ import dev.ritsem.server.delivery.ExpiredRecords;
 import dev.ritsem.server.handler.ClientAddress;
 import dev.ritsem.server.handler.ColdReads;
 import dev.ritsem.server.handler.PartitionLookup;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.quota.ConnectionQuota;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ final class FetchOperation implements Runnable {
   private final int minBytes;
   private final int maxWaitMs;
   private final boolean readCommitted;
-  private final TopicRights rights;
+  private final TopicPermissions permissions;
 
   /** Null if consumers are not sent to other replicas, or this one names no rack. */
   private final @Nullable PreferredReplica preferred;
@@ -113,10 +113,10 @@ final class FetchOperation implements Runnable {
     this.minBytes = Math.min(request.minBytes(), responseBytesMax);
     this.maxWaitMs = request.maxWaitMs();
     this.readCommitted = request.isolationLevel() == READ_COMMITTED;
-    this.rights =
+    this.permissions =
         request.replicaId() >= 0 || request.replicaState().replicaId() >= 0
-            ? TopicRights.ofBrokers(context.access())
-            : new TopicRights(context.access(), AclOperation.READ);
+            ? TopicPermissions.ofBrokers(context.access())
+            : new TopicPermissions(context.access(), AclOperation.READ);
     this.preferred =
         settings.rackAware() && !request.rackId().isEmpty()
             ? new PreferredReplica(partitions, request.rackId())
@@ -439,10 +439,10 @@ final class FetchOperation implements Runnable {
   private Partition find(FetchedPartition.Key key) {
     String topic = key.topic();
     if (topic == null) {
-      rights.require(key.topicId(), partitions);
+      permissions.require(key.topicId(), partitions);
       return partitions.byId(key.topicId(), key.partition());
     }
-    rights.require(topic);
+    permissions.require(topic);
     return partitions.byName(topic, key.partition());
   }
 }

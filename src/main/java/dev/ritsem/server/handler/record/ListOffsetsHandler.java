@@ -13,7 +13,7 @@ import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.RequestTask;
 import dev.ritsem.server.handler.PartitionLookup;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -107,7 +107,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
       ListOffsetsRequestData request,
       RequestContext context,
       List<CompletableFuture<Void>> searches) {
-    TopicRights rights = new TopicRights(context.access(), AclOperation.DESCRIBE);
+    TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.DESCRIBE);
     ListOffsetsResponseData response = new ListOffsetsResponseData();
     Set<TopicPartition> repeated = repeatedPartitions(request);
     for (ListOffsetsTopic topic : request.topics()) {
@@ -120,7 +120,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
         boolean twice =
             partition.partitionIndex() >= 0
                 && repeated.contains(new TopicPartition(topic.name(), partition.partitionIndex()));
-        if (!rights.allow(topic.name())) {
+        if (!permissions.allow(topic.name())) {
           result.setErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
         } else if (twice) {
           result.setErrorCode(ErrorCode.INVALID_REQUEST.code());

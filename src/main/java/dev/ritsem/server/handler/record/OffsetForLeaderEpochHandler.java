@@ -6,7 +6,7 @@ import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.PartitionLookup;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -29,25 +29,26 @@ public final class OffsetForLeaderEpochHandler
 
   @Override
   public void handle(OffsetForLeaderEpochRequestData request, RequestContext context, Reply reply) {
-    TopicRights rights =
+    TopicPermissions permissions =
         context.access().allowsQuietlyOnCluster(AclOperation.CLUSTER_ACTION)
-            ? TopicRights.ofBrokers(context.access())
-            : new TopicRights(context.access(), AclOperation.DESCRIBE);
+            ? TopicPermissions.ofBrokers(context.access())
+            : new TopicPermissions(context.access(), AclOperation.DESCRIBE);
     OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
     for (OffsetForLeaderTopic topic : request.topics()) {
       OffsetForLeaderTopicResult results = new OffsetForLeaderTopicResult().setTopic(topic.topic());
       response.topics().add(results);
       for (OffsetForLeaderPartition partition : topic.partitions()) {
-        results.partitions().add(find(topic.topic(), partition, rights));
+        results.partitions().add(find(topic.topic(), partition, permissions));
       }
     }
     reply.send(response);
   }
 
-  private EpochEndOffset find(String topic, OffsetForLeaderPartition wanted, TopicRights rights) {
+  private EpochEndOffset find(
+      String topic, OffsetForLeaderPartition wanted, TopicPermissions permissions) {
     EpochEndOffset result = new EpochEndOffset().setPartition(wanted.partition());
     try {
-      rights.require(topic);
+      permissions.require(topic);
       OffsetAndEpoch end =
           partitions
               .byName(topic, wanted.partition())

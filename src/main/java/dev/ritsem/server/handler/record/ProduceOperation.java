@@ -27,7 +27,7 @@ import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.delivery.DelayedDelivery;
 import dev.ritsem.server.handler.PartitionLookup;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.handler.TransactionVerification;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ final class ProduceOperation {
   private final PartitionLookup partitions;
   private final TransactionVerification verification;
   private final TopicSchemas schemas;
-  private final TopicRights rights;
+  private final TopicPermissions permissions;
   private final ProduceResponseData response = new ProduceResponseData();
 
   /** The parts that were not passed on yet. Used on the event loop. */
@@ -102,7 +102,7 @@ final class ProduceOperation {
     this.partitions = partitions;
     this.verification = verification;
     this.schemas = schemas;
-    this.rights = new TopicRights(context.access(), AclOperation.WRITE);
+    this.permissions = new TopicPermissions(context.access(), AclOperation.WRITE);
     for (TopicProduceData topic : request.topicData()) {
       List<PartitionProduceResponse> results = new ArrayList<>(topic.partitionData().size());
       response
@@ -309,12 +309,12 @@ final class ProduceOperation {
   private Partition find(TopicProduceData topic, int index) {
     if (context.version() >= FIRST_VERSION_WITH_TOPIC_IDS) {
       TopicId id = WireIds.topicId(topic.topicId());
-      rights.require(id, partitions);
+      permissions.require(id, partitions);
       Partition found = partitions.byId(id, index);
       refuseProtected(found.id().topic());
       return found;
     }
-    rights.require(topic.name());
+    permissions.require(topic.name());
     Partition found = partitions.byName(topic.name(), index);
     refuseProtected(topic.name());
     return found;

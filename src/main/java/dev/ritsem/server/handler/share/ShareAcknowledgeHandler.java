@@ -8,7 +8,7 @@ import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.ShareVersion;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.share.ShareGroupValues;
 import dev.ritsem.server.share.ShareSession;
 import dev.ritsem.server.share.ShareSessions;
@@ -55,7 +55,7 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
           ErrorCode.INVALID_SHARE_SESSION_EPOCH, "This request cannot open a share session.");
     }
     ShareSession session = sessions.require(request.groupId(), request.memberId(), epoch);
-    TopicRights rights = new TopicRights(context.access(), AclOperation.READ);
+    TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.READ);
     ShareAcknowledgeResponseData response =
         new ShareAcknowledgeResponseData()
             .setAcquisitionLockTimeoutMs(values.lockDurationMs(request.groupId()));
@@ -85,7 +85,7 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
                     WireIds.topicId(topic.topicId()),
                     partition.partitionIndex()),
                 request.memberId(),
-                rights,
+                permissions,
                 partition.acknowledgementBatches(),
                 batch ->
                     new ShareAcknowledgements.Batch(

@@ -6,7 +6,7 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.replication.BrokerTopicMetrics.Event;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.server.handler.PartitionLookup;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.share.AcknowledgeType;
 import dev.ritsem.server.share.AcknowledgedRange;
 import dev.ritsem.server.share.ShareGroupValues;
@@ -43,12 +43,12 @@ public final class ShareAcknowledgements {
   <T> CompletionStage<ErrorCode> apply(
       SharePartitionKey key,
       String memberId,
-      TopicRights rights,
+      TopicPermissions permissions,
       List<T> sent,
       Function<T, Batch> batch,
       boolean mayRenew) {
     try {
-      rights.require(key.topicId(), partitions);
+      permissions.require(key.topicId(), partitions);
       List<AcknowledgedRange> ranges = ranges(sent.stream().map(batch).toList(), mayRenew);
       boolean renews =
           ranges.stream().anyMatch(range -> range.types().contains(AcknowledgeType.RENEW));

@@ -15,7 +15,7 @@ import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.handler.ClientAddress;
 import dev.ritsem.server.handler.ColdReads;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.quota.ConnectionQuota;
 import dev.ritsem.server.share.AcquireRequest;
 import dev.ritsem.server.share.AcquiredRange;
@@ -60,7 +60,7 @@ final class ShareFetchOperation {
   private final RequestContext context;
   private final Reply reply;
   private final ShareFetchHandler.Parts parts;
-  private final TopicRights rights;
+  private final TopicPermissions permissions;
   private final ColdReads coldReads;
   private final int maxBytes;
   private final int minBytes;
@@ -90,7 +90,7 @@ final class ShareFetchOperation {
     this.context = context;
     this.reply = reply;
     this.parts = parts;
-    this.rights = new TopicRights(context.access(), AclOperation.READ);
+    this.permissions = new TopicPermissions(context.access(), AclOperation.READ);
     this.coldReads = new ColdReads(parts.blockingIo(), context.connection().eventLoop());
     ConnectionQuota quota = context.connection().quota();
     this.maxBytes =
@@ -163,7 +163,7 @@ final class ShareFetchOperation {
         .apply(
             key,
             request.memberId(),
-            rights,
+            permissions,
             partition.acknowledgementBatches(),
             batch ->
                 new ShareAcknowledgements.Batch(
@@ -304,7 +304,7 @@ final class ShareFetchOperation {
   }
 
   private Partition find(SharePartitionKey key) {
-    rights.require(key.topicId(), parts.partitions());
+    permissions.require(key.topicId(), parts.partitions());
     return parts.partitions().byId(key.topicId(), key.partition());
   }
 

@@ -91,7 +91,8 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
   /**
    * The error if the client may not delete a topic, or null. The name of a topic that it may not
    * describe is only in the response if the client has sent it. A topic that is missing here goes
-   * to the controller only with the right to delete it, because the controller may know it already.
+   * to the controller only with the permission to delete it, because the controller may know it
+   * already.
    */
   private @Nullable DeletableTopicResult denial(TopicRef topic, RequestAccess access) {
     TopicsImage known = TopicsImage.of(images.current());

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the internal topics of streams groups with the rights and quotas of the member whose
+ * Creates the internal topics of streams groups with the permissions and quotas of the member whose
  * heartbeat needs them. A failure is remembered for a while, and later heartbeats show it.
  * Thread-safe; does not block.
  */

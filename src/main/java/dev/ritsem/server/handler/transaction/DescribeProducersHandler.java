@@ -10,7 +10,7 @@ import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.Refusal;
 import dev.ritsem.server.handler.ResponseParts;
-import dev.ritsem.server.handler.TopicRights;
+import dev.ritsem.server.handler.TopicPermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,7 +42,7 @@ public final class DescribeProducersHandler
 
   @Override
   public void handle(DescribeProducersRequestData request, RequestContext context, Reply reply) {
-    TopicRights rights = new TopicRights(context.access(), AclOperation.READ);
+    TopicPermissions permissions = new TopicPermissions(context.access(), AclOperation.READ);
     DescribeProducersResponseData response = new DescribeProducersResponseData();
     List<Part> parts = new ArrayList<>();
     for (TopicRequest topic : request.topics()) {
@@ -61,7 +61,7 @@ public final class DescribeProducersHandler
       Set<Integer> ofTopic = seen.computeIfAbsent(part.topic(), first -> new HashSet<>());
       // The response may be large, so a partition is described once per request.
       if (ofTopic.add(part.answer().partitionIndex())) {
-        describe(part, place, described, rights);
+        describe(part, place, described, permissions);
       } else {
         refuse(part, new Refusal(ErrorCode.INVALID_REQUEST, null));
         described.put(place, part);
@@ -69,10 +69,11 @@ public final class DescribeProducersHandler
     }
   }
 
-  private void describe(Part part, int place, ResponseParts<Part> described, TopicRights rights) {
+  private void describe(
+      Part part, int place, ResponseParts<Part> described, TopicPermissions permissions) {
     try {
       TopicNames.validate(part.topic());
-      rights.require(part.topic());
+      permissions.require(part.topic());
       partitions
           .byName(part.topic(), part.answer().partitionIndex())
           .producers()

@@ -42,7 +42,7 @@ public final class InitProducerIdHandler implements RequestHandler<InitProducerI
   public void handle(InitProducerIdRequestData request, RequestContext context, Reply reply) {
     boolean halfKnown = (request.producerId() == NO_ID) != (request.producerEpoch() == NO_EPOCH);
     String transactionalId = request.transactionalId();
-    checkRights(request, context.access());
+    checkPermissions(request, context.access());
     if (halfKnown || (transactionalId != null && transactionalId.isEmpty())) {
       reply.send(failed(ErrorCode.INVALID_REQUEST));
     } else if (transactionalId != null) {
@@ -56,7 +56,7 @@ public final class InitProducerIdHandler implements RequestHandler<InitProducerI
     }
   }
 
-  private static void checkRights(InitProducerIdRequestData request, RequestAccess access) {
+  private static void checkPermissions(InitProducerIdRequestData request, RequestAccess access) {
     String id = request.transactionalId();
     if (id != null) {
       access.require(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id);

@@ -80,7 +80,7 @@ class TopicPatternsTest {
 
     patterns.tell(of(Heartbeat.join("b").subscribing(null, "orders-.*")));
 
-    // The rights may differ.
+    // The permissions may differ.
     assertThat(tasks).hasSize(1);
     runAll();
     assertThat(match(1).topics()).containsExactly("orders-1");

@@ -73,7 +73,7 @@ final class StreamsGroupDriver {
                 () -> image,
                 IdSource.from(Seeds.random(3)),
                 new GroupMeters(new Metrics()),
-                (group, patterns, rights) -> {}),
+                (group, patterns, permissions) -> {}),
             GroupTypes.RECORDS);
     log.topics(image);
   }

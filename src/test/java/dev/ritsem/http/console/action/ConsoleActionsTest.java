@@ -150,7 +150,7 @@ class ConsoleActionsTest {
   }
 
   @Test
-  void aTopicIsCreatedChangedGrownEmptiedAndDeletedWithTheRightsOfItsUser() throws Exception {
+  void aTopicIsCreatedChangedGrownEmptiedAndDeletedWithThePermissionsOfItsUser() throws Exception {
     call(
         "ada",
         "POST",
@@ -258,7 +258,7 @@ class ConsoleActionsTest {
             call("ada", "POST", "/api/topics/ada.notes/resend", again.formatted("salaries"), 400)
                 .path("error")
                 .asText())
-        .contains("the right Write on the topic")
+        .contains("the Write permission on the topic")
         .endsWith("--write salaries");
     call("ada", "POST", "/api/topics/salaries/records", "{\"value\":\"1\"}", 403);
 
@@ -281,7 +281,7 @@ class ConsoleActionsTest {
   }
 
   @Test
-  void aUserIsCreatedWithRightsAndQuotasAndDeleted() throws Exception {
+  void aUserIsCreatedWithPermissionsAndQuotasAndDeleted() throws Exception {
     call("ada", "POST", "/api/users", "{\"name\":\"bob\",\"password\":\"secret\"}", 403);
     call("root", "POST", "/api/users", "{\"name\":\"bob\",\"password\":\"secret\"}", 200);
     call("root", "POST", "/api/users", "{\"name\":\"bob\",\"password\":\"other\"}", 400);
@@ -296,12 +296,12 @@ class ConsoleActionsTest {
         200);
     JsonNode bob = call("root", "GET", "/api/users/bob", "", 200);
     assertThat(bob.path("quotas").toString()).isEqualTo("{\"producer_byte_rate\":500.0}");
-    JsonNode right = bob.path("acls").path(0);
-    assertThat(right.toString())
+    JsonNode permission = bob.path("acls").path(0);
+    assertThat(permission.toString())
         .isEqualTo(
             "{\"permission\":\"allow\",\"operation\":\"read\",\"type\":\"topic\",\"name\":\"ada*\",\"host\":\"*\"}");
 
-    call("root", "DELETE", "/api/users/bob/rights", right.toString(), 200);
+    call("root", "DELETE", "/api/users/bob/rights", permission.toString(), 200);
     call("root", "PUT", "/api/users/bob/quotas", "{\"quotas\":{\"producer_byte_rate\":null}}", 200);
     call("root", "DELETE", "/api/users/bob", "", 200);
     assertThat(call("root", "GET", "/api/users/bob", "", 200).toString())
@@ -309,7 +309,7 @@ class ConsoleActionsTest {
   }
 
   @Test
-  void schemasAreRegisteredWithTheRightsOfTheirTopic() throws Exception {
+  void schemasAreRegisteredWithThePermissionsOfTheirTopic() throws Exception {
     String schema = "{\"schema\":\"\\\"%s\\\"\"}";
     assertThat(
             call("ada", "POST", "/api/schemas/ada.x-value", schema.formatted("int"), 200)
@@ -424,7 +424,7 @@ class ConsoleActionsTest {
           .contains("ada may not do this", "ritsem acls allow --user ada --delete salaries");
     }
     assertThat(call("ada", "POST", "/api/topics", "{\"name\":\"bobs\"}", 403).toString())
-        .contains("the right Create on the topic");
+        .contains("the Create permission on the topic");
     assertThat(call("root", "GET", "/api/topics/salaries/content", "", 200).path("records").asInt())
         .isZero();
   }

@@ -119,7 +119,7 @@ class DeleteTopicsHandlerTest {
   }
 
   @Test
-  void aTopicThatOnlyTheControllerKnowsYetNeedsTheRightToDeleteIt() {
+  void aTopicThatOnlyTheControllerKnowsYetNeedsThePermissionToDeleteIt() {
     Uuid id = create("a");
     DeleteTopicsHandler behind = new DeleteTopicsHandler(controller, new ImagePublisher());
     SomeConnection reader =

@@ -50,8 +50,8 @@ class InternalTopicCreationTest {
   }
 
   @Test
-  void aMemberWithoutTheRightLearnsWhyTopicsAreMissing() {
-    ScriptedAuthorizer.allow(right -> right.operation() != AclOperation.CREATE);
+  void aMemberWithoutThePermissionLearnsWhyTopicsAreMissing() {
+    ScriptedAuthorizer.allow(permission -> permission.operation() != AclOperation.CREATE);
     RequestContext limited =
         context(
             new SomeConnection(
@@ -60,13 +60,13 @@ class InternalTopicCreationTest {
     assertThat(creation.create(topic(1), limited))
         .isEqualTo("Unauthorized to CREATE on topics app-changelog.");
     assertThat(TopicsImage.of(controller.image()).find("app-changelog")).isNull();
-    assertThat(creation.create(topic(1), context)).as("another member has the right").isNull();
+    assertThat(creation.create(topic(1), context)).as("another member has the permission").isNull();
     assertThat(TopicsImage.of(controller.image()).find("app-changelog")).isNotNull();
   }
 
   @Test
   void delayedDeliveryNeedsItsAclsHereToo() {
-    ScriptedAuthorizer.allow(right -> right.operation() == AclOperation.CREATE);
+    ScriptedAuthorizer.allow(permission -> permission.operation() == AclOperation.CREATE);
     RequestContext limited =
         context(
             new SomeConnection(
@@ -82,6 +82,6 @@ class InternalTopicCreationTest {
 
   @AfterEach
   void allowEverything() {
-    ScriptedAuthorizer.allow(right -> true);
+    ScriptedAuthorizer.allow(permission -> true);
   }
 }

@@ -36,10 +36,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** HTTP users have the rights and quotas that they have with Kafka's protocol. */
+/** HTTP users have the permissions and quotas that they have with Kafka's protocol. */
 @Tag("pre-merge")
 @Timeout(120)
-class RestRightsTest {
+class RestPermissionsTest {
   private static final long LIMIT_S = 60;
 
   private StartedNode node;
@@ -59,7 +59,7 @@ class RestRightsTest {
             "ritsem.http.address=localhost:" + port);
     admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()));
     admin
-        .createTopics(Stream.of("orders", "salaries").map(RestRightsTest::topic).toList())
+        .createTopics(Stream.of("orders", "salaries").map(RestPermissionsTest::topic).toList())
         .all()
         .get(LIMIT_S, TimeUnit.SECONDS);
     awaitAsserted(() -> assertThat(write("orders", "a").statusCode()).isEqualTo(403));
@@ -144,7 +144,7 @@ class RestRightsTest {
     awaitAsserted(() -> assertThat(get(first).body()).contains("SECRET"));
 
     admin
-        .deleteAcls(List.of(right(AclOperation.WRITE, "salaries").toFilter()))
+        .deleteAcls(List.of(permission(AclOperation.WRITE, "salaries").toFilter()))
         .all()
         .get(LIMIT_S, TimeUnit.SECONDS);
 
@@ -232,10 +232,10 @@ class RestRightsTest {
   }
 
   private void allow(AclOperation operation, String topic) throws Exception {
-    admin.createAcls(List.of(right(operation, topic))).all().get(LIMIT_S, TimeUnit.SECONDS);
+    admin.createAcls(List.of(permission(operation, topic))).all().get(LIMIT_S, TimeUnit.SECONDS);
   }
 
-  private static AclBinding right(AclOperation operation, String topic) {
+  private static AclBinding permission(AclOperation operation, String topic) {
     return new AclBinding(
         new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
         new AccessControlEntry("User:ada", "*", operation, AclPermissionType.ALLOW));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The schemas that one reader of records may read in the registry. A record can name any id, and
  * its JSON shows the names and symbols of that schema. Thread-safe.
  */
-final class ReaderRights {
+final class ReaderPermissions {
   private static final int IDS_MAX = 1_000;
   private static final int NOT_FOUND = 404;
 
@@ -35,9 +35,9 @@ final class ReaderRights {
   private record Answer(boolean isAllowed, long untilNanos) {}
 
   /**
-   * @param registry checks the rights of the reader
+   * @param registry checks the permissions of the reader
    */
-  ReaderRights(RemoteRegistry registry, Clock clock) {
+  ReaderPermissions(RemoteRegistry registry, Clock clock) {
     this.registry = registry;
     this.clock = clock;
   }
@@ -77,7 +77,7 @@ final class ReaderRights {
             NullNode.instance)
         .handle(
             (subjects, failure) -> {
-              // Other failures say nothing about the right, so it is requested again.
+              // Other failures say nothing about the permission, so it is requested again.
               if (failure == null || isRefusal(failure)) {
                 keep(id, failure == null && !subjects.isEmpty());
               }
@@ -85,7 +85,7 @@ final class ReaderRights {
             });
   }
 
-  /** The registry responds to a missing right as if it did not have the schema. */
+  /** The registry responds to a missing permission as if it did not have the schema. */
   private static boolean isRefusal(Throwable failure) {
     return CompletionCause.of(failure) instanceof RegistryFault fault
         && fault.status() == NOT_FOUND;

@@ -5,9 +5,11 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The rights to the configs of a resource. Those of brokers need a right on the cluster. */
-final class ConfigRights {
-  private ConfigRights() {}
+/**
+ * The permissions to the configs of a resource. Those of brokers need a permission on the cluster.
+ */
+final class ConfigPermissions {
+  private ConfigPermissions() {}
 
   /**
    * Refuses what the client may not do, before the values or the resource are looked at.
@@ -21,7 +23,7 @@ final class ConfigRights {
       case TOPIC -> access.require(operation, ResourceType.TOPIC, name);
       case GROUP -> access.require(operation, ResourceType.GROUP, name);
       case BROKER, BROKER_LOGGER, CLIENT_METRICS -> access.requireOnCluster(operation);
-      case UNKNOWN -> {} // The handlers refuse these resources, whatever the client's rights.
+      case UNKNOWN -> {} // The handlers refuse these resources, whatever the client's permissions.
     }
   }
 }

@@ -7,7 +7,7 @@ import dev.ritsem.model.TopicId;
 import org.junit.jupiter.api.Test;
 
 /** Subscriptions by pattern of clients that may not describe all topics. */
-class PatternRightsTest {
+class PatternPermissionsTest {
   private static final int BEAT_MS = 30_000;
 
   private final ConsumerGroupDriver group = new ConsumerGroupDriver();

@@ -9,11 +9,11 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * What a user may do with schemas. A subject follows the topic of its name, without {@code -key} or
- * {@code -value}: so {@code orders-value} follows {@code orders}, and rights for topics whose names
- * begin with {@code com.acme.} hold for subjects that are named after records, too. The topic need
- * not exist.
+ * {@code -value}: so {@code orders-value} follows {@code orders}, and permissions for topics whose
+ * names begin with {@code com.acme.} hold for subjects that are named after records, too. The topic
+ * need not exist.
  */
-record SubjectRights(RequestAccess access) {
+record SubjectPermissions(RequestAccess access) {
   private static final List<String> SUFFIXES = List.of("-key", "-value");
 
   /** Producers look up schemas, too. */
@@ -55,7 +55,7 @@ record SubjectRights(RequestAccess access) {
     if (SubjectName.of(subject).subject().isEmpty()) {
       if (!access.allowsOnCluster(operation)) {
         throw RegistryFault.forbidden(
-            "User '%s' needs the right %s on the cluster for this."
+            "User '%s' needs the %s permission on the cluster for this."
                 .formatted(access.request().principal().getName(), operation));
       }
     } else if (!access.allows(operation, ResourceType.TOPIC, topicOf(subject))) {
@@ -66,7 +66,7 @@ record SubjectRights(RequestAccess access) {
   private RegistryFault missing(String subject, AclOperation operation) {
     String user = access.request().principal().getName();
     return RegistryFault.forbidden(
-        "User '%s' needs the right %s on topic '%s' for this. An administrator gives it with: ritsem acls allow %s %s"
+        "User '%s' needs the %s permission on topic '%s' for this. An administrator gives it with: ritsem acls allow %s %s"
             .formatted(
                 user,
                 operation,

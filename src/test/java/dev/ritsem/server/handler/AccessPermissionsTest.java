@@ -22,7 +22,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.protocol.RequestEncoder;
 import dev.ritsem.server.BalancerCommand;
 import dev.ritsem.server.RawClient;
-import dev.ritsem.server.handler.ScriptedAuthorizer.Right;
+import dev.ritsem.server.handler.ScriptedAuthorizer.Permission;
 import dev.ritsem.testing.Patience;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -69,9 +69,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every served API, at every version, with and without each of the rights that it needs. */
+/** Every served API, at every version, with and without each of the permissions that it needs. */
 @Timeout(120)
-class AccessRightsTest {
+class AccessPermissionsTest {
   private static final String SECRET = "secret";
   private static final Set<Errors> DENIALS =
       Set.of(
@@ -80,23 +80,23 @@ class AccessRightsTest {
           Errors.CLUSTER_AUTHORIZATION_FAILED,
           Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
 
-  /** The rights that a request needs, by API: from a version on, up to the next entry. */
-  private static final Map<ApiKeys, NavigableMap<Integer, List<Right>>> RIGHTS =
+  /** The permissions that a request needs, by API: from a version on, up to the next entry. */
+  private static final Map<ApiKeys, NavigableMap<Integer, List<Permission>>> PERMISSIONS =
       new EnumMap<>(ApiKeys.class);
 
   static {
-    needs(ApiKeys.PRODUCE, right(WRITE, TRANSACTIONAL_ID), right(WRITE, TOPIC));
-    needs(ApiKeys.FETCH, right(READ, TOPIC));
-    needs(ApiKeys.LIST_OFFSETS, right(DESCRIBE, TOPIC));
-    needs(ApiKeys.METADATA, right(DESCRIBE, TOPIC));
-    needs(ApiKeys.OFFSET_COMMIT, right(READ, GROUP), right(READ, TOPIC));
-    needs(ApiKeys.OFFSET_FETCH, right(DESCRIBE, GROUP), right(DESCRIBE, TOPIC));
-    needs(ApiKeys.FIND_COORDINATOR, right(DESCRIBE, GROUP));
-    needs(ApiKeys.JOIN_GROUP, right(READ, GROUP));
-    needs(ApiKeys.HEARTBEAT, right(READ, GROUP));
-    needs(ApiKeys.LEAVE_GROUP, right(READ, GROUP));
-    needs(ApiKeys.SYNC_GROUP, right(READ, GROUP));
-    needs(ApiKeys.DESCRIBE_GROUPS, right(DESCRIBE, GROUP));
+    needs(ApiKeys.PRODUCE, permission(WRITE, TRANSACTIONAL_ID), permission(WRITE, TOPIC));
+    needs(ApiKeys.FETCH, permission(READ, TOPIC));
+    needs(ApiKeys.LIST_OFFSETS, permission(DESCRIBE, TOPIC));
+    needs(ApiKeys.METADATA, permission(DESCRIBE, TOPIC));
+    needs(ApiKeys.OFFSET_COMMIT, permission(READ, GROUP), permission(READ, TOPIC));
+    needs(ApiKeys.OFFSET_FETCH, permission(DESCRIBE, GROUP), permission(DESCRIBE, TOPIC));
+    needs(ApiKeys.FIND_COORDINATOR, permission(DESCRIBE, GROUP));
+    needs(ApiKeys.JOIN_GROUP, permission(READ, GROUP));
+    needs(ApiKeys.HEARTBEAT, permission(READ, GROUP));
+    needs(ApiKeys.LEAVE_GROUP, permission(READ, GROUP));
+    needs(ApiKeys.SYNC_GROUP, permission(READ, GROUP));
+    needs(ApiKeys.DESCRIBE_GROUPS, permission(DESCRIBE, GROUP));
     needs(ApiKeys.LIST_GROUPS);
     needs(ApiKeys.SASL_HANDSHAKE);
     needs(ApiKeys.SASL_AUTHENTICATE);
@@ -104,108 +104,114 @@ class AccessRightsTest {
     needs(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS);
     needs(ApiKeys.PUSH_TELEMETRY);
     // What is in it needs others: see RegistryEnvelopeTest and UserBrokersTest.
-    needs(ApiKeys.ENVELOPE, right(CLUSTER_ACTION, CLUSTER));
-    needs(ApiKeys.CREATE_TOPICS, right(CREATE, TOPIC));
-    needs(ApiKeys.DELETE_TOPICS, right(DESCRIBE, TOPIC), right(DELETE, TOPIC));
-    needs(ApiKeys.DELETE_RECORDS, right(DELETE, TOPIC));
-    needs(ApiKeys.INIT_PRODUCER_ID, right(WRITE, TRANSACTIONAL_ID));
-    needs(ApiKeys.OFFSET_FOR_LEADER_EPOCH, right(DESCRIBE, TOPIC));
-    needs(ApiKeys.ADD_PARTITIONS_TO_TXN, right(WRITE, TRANSACTIONAL_ID), right(WRITE, TOPIC));
-    from(4, ApiKeys.ADD_PARTITIONS_TO_TXN, right(CLUSTER_ACTION, CLUSTER));
-    needs(ApiKeys.ADD_OFFSETS_TO_TXN, right(WRITE, TRANSACTIONAL_ID), right(READ, GROUP));
-    needs(ApiKeys.END_TXN, right(WRITE, TRANSACTIONAL_ID));
-    needs(ApiKeys.WRITE_TXN_MARKERS, right(CLUSTER_ACTION, CLUSTER));
+    needs(ApiKeys.ENVELOPE, permission(CLUSTER_ACTION, CLUSTER));
+    needs(ApiKeys.CREATE_TOPICS, permission(CREATE, TOPIC));
+    needs(ApiKeys.DELETE_TOPICS, permission(DESCRIBE, TOPIC), permission(DELETE, TOPIC));
+    needs(ApiKeys.DELETE_RECORDS, permission(DELETE, TOPIC));
+    needs(ApiKeys.INIT_PRODUCER_ID, permission(WRITE, TRANSACTIONAL_ID));
+    needs(ApiKeys.OFFSET_FOR_LEADER_EPOCH, permission(DESCRIBE, TOPIC));
+    needs(
+        ApiKeys.ADD_PARTITIONS_TO_TXN,
+        permission(WRITE, TRANSACTIONAL_ID),
+        permission(WRITE, TOPIC));
+    from(4, ApiKeys.ADD_PARTITIONS_TO_TXN, permission(CLUSTER_ACTION, CLUSTER));
+    needs(ApiKeys.ADD_OFFSETS_TO_TXN, permission(WRITE, TRANSACTIONAL_ID), permission(READ, GROUP));
+    needs(ApiKeys.END_TXN, permission(WRITE, TRANSACTIONAL_ID));
+    needs(ApiKeys.WRITE_TXN_MARKERS, permission(CLUSTER_ACTION, CLUSTER));
     needs(
         ApiKeys.TXN_OFFSET_COMMIT,
-        right(WRITE, TRANSACTIONAL_ID),
-        right(READ, GROUP),
-        right(READ, TOPIC));
-    needs(ApiKeys.DESCRIBE_ACLS, right(DESCRIBE, CLUSTER));
-    needs(ApiKeys.CREATE_ACLS, right(ALTER, CLUSTER));
-    needs(ApiKeys.DELETE_ACLS, right(ALTER, CLUSTER));
-    needs(ApiKeys.DESCRIBE_CONFIGS, right(DESCRIBE_CONFIGS, TOPIC));
-    needs(ApiKeys.ALTER_CONFIGS, right(ALTER_CONFIGS, TOPIC));
-    needs(ApiKeys.INCREMENTAL_ALTER_CONFIGS, right(ALTER_CONFIGS, TOPIC));
+        permission(WRITE, TRANSACTIONAL_ID),
+        permission(READ, GROUP),
+        permission(READ, TOPIC));
+    needs(ApiKeys.DESCRIBE_ACLS, permission(DESCRIBE, CLUSTER));
+    needs(ApiKeys.CREATE_ACLS, permission(ALTER, CLUSTER));
+    needs(ApiKeys.DELETE_ACLS, permission(ALTER, CLUSTER));
+    needs(ApiKeys.DESCRIBE_CONFIGS, permission(DESCRIBE_CONFIGS, TOPIC));
+    needs(ApiKeys.ALTER_CONFIGS, permission(ALTER_CONFIGS, TOPIC));
+    needs(ApiKeys.INCREMENTAL_ALTER_CONFIGS, permission(ALTER_CONFIGS, TOPIC));
     // Before version 3 the response has no error: it lists nothing.
     needs(ApiKeys.DESCRIBE_LOG_DIRS);
-    from(3, ApiKeys.DESCRIBE_LOG_DIRS, right(DESCRIBE, CLUSTER));
-    needs(ApiKeys.ALTER_REPLICA_LOG_DIRS, right(ALTER, CLUSTER));
-    needs(ApiKeys.CREATE_PARTITIONS, right(ALTER, TOPIC));
-    // Tokens require another kind of authentication, independent of the client's rights.
+    from(3, ApiKeys.DESCRIBE_LOG_DIRS, permission(DESCRIBE, CLUSTER));
+    needs(ApiKeys.ALTER_REPLICA_LOG_DIRS, permission(ALTER, CLUSTER));
+    needs(ApiKeys.CREATE_PARTITIONS, permission(ALTER, TOPIC));
+    // Tokens require another kind of authentication, independent of the client's permissions.
     needs(ApiKeys.CREATE_DELEGATION_TOKEN);
     needs(ApiKeys.RENEW_DELEGATION_TOKEN);
     needs(ApiKeys.EXPIRE_DELEGATION_TOKEN);
     needs(ApiKeys.DESCRIBE_DELEGATION_TOKEN);
-    needs(ApiKeys.DELETE_GROUPS, right(DELETE, GROUP));
-    needs(ApiKeys.ELECT_LEADERS, right(ALTER, CLUSTER));
-    needs(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, right(ALTER, CLUSTER));
-    needs(ApiKeys.LIST_PARTITION_REASSIGNMENTS, right(DESCRIBE, CLUSTER));
-    needs(ApiKeys.OFFSET_DELETE, right(DELETE, GROUP), right(READ, TOPIC));
-    needs(ApiKeys.DESCRIBE_CLIENT_QUOTAS, right(DESCRIBE_CONFIGS, CLUSTER));
-    needs(ApiKeys.ALTER_CLIENT_QUOTAS, right(ALTER_CONFIGS, CLUSTER));
-    needs(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, right(DESCRIBE, CLUSTER));
-    needs(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, right(ALTER, CLUSTER));
-    needs(ApiKeys.DESCRIBE_QUORUM, right(DESCRIBE, CLUSTER));
-    needs(ApiKeys.ADD_RAFT_VOTER, right(ALTER, CLUSTER));
-    needs(ApiKeys.REMOVE_RAFT_VOTER, right(ALTER, CLUSTER));
-    needs(ApiKeys.UPDATE_FEATURES, right(ALTER, CLUSTER));
+    needs(ApiKeys.DELETE_GROUPS, permission(DELETE, GROUP));
+    needs(ApiKeys.ELECT_LEADERS, permission(ALTER, CLUSTER));
+    needs(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, permission(ALTER, CLUSTER));
+    needs(ApiKeys.LIST_PARTITION_REASSIGNMENTS, permission(DESCRIBE, CLUSTER));
+    needs(ApiKeys.OFFSET_DELETE, permission(DELETE, GROUP), permission(READ, TOPIC));
+    needs(ApiKeys.DESCRIBE_CLIENT_QUOTAS, permission(DESCRIBE_CONFIGS, CLUSTER));
+    needs(ApiKeys.ALTER_CLIENT_QUOTAS, permission(ALTER_CONFIGS, CLUSTER));
+    needs(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, permission(DESCRIBE, CLUSTER));
+    needs(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, permission(ALTER, CLUSTER));
+    needs(ApiKeys.DESCRIBE_QUORUM, permission(DESCRIBE, CLUSTER));
+    needs(ApiKeys.ADD_RAFT_VOTER, permission(ALTER, CLUSTER));
+    needs(ApiKeys.REMOVE_RAFT_VOTER, permission(ALTER, CLUSTER));
+    needs(ApiKeys.UPDATE_FEATURES, permission(ALTER, CLUSTER));
     needs(ApiKeys.DESCRIBE_CLUSTER);
-    needs(ApiKeys.DESCRIBE_PRODUCERS, right(READ, TOPIC));
-    needs(ApiKeys.UNREGISTER_BROKER, right(ALTER, CLUSTER));
-    needs(ApiKeys.UNREGISTER_CONTROLLER, right(ALTER, CLUSTER));
-    needs(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, right(READ, GROUP));
-    needs(ApiKeys.DESCRIBE_TRANSACTIONS, right(DESCRIBE, TRANSACTIONAL_ID));
+    needs(ApiKeys.DESCRIBE_PRODUCERS, permission(READ, TOPIC));
+    needs(ApiKeys.UNREGISTER_BROKER, permission(ALTER, CLUSTER));
+    needs(ApiKeys.UNREGISTER_CONTROLLER, permission(ALTER, CLUSTER));
+    needs(ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, permission(READ, GROUP));
+    needs(ApiKeys.DESCRIBE_TRANSACTIONS, permission(DESCRIBE, TRANSACTIONAL_ID));
     needs(ApiKeys.LIST_TRANSACTIONS);
-    needs(ApiKeys.CONSUMER_GROUP_HEARTBEAT, right(READ, GROUP), right(DESCRIBE, TOPIC));
-    needs(ApiKeys.CONSUMER_GROUP_DESCRIBE, right(DESCRIBE, GROUP));
-    needs(ApiKeys.SHARE_GROUP_HEARTBEAT, right(READ, GROUP), right(DESCRIBE, TOPIC));
-    needs(ApiKeys.SHARE_GROUP_DESCRIBE, right(DESCRIBE, GROUP));
-    needs(ApiKeys.SHARE_FETCH, right(READ, GROUP), right(READ, TOPIC));
+    needs(ApiKeys.CONSUMER_GROUP_HEARTBEAT, permission(READ, GROUP), permission(DESCRIBE, TOPIC));
+    needs(ApiKeys.CONSUMER_GROUP_DESCRIBE, permission(DESCRIBE, GROUP));
+    needs(ApiKeys.SHARE_GROUP_HEARTBEAT, permission(READ, GROUP), permission(DESCRIBE, TOPIC));
+    needs(ApiKeys.SHARE_GROUP_DESCRIBE, permission(DESCRIBE, GROUP));
+    needs(ApiKeys.SHARE_FETCH, permission(READ, GROUP), permission(READ, TOPIC));
     // The sample has no session, so that no topic is looked at.
-    needs(ApiKeys.SHARE_ACKNOWLEDGE, right(READ, GROUP));
-    needs(ApiKeys.INITIALIZE_SHARE_GROUP_STATE, right(CLUSTER_ACTION, CLUSTER));
-    needs(ApiKeys.READ_SHARE_GROUP_STATE, right(CLUSTER_ACTION, CLUSTER));
-    needs(ApiKeys.WRITE_SHARE_GROUP_STATE, right(CLUSTER_ACTION, CLUSTER));
-    needs(ApiKeys.DELETE_SHARE_GROUP_STATE, right(CLUSTER_ACTION, CLUSTER));
-    needs(ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY, right(CLUSTER_ACTION, CLUSTER));
-    needs(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, right(DESCRIBE, GROUP), right(DESCRIBE, TOPIC));
-    needs(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, right(READ, GROUP), right(READ, TOPIC));
+    needs(ApiKeys.SHARE_ACKNOWLEDGE, permission(READ, GROUP));
+    needs(ApiKeys.INITIALIZE_SHARE_GROUP_STATE, permission(CLUSTER_ACTION, CLUSTER));
+    needs(ApiKeys.READ_SHARE_GROUP_STATE, permission(CLUSTER_ACTION, CLUSTER));
+    needs(ApiKeys.WRITE_SHARE_GROUP_STATE, permission(CLUSTER_ACTION, CLUSTER));
+    needs(ApiKeys.DELETE_SHARE_GROUP_STATE, permission(CLUSTER_ACTION, CLUSTER));
+    needs(ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY, permission(CLUSTER_ACTION, CLUSTER));
+    needs(
+        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+        permission(DESCRIBE, GROUP),
+        permission(DESCRIBE, TOPIC));
+    needs(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, permission(READ, GROUP), permission(READ, TOPIC));
     // The group of the sample is missing, so that its topics do not matter.
-    needs(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, right(DELETE, GROUP));
-    needs(ApiKeys.STREAMS_GROUP_HEARTBEAT, right(READ, GROUP), right(DESCRIBE, TOPIC));
-    needs(ApiKeys.STREAMS_GROUP_DESCRIBE, right(DESCRIBE, GROUP));
-    needs(ApiKeys.LIST_CONFIG_RESOURCES, right(DESCRIBE_CONFIGS, CLUSTER));
-    needs(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, right(DESCRIBE, TOPIC));
+    needs(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, permission(DELETE, GROUP));
+    needs(ApiKeys.STREAMS_GROUP_HEARTBEAT, permission(READ, GROUP), permission(DESCRIBE, TOPIC));
+    needs(ApiKeys.STREAMS_GROUP_DESCRIBE, permission(DESCRIBE, GROUP));
+    needs(ApiKeys.LIST_CONFIG_RESOURCES, permission(DESCRIBE_CONFIGS, CLUSTER));
+    needs(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, permission(DESCRIBE, TOPIC));
   }
 
-  /** Rights that do as well as the needed ones. */
-  private static final Map<ApiKeys, Set<Right>> ALTERNATIVES =
+  /** Permissions that do as well as the needed ones. */
+  private static final Map<ApiKeys, Set<Permission>> ALTERNATIVES =
       Map.of(
-          ApiKeys.CREATE_TOPICS, Set.of(right(CREATE, CLUSTER)),
-          ApiKeys.DELETE_TOPICS, Set.of(right(DELETE, CLUSTER)),
-          ApiKeys.OFFSET_FOR_LEADER_EPOCH, Set.of(right(CLUSTER_ACTION, CLUSTER)),
-          ApiKeys.WRITE_TXN_MARKERS, Set.of(right(ALTER, CLUSTER)));
+          ApiKeys.CREATE_TOPICS, Set.of(permission(CREATE, CLUSTER)),
+          ApiKeys.DELETE_TOPICS, Set.of(permission(DELETE, CLUSTER)),
+          ApiKeys.OFFSET_FOR_LEADER_EPOCH, Set.of(permission(CLUSTER_ACTION, CLUSTER)),
+          ApiKeys.WRITE_TXN_MARKERS, Set.of(permission(ALTER, CLUSTER)));
 
   @TempDir private static Path directory;
   private static WireNode node;
   private static Uuid topicId;
   private static List<ApiVersion> served;
 
-  private static Right right(AclOperation operation, ResourceType type) {
-    return new Right(operation, type);
+  private static Permission permission(AclOperation operation, ResourceType type) {
+    return new Permission(operation, type);
   }
 
-  private static void needs(ApiKeys api, Right... rights) {
-    from(0, api, rights);
+  private static void needs(ApiKeys api, Permission... permissions) {
+    from(0, api, permissions);
   }
 
-  private static void from(int version, ApiKeys api, Right... rights) {
-    RIGHTS.computeIfAbsent(api, first -> new TreeMap<>()).put(version, List.of(rights));
+  private static void from(int version, ApiKeys api, Permission... permissions) {
+    PERMISSIONS.computeIfAbsent(api, first -> new TreeMap<>()).put(version, List.of(permissions));
   }
 
   @BeforeAll
   static void start() throws IOException {
-    ScriptedAuthorizer.allow(right -> true);
+    ScriptedAuthorizer.allow(permission -> true);
     node =
         new WireNode(
             directory,
@@ -258,7 +264,7 @@ class AccessRightsTest {
 
   @BeforeEach
   void allowEverything() throws IOException {
-    ScriptedAuthorizer.allow(right -> true);
+    ScriptedAuthorizer.allow(permission -> true);
     try (RawClient client = node.connect()) {
       createGroup(client);
     }
@@ -273,22 +279,23 @@ class AccessRightsTest {
 
   @ParameterizedTest
   @MethodSource("served")
-  void anApiNeedsEachOfItsRights(ApiVersion range) throws IOException {
+  void anApiNeedsEachOfItsPermissions(ApiVersion range) throws IOException {
     ApiKeys api = ApiKeys.forId(range.apiKey());
-    NavigableMap<Integer, List<Right>> rights = RIGHTS.get(api);
-    assertThat(rights).as("the rights of " + api).isNotNull();
+    NavigableMap<Integer, List<Permission>> permissions = PERMISSIONS.get(api);
+    assertThat(permissions).as("the permissions of " + api).isNotNull();
     for (short version = first(range); version <= range.maxVersion(); version++) {
-      List<Right> needed = rights.floorEntry((int) version).getValue();
+      List<Permission> needed = permissions.floorEntry((int) version).getValue();
       ScriptedAuthorizer.allow(needed::contains);
-      assertThat(denials(api, version)).as("%s %d with its rights", api, version).isEmpty();
-      Set<Right> alternatives = ALTERNATIVES.getOrDefault(api, Set.of());
-      for (Right missing : needed) {
-        ScriptedAuthorizer.allow(right -> !right.equals(missing) && !alternatives.contains(right));
+      assertThat(denials(api, version)).as("%s %d with its permissions", api, version).isEmpty();
+      Set<Permission> alternatives = ALTERNATIVES.getOrDefault(api, Set.of());
+      for (Permission missing : needed) {
+        ScriptedAuthorizer.allow(
+            permission -> !permission.equals(missing) && !alternatives.contains(permission));
         assertThat(denials(api, version))
-            .as("%s %d with every right but %s", api, version, missing)
+            .as("%s %d with every permission but %s", api, version, missing)
             .containsExactly(error(missing.type()));
       }
-      for (Right alternative : alternatives) {
+      for (Permission alternative : alternatives) {
         ScriptedAuthorizer.allow(alternative::equals);
         assertThat(denials(api, version)).as("%s %d with %s", api, version, alternative).isEmpty();
       }
@@ -309,28 +316,28 @@ class AccessRightsTest {
     };
   }
 
-  /** Requests of one API may need different rights: those that the samples do not have. */
-  private static Map<ApiMessage, Right> variants() {
-    Map<ApiMessage, Right> variants = new LinkedHashMap<>();
+  /** Requests of one API may need different permissions: those that the samples do not have. */
+  private static Map<ApiMessage, Permission> variants() {
+    Map<ApiMessage, Permission> variants = new LinkedHashMap<>();
     ConfigResource.Type[] ofCluster = {
       ConfigResource.Type.BROKER,
       ConfigResource.Type.BROKER_LOGGER,
       ConfigResource.Type.CLIENT_METRICS
     };
     for (ConfigResource.Type type : ofCluster) {
-      variants.put(describeConfigs(type), right(DESCRIBE_CONFIGS, CLUSTER));
-      variants.put(alterConfigs(type), right(ALTER_CONFIGS, CLUSTER));
+      variants.put(describeConfigs(type), permission(DESCRIBE_CONFIGS, CLUSTER));
+      variants.put(alterConfigs(type), permission(ALTER_CONFIGS, CLUSTER));
     }
-    variants.put(describeConfigs(ConfigResource.Type.GROUP), right(DESCRIBE_CONFIGS, GROUP));
-    variants.put(alterConfigs(ConfigResource.Type.GROUP), right(ALTER_CONFIGS, GROUP));
+    variants.put(describeConfigs(ConfigResource.Type.GROUP), permission(DESCRIBE_CONFIGS, GROUP));
+    variants.put(alterConfigs(ConfigResource.Type.GROUP), permission(ALTER_CONFIGS, GROUP));
     variants.put(
         BalancerCommand.request(new ControlBalancer(Command.RESUME, List.of())),
-        right(ALTER, CLUSTER));
+        permission(ALTER, CLUSTER));
     variants.put(
-        findCoordinator(CoordinatorType.TRANSACTION, "x"), right(DESCRIBE, TRANSACTIONAL_ID));
+        findCoordinator(CoordinatorType.TRANSACTION, "x"), permission(DESCRIBE, TRANSACTIONAL_ID));
     variants.put(
         findCoordinator(CoordinatorType.SHARE, "x:" + topicId + ":0"),
-        right(CLUSTER_ACTION, CLUSTER));
+        permission(CLUSTER_ACTION, CLUSTER));
     variants.put(
         new FetchRequestData()
             .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(2))
@@ -339,7 +346,7 @@ class AccessRightsTest {
                     new FetchRequestData.FetchTopic()
                         .setTopicId(topicId)
                         .setPartitions(List.of(new FetchRequestData.FetchPartition())))),
-        right(CLUSTER_ACTION, CLUSTER));
+        permission(CLUSTER_ACTION, CLUSTER));
     return variants;
   }
 
@@ -377,21 +384,21 @@ class AccessRightsTest {
   }
 
   @Test
-  void theSubjectOfARequestDecidesWhichRightItNeeds() throws IOException {
-    for (Map.Entry<ApiMessage, Right> variant : variants().entrySet()) {
+  void theSubjectOfARequestDecidesWhichPermissionItNeeds() throws IOException {
+    for (Map.Entry<ApiMessage, Permission> variant : variants().entrySet()) {
       ApiMessage request = variant.getKey();
       ApiKeys api = ApiKeys.forId(request.apiKey());
       short version = newest(api);
-      Right needed = variant.getValue();
+      Permission needed = variant.getValue();
 
-      ScriptedAuthorizer.allow(right -> !right.equals(needed));
+      ScriptedAuthorizer.allow(permission -> !permission.equals(needed));
       assertThat(denials(api, version, RequestEncoder.encode(api, version, 1, "raw", request)))
-          .as("%s with every right but %s", request, needed)
+          .as("%s with every permission but %s", request, needed)
           .containsExactly(
               api == ApiKeys.FETCH ? Errors.TOPIC_AUTHORIZATION_FAILED : error(needed.type()));
-      ScriptedAuthorizer.allow(right -> true);
+      ScriptedAuthorizer.allow(permission -> true);
       assertThat(denials(api, version, RequestEncoder.encode(api, version, 1, "raw", request)))
-          .as("%s with every right", request)
+          .as("%s with every permission", request)
           .isEmpty();
     }
   }
@@ -402,7 +409,8 @@ class AccessRightsTest {
     InitProducerIdRequestData request =
         new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(1_000);
 
-    for (Right enough : List.of(right(WRITE, TOPIC), right(IDEMPOTENT_WRITE, CLUSTER))) {
+    for (Permission enough :
+        List.of(permission(WRITE, TOPIC), permission(IDEMPOTENT_WRITE, CLUSTER))) {
       ScriptedAuthorizer.allow(enough::equals);
       assertThat(
               denials(
@@ -412,7 +420,7 @@ class AccessRightsTest {
           .as("with %s", enough)
           .isEmpty();
     }
-    ScriptedAuthorizer.allow(right(READ, TOPIC)::equals);
+    ScriptedAuthorizer.allow(permission(READ, TOPIC)::equals);
     assertThat(
             denials(
                 ApiKeys.INIT_PRODUCER_ID,
@@ -444,7 +452,7 @@ class AccessRightsTest {
 
   @Test
   void noResponseNamesATopicThatTheClientMayNotSee() throws IOException {
-    ScriptedAuthorizer.allow(right -> false);
+    ScriptedAuthorizer.allow(permission -> false);
     List<String> leaks = new ArrayList<>();
     for (ApiVersion range : served()) {
       ApiKeys api = ApiKeys.forId(range.apiKey());
@@ -463,8 +471,8 @@ class AccessRightsTest {
   }
 
   @Test
-  void anUnknownKindOfCoordinatorIsInvalidAlsoWithoutRights() throws IOException {
-    ScriptedAuthorizer.allow(right -> false);
+  void anUnknownKindOfCoordinatorIsInvalidAlsoWithoutPermissions() throws IOException {
+    ScriptedAuthorizer.allow(permission -> false);
     try (RawClient client = node.connect()) {
       FindCoordinatorResponseData response =
           (FindCoordinatorResponseData)
@@ -490,7 +498,7 @@ class AccessRightsTest {
     try (RawClient client = node.connect()) {
       node.createTopic(client, TopicImage.REMOTE_LOG_METADATA);
 
-      ScriptedAuthorizer.allow(right -> right.operation() != CLUSTER_ACTION);
+      ScriptedAuthorizer.allow(permission -> permission.operation() != CLUSTER_ACTION);
 
       assertThat(
               WireNode.produce(client, TopicImage.REMOTE_LOG_METADATA, WireNode.batch(1))

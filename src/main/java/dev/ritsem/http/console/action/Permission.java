@@ -10,15 +10,15 @@ import org.apache.kafka.common.utils.internals.SecurityUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right that the brokers demand for an action. The console looks at it only to say so before:
- * the brokers decide.
+ * The permission that the brokers demand for an action. The console looks at it only to say so
+ * before: the brokers decide.
  *
  * @param type of what the action is about
- * @param option of {@code ritsem acls allow} that gives the right, before the name
+ * @param option of {@code ritsem acls allow} that gives the permission, before the name
  */
-record Right(AclOperation operation, ResourceType type, String option) {
-  static Right onCluster(AclOperation operation) {
-    return new Right(
+record Permission(AclOperation operation, ResourceType type, String option) {
+  static Permission onCluster(AclOperation operation) {
+    return new Permission(
         operation,
         ResourceType.CLUSTER,
         "--cluster " + operation.name().toLowerCase(Locale.ROOT).replace('_', '-'));
@@ -30,7 +30,7 @@ record Right(AclOperation operation, ResourceType type, String option) {
   }
 
   /**
-   * The reason that the page shows if the user lacks the right; null if it has the right.
+   * The reason that the page shows if the user lacks the right; null if it has the permission.
    *
    * @param name empty for any
    */
@@ -45,10 +45,10 @@ record Right(AclOperation operation, ResourceType type, String option) {
     return allowed ? null : explain(access, name);
   }
 
-  /** Which right is needed, and who can give it. */
+  /** Which permission is needed, and who can give it. */
   String explain(RequestAccess access, String name) {
     String user = access.request().principal().getName();
-    return "%s may not do this: it needs the right %s on the %s. An administrator gives it with: ritsem acls allow %s %s"
+    return "%s may not do this: it needs the %s permission on the %s. An administrator gives it with: ritsem acls allow %s %s"
         .formatted(
             user,
             SecurityUtils.operationName(operation),

@@ -13,7 +13,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** What users may do, by the names that {@code ritsem acls} and the console have for it. */
-public enum NamedRight {
+public enum NamedPermission {
   READ(ResourceType.TOPIC, AclOperation.READ),
   WRITE(ResourceType.TOPIC, AclOperation.WRITE),
   CREATE(ResourceType.TOPIC, AclOperation.CREATE),
@@ -30,18 +30,18 @@ public enum NamedRight {
   private final ResourceType type;
   private final AclOperation operation;
 
-  NamedRight(ResourceType type, AclOperation operation) {
+  NamedPermission(ResourceType type, AclOperation operation) {
     this.type = type;
     this.operation = operation;
   }
 
-  /** The right of this name, such as {@code delete-group}; empty if there is none. */
-  public static Optional<NamedRight> of(String name) {
+  /** The permission of this name, such as {@code delete-group}; empty if there is none. */
+  public static Optional<NamedPermission> of(String name) {
     return Stream.of(values()).filter(one -> one.toString().equals(name)).findFirst();
   }
 
   /**
-   * The ACLs that give or deny this right.
+   * The ACLs that give or deny this permission.
    *
    * @param name of the topic, group or id; an asterisk at the end makes it a prefix
    */

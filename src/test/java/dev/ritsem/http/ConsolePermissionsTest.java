@@ -57,7 +57,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.junit.jupiter.api.Test;
 
 /** What the console and the metrics show to a user who may not see all topics and groups. */
-class ConsoleRightsTest {
+class ConsolePermissionsTest {
   private static final String OPEN = "open";
   private static final String SECRET = "secret";
   private static final String GROUP = "readers";
@@ -77,7 +77,7 @@ class ConsoleRightsTest {
                   new BrokerId(1),
                   () -> "c",
                   reader,
-                  ConsoleRightsTest::changes,
+                  ConsolePermissionsTest::changes,
                   user -> null,
                   new ManualClock(0),
                   Runnable::run)
@@ -191,7 +191,7 @@ class ConsoleRightsTest {
         allowed.remove(Resource.CLUSTER_NAME);
       }
       for (HttpPath path : paths) {
-        if (path.right() != null && !seesCluster) {
+        if (path.permission() != null && !seesCluster) {
           // The server refuses the request.
           continue;
         }
@@ -289,7 +289,7 @@ class ConsoleRightsTest {
   }
 
   @Test
-  void aStateIsNotSentAnyMoreWhenTheUserLosesTheRight() {
+  void aStateIsNotSentAnyMoreWhenTheUserLosesThePermission() {
     RecordedStream stream = new RecordedStream();
     ((HttpReply.Events) answer("/api/health", true)).begin().accept(stream);
     assertThat(stream.events).as(stream.text.toString()).containsExactly("state");

@@ -6,22 +6,22 @@ import dev.ritsem.security.access.AllowedOperations;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Rights on topics decide about schemas. */
-class SubjectRightsTest {
+/** Permissions on topics decide about schemas. */
+class SubjectPermissionsTest {
   private static final String INT = "\"int\"";
 
   private final RegistryInMemory registry = new RegistryInMemory();
 
   @Test
   void aSubjectFollowsItsTopic() {
-    assertThat(SubjectRights.topicOf("orders-value")).isEqualTo("orders");
-    assertThat(SubjectRights.topicOf(":.staging:orders-key")).isEqualTo("orders");
-    assertThat(SubjectRights.topicOf("com.acme.Order")).isEqualTo("com.acme.Order");
-    assertThat(SubjectRights.topicOf("-value")).isEqualTo("-value");
+    assertThat(SubjectPermissions.topicOf("orders-value")).isEqualTo("orders");
+    assertThat(SubjectPermissions.topicOf(":.staging:orders-key")).isEqualTo("orders");
+    assertThat(SubjectPermissions.topicOf("com.acme.Order")).isEqualTo("com.acme.Order");
+    assertThat(SubjectPermissions.topicOf("-value")).isEqualTo("-value");
   }
 
   @Test
-  void aUserSeesAndChangesWhatItsRightsAllow() {
+  void aUserSeesAndChangesWhatItsPermissionsAllow() {
     registry.register("orders-value", INT);
     registry.register("salaries-value", "\"long\"");
     registry.authorize(new AllowedOperations("READ orders", "WRITE rides"));
@@ -71,7 +71,7 @@ class SubjectRightsTest {
   }
 
   @Test
-  void aNewContextNeedsTheRightToCreateThingsInTheCluster() {
+  void aNewContextNeedsThePermissionToCreateThingsInTheCluster() {
     registry.register(":.staging:orders-value", INT);
     registry.authorize(new AllowedOperations("WRITE orders"));
 
@@ -84,7 +84,7 @@ class SubjectRightsTest {
   }
 
   @Test
-  void aReferenceNeedsTheRightToReadIt() {
+  void aReferenceNeedsThePermissionToReadIt() {
     registry.register("salaries-value", "\"long\"");
     registry.authorize(new AllowedOperations("WRITE rides"));
 

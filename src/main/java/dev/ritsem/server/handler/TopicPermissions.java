@@ -9,31 +9,31 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The right of one request to an operation on topics. Each topic is decided, and logged, once,
+ * The permission of one request to an operation on topics. Each topic is decided, and logged, once,
  * however many of its partitions the request names. Used by one thread at a time.
  */
-public final class TopicRights {
+public final class TopicPermissions {
   private final RequestAccess access;
   private final AclOperation operation;
 
-  /** Whether a right on the cluster replaces that on each topic. */
+  /** Whether a permission on the cluster replaces that on each topic. */
   private final boolean onCluster;
 
   private final Map<String, Boolean> decided = new HashMap<>(4);
 
-  public TopicRights(RequestAccess access, AclOperation operation) {
+  public TopicPermissions(RequestAccess access, AclOperation operation) {
     this(access, operation, false);
   }
 
-  private TopicRights(RequestAccess access, AclOperation operation, boolean onCluster) {
+  private TopicPermissions(RequestAccess access, AclOperation operation, boolean onCluster) {
     this.access = access;
     this.operation = operation;
     this.onCluster = onCluster;
   }
 
-  /** For a request that Kafka's brokers send: the right is the same for all topics. */
-  public static TopicRights ofBrokers(RequestAccess access) {
-    return new TopicRights(access, AclOperation.CLUSTER_ACTION, true);
+  /** For a request that Kafka's brokers send: the permission is the same for all topics. */
+  public static TopicPermissions ofBrokers(RequestAccess access) {
+    return new TopicPermissions(access, AclOperation.CLUSTER_ACTION, true);
   }
 
   public boolean allow(String topic) {

@@ -157,7 +157,7 @@ public final class SettingsLoader {
           }
           Optional<Setting<?>> setting = catalogue.find(key);
           if (setting.isEmpty()) {
-            judge(key, value, findings);
+            evaluate(key, value, findings);
             return;
           }
           known.put(key, value);
@@ -219,10 +219,10 @@ public final class SettingsLoader {
     }
   }
 
-  private void judge(String key, Settings.Given value, Findings findings) {
+  private void evaluate(String key, Settings.Given value, Findings findings) {
     Optional<KafkaOnlyKeys.Handling> handling = KafkaOnlyKeys.of(key, value.text(), given.keySet());
     if (handling.isEmpty()) {
-      judgeUnknown(key, value, findings);
+      evaluateUnknown(key, value, findings);
       return;
     }
     switch (handling.get().effect()) {
@@ -239,7 +239,7 @@ public final class SettingsLoader {
   }
 
   /** Kafka's files hold keys of plug-ins and other programs, so not every unknown key is a slip. */
-  private void judgeUnknown(String key, Settings.Given value, Findings findings) {
+  private void evaluateUnknown(String key, Settings.Given value, Findings findings) {
     Set<String> names = new LinkedHashSet<>(KafkaOnlyKeys.names());
     catalogue.settings().forEach(setting -> names.add(setting.name()));
     Optional<String> near =

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The REST API of a worker of Kafka Connect. Each worker responds for all of its cluster.
  *
- * <p>All methods wait for the response. They throw a {@link ConnectFault} if the worker rejects the
- * request, and an {@link IOException} if there is no response.
+ * <p>All methods wait for the response. They throw a {@link ConnectRestException} if the worker
+ * rejects the request, and an {@link IOException} if there is no response.
  */
 public final class ConnectRest {
   static final int UNAUTHORIZED = 401;
@@ -102,7 +102,7 @@ public final class ConnectRest {
           .fields()
           .forEachRemaining(one -> config.put(one.getKey(), one.getValue().asText()));
       return config;
-    } catch (ConnectFault e) {
+    } catch (ConnectRestException e) {
       if (e.isNotFound()) {
         return null;
       }
@@ -125,7 +125,7 @@ public final class ConnectRest {
               "PUT",
               "/connector-plugins/%s/config/validate".formatted(encoded(plugin)),
               json(config));
-    } catch (ConnectFault e) {
+    } catch (ConnectRestException e) {
       if (String.valueOf(e.getMessage()).contains(NO_CLASS)) {
         return List.of(
             "%s: no installed plug-in has the class %s; 'ritsem connect install' adds plug-ins"
@@ -216,14 +216,14 @@ public final class ConnectRest {
     JsonNode result = parse(response.body());
     if (response.statusCode() >= FIRST_ERROR) {
       String message = result == null ? "" : result.path("message").asText();
-      throw new ConnectFault(
+      throw new ConnectRestException(
           response.statusCode(),
           message.isBlank()
               ? "%s responds %d".formatted(url, response.statusCode())
               : ConnectorStatus.reason(message));
     }
     if (result == null) {
-      throw new ConnectFault(NOT_FOUND, url + " is no worker of Kafka Connect");
+      throw new ConnectRestException(NOT_FOUND, url + " is no worker of Kafka Connect");
     }
     return result;
   }

@@ -53,7 +53,7 @@ final class PartitionCoordinator<
   private static final int MARKERS_MAX = 10_000;
 
   /** State machines that have work before other actors of this thread have a turn. */
-  private static final int ENTITIES_PER_TURN = 100;
+  private static final int ENTITIES_PER_BATCH = 100;
 
   private static final Logger logger = LoggerFactory.getLogger(PartitionCoordinator.class);
 
@@ -135,7 +135,7 @@ final class PartitionCoordinator<
       implements Command, Undeliverable {
     /** Returns whether the last one had its turn. */
     boolean takeTurn() {
-      for (int i = 0; i < ENTITIES_PER_TURN && rest.hasNext(); i++) {
+      for (int i = 0; i < ENTITIES_PER_BATCH && rest.hasNext(); i++) {
         work.accept(rest.next());
       }
       return !rest.hasNext();
@@ -294,7 +294,7 @@ final class PartitionCoordinator<
 
   private Behavior<Command> onTimeReached() {
     armedForMs = StateMachineTimers.NEVER;
-    machines.timeReached(ENTITIES_PER_TURN);
+    machines.timeReached(ENTITIES_PER_BATCH);
     return proceed();
   }
 

@@ -45,7 +45,7 @@ final class HttpBody {
     ByteBuf content = part.content();
     int more = content.readableBytes();
     if (more > bytesMax - length) {
-      whole.completeExceptionally(HttpFault.tooLong(bytesMax));
+      whole.completeExceptionally(HttpException.tooLong(bytesMax));
       return;
     }
     reserve(length + more);
@@ -66,7 +66,7 @@ final class HttpBody {
     }
   }
 
-  /** All bytes, or an {@link HttpFault}. */
+  /** All bytes, or an {@link HttpException}. */
   CompletionStage<byte[]> whole() {
     return whole;
   }

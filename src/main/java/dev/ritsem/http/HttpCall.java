@@ -107,7 +107,7 @@ public final class HttpCall {
   /**
    * The body as JSON.
    *
-   * @throws HttpFault if it is something else
+   * @throws HttpException if it is something else
    */
   public JsonNode json() {
     return HttpReply.parse(body);
@@ -123,7 +123,7 @@ public final class HttpCall {
   /**
    * The value of a parameter that is a number.
    *
-   * @throws HttpFault if it is not one from 0 to the limit
+   * @throws HttpException if it is not one from 0 to the limit
    */
   public long number(String name, long missing, long max) {
     String text = parameter(name).orElse(null);
@@ -138,7 +138,7 @@ public final class HttpCall {
     } catch (NumberFormatException e) {
       // The same answer as for a number that is too large.
     }
-    throw HttpFault.badRequest("%s must be a number from 0 to %d".formatted(name, max));
+    throw HttpException.badRequest("%s must be a number from 0 to %d".formatted(name, max));
   }
 
   /** Whether the client waits for server-sent events. */

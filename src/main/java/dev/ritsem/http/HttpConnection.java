@@ -220,14 +220,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
           reply.whenCompleteAsync(
               (answered, failure) -> respond(context, responder, answered, failure, visitor),
               context.executor());
-    } catch (HttpFault fault) {
+    } catch (HttpException fault) {
       responder.send(fault.document());
     }
   }
 
   private void check(HttpRequest request) {
     if (request.decoderResult().isFailure()) {
-      throw HttpFault.badRequest("this is not a request of HTTP/1.1");
+      throw HttpException.badRequest("this is not a request of HTTP/1.1");
     }
     parts.sites().checkSite(request.headers());
     if (HttpMethod.of(request.method().name()).filter(HttpMethod::changes).isPresent()) {
@@ -315,7 +315,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     try {
       return uri.parameters();
     } catch (IllegalArgumentException e) {
-      throw HttpFault.badRequest("%s is not encoded as a query".formatted(uri.rawQuery()));
+      throw HttpException.badRequest("%s is not encoded as a query".formatted(uri.rawQuery()));
     }
   }
 
@@ -347,7 +347,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static RequestAccess permitted(HttpPath path, RequestAccess access) {
     AclOperation permission = path.permission();
     if (permission != null && !access.allowsOnCluster(permission)) {
-      throw HttpFault.missingPermission(
+      throw HttpException.missingPermission(
           access,
           SecurityUtils.operationName(permission) + " on the cluster",
           "--cluster " + permission.name().toLowerCase(Locale.ROOT));
@@ -360,10 +360,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       ChannelHandlerContext context, HttpRequest request, HttpPath path, HttpCall call) {
     long announced = HttpUtil.getContentLength(request, 0L);
     if (announced > path.body().bytesMax()) {
-      throw HttpFault.tooLong(path.body().bytesMax());
+      throw HttpException.tooLong(path.body().bytesMax());
     }
     if (!context.channel().isActive()) {
-      throw new HttpFault(HttpFault.UNAVAILABLE, "the client has left");
+      throw new HttpException(HttpException.UNAVAILABLE, "the client has left");
     }
     HttpBody arriving =
         new HttpBody(
@@ -408,11 +408,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       stream(context, responder, events, visitor);
     } else {
       Throwable cause = failure == null ? new IllegalStateException("no reply") : failure;
-      HttpFault fault = HttpFault.of(cause);
-      if (fault.status() == HttpFault.INTERNAL) {
+      HttpException fault = HttpException.of(cause);
+      if (fault.status() == HttpException.INTERNAL) {
         log.warn("an HTTP request failed", cause);
       }
-      if (fault.status() == HttpFault.UNAUTHORIZED) {
+      if (fault.status() == HttpException.UNAUTHORIZED) {
         Document question = parts.users().question(fault, visitor);
         var unused =
             context

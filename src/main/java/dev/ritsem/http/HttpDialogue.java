@@ -1,7 +1,7 @@
 package dev.ritsem.http;
 
 import dev.ritsem.http.HttpReply.BodyPart;
-import dev.ritsem.http.HttpReply.Turn;
+import dev.ritsem.http.HttpReply.PartReply;
 import dev.ritsem.transport.SharedBudget;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -61,25 +61,25 @@ final class HttpDialogue {
         CompletableFuture.completedFuture(part)
             .thenComposeAsync(dialogue.answer(), workers)
             .whenCompleteAsync(
-                (turn, failure) -> go(part.isLast(), bytes, turn), context.executor());
+                (reply, failure) -> send(part.isLast(), bytes, reply), context.executor());
   }
 
-  private void go(boolean isLast, int bytes, @Nullable Turn turn) {
-    if (turn == null) {
+  private void send(boolean isLast, int bytes, @Nullable PartReply reply) {
+    if (reply == null) {
       // The status is sent already.
       var unused = context.close();
       return;
     }
-    memory.add(turn.heldBytes() - heldBytes - bytes);
-    heldBytes = turn.heldBytes();
+    memory.add(reply.heldBytes() - heldBytes - bytes);
+    heldBytes = reply.heldBytes();
     responder
-        .sendPart(turn.response())
+        .sendPart(reply.response())
         .addListener(
             sent -> {
-              if (turn.isOver() && !isLast) {
+              if (reply.isOver() && !isLast) {
                 responder.closeAfterwards();
               }
-              if (turn.isOver() || isLast) {
+              if (reply.isOver() || isLast) {
                 responder.endParts();
               } else {
                 context.channel().config().setAutoRead(true);

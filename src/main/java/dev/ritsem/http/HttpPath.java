@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param isUnsafeGet whether it changes something although its method is GET
  * @param permission what the user must be allowed to do on the cluster; null for nothing
  * @param answer responds to a request. Runs on one of the server's few threads, so it must not wait
- *     for long. Failures become responses: see {@link HttpFault}
+ *     for long. Failures become responses: see {@link HttpException}
  */
 public record HttpPath(
     HttpMethod method,

@@ -44,22 +44,22 @@ final class HttpPaths {
   /**
    * Finds the most exact path for a request.
    *
-   * @throws HttpFault if there is none, or none with this method
+   * @throws HttpException if there is none, or none with this method
    */
   Found find(String method, String rawPath) {
     if (!rawPath.startsWith("/")) {
-      throw HttpFault.badRequest("a path begins with a slash");
+      throw HttpException.badRequest("a path begins with a slash");
     }
     List<String> parts = PathTemplate.split(rawPath);
     for (Place place : places) {
       if (place.template().matches(parts)) {
         HttpPath path = HttpMethod.of(method).map(place.paths()::get).orElse(null);
         if (path == null) {
-          throw HttpFault.wrongMethod(List.copyOf(place.paths().keySet()));
+          throw HttpException.wrongMethod(List.copyOf(place.paths().keySet()));
         }
         return new Found(path, path.template().values(parts));
       }
     }
-    throw HttpFault.notFound(rawPath);
+    throw HttpException.notFound(rawPath);
   }
 }

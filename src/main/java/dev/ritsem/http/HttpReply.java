@@ -67,7 +67,7 @@ public sealed interface HttpReply {
    *
    * @param answer must not block
    */
-  record Dialogue(String type, Function<BodyPart, CompletionStage<Turn>> answer)
+  record Dialogue(String type, Function<BodyPart, CompletionStage<PartReply>> answer)
       implements HttpReply {}
 
   /**
@@ -84,7 +84,7 @@ public sealed interface HttpReply {
    * @param heldBytes what is kept of the body until more of it comes
    * @param isOver whether the rest of the body is not wanted
    */
-  record Turn(ByteBuffer response, int heldBytes, boolean isOver) {}
+  record PartReply(ByteBuffer response, int heldBytes, boolean isOver) {}
 
   /** A document made of text. */
   static Document text(String type, String text) {
@@ -122,19 +122,19 @@ public sealed interface HttpReply {
   /**
    * Reads JSON in UTF-8.
    *
-   * @throws HttpFault if it is none; says where
+   * @throws HttpException if it is none; says where
    */
   static JsonNode parse(byte[] json) {
     try {
       JsonNode value = Json.MAPPER.readTree(json);
       if (value.isMissingNode()) {
-        throw HttpFault.badRequest("the body must be JSON, and is empty");
+        throw HttpException.badRequest("the body must be JSON, and is empty");
       }
       return value;
     } catch (JsonProcessingException e) {
       // Limits, of levels for example, have no place.
       JsonLocation at = e.getLocation();
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "the body is not JSON: %s%s"
               .formatted(
                   e.getOriginalMessage(),

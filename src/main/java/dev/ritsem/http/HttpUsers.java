@@ -61,8 +61,8 @@ record HttpUsers(
                 principal(one)
                     .orElseThrow(
                         () ->
-                            new HttpFault(
-                                HttpFault.UNAUTHORIZED,
+                            new HttpException(
+                                HttpException.UNAUTHORIZED,
                                 login.question(one.authorization() != null))),
             // Only the check of a password takes time.
             place != null ? place : login.needsPassword() ? workers : Runnable::run);
@@ -70,8 +70,8 @@ record HttpUsers(
 
   private void checkEncryption(HttpVisitor visitor) {
     if (login.needsPassword() && !login.encrypts() && !visitor.address().isLoopbackAddress()) {
-      throw new HttpFault(
-          HttpFault.FORBIDDEN,
+      throw new HttpException(
+          HttpException.FORBIDDEN,
           "passwords travel only encrypted; with a SASL_SSL listener this node uses TLS here, too");
     }
   }
@@ -115,7 +115,7 @@ record HttpUsers(
     }
     String header = visitor.authorization();
     if (!login.needsPassword() || header == null) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "a session begins with the header Authorization, at a node that takes passwords");
     }
     return user(visitor, place)
@@ -129,7 +129,7 @@ record HttpUsers(
   }
 
   /** The response to a client that has to log in. */
-  Document question(HttpFault fault, HttpVisitor visitor) {
+  Document question(HttpException fault, HttpVisitor visitor) {
     return fault.document().with(Map.of("WWW-Authenticate", visitor.page() ? PAGE : BASIC));
   }
 

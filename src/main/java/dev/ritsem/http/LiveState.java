@@ -61,7 +61,7 @@ final class LiveState {
               if (failure == null) {
                 send("state", HttpReply.jsonBytes(value));
               } else {
-                sendFault(HttpFault.logged(failure).getMessage());
+                sendFault(HttpException.logged(failure).getMessage());
               }
               stream.later(INTERVAL, this::update);
               return null;

@@ -14,17 +14,17 @@ final class OpenConnections {
   private static final int OF_OWNER_MAX = 128;
 
   /** By address: those whose client has not logged in, or need not. */
-  private final FairLimit<Channel> strangers = new FairLimit<>(MAX, OF_OWNER_MAX);
+  private final FairLimit<Channel> unauthenticated = new FairLimit<>(MAX, OF_OWNER_MAX);
 
   private final FairLimit<Channel> users = new FairLimit<>(MAX, OF_OWNER_MAX);
 
   void add(Channel channel) {
-    add(strangers, channel, addressOf(channel));
+    add(unauthenticated, channel, addressOf(channel));
     channel
         .closeFuture()
         .addListener(
             closed -> {
-              strangers.remove(channel);
+              unauthenticated.remove(channel);
               users.remove(channel);
             });
   }
@@ -33,7 +33,7 @@ final class OpenConnections {
   void isOf(Channel channel, KafkaPrincipal user) {
     if (!user.equals(KafkaPrincipal.ANONYMOUS)
         && channel.isActive()
-        && strangers.remove(channel) != null) {
+        && unauthenticated.remove(channel) != null) {
       add(users, channel, user.toString());
     }
   }

@@ -74,7 +74,7 @@ record PathTemplate(String text, List<Part> parts) implements Comparable<PathTem
   /**
    * The values of the variables in a path that {@link #matches}.
    *
-   * @throws HttpFault if a value is badly encoded
+   * @throws HttpException if a value is badly encoded
    */
   Map<String, String> values(List<String> path) {
     Map<String, String> values = new HashMap<>();
@@ -97,7 +97,7 @@ record PathTemplate(String text, List<Part> parts) implements Comparable<PathTem
       // In a path, unlike a query, a plus sign is no space.
       return QueryStringDecoder.decodeComponent(text.replace("+", "%2B"));
     } catch (IllegalArgumentException e) {
-      throw HttpFault.badRequest("%s is not encoded as part of a URL".formatted(text));
+      throw HttpException.badRequest("%s is not encoded as part of a URL".formatted(text));
     }
   }
 

@@ -35,7 +35,7 @@ record SiteCheck(Set<String> names, Set<String> origins, boolean open) {
   /**
    * Refuses foreign host names and origins.
    *
-   * @throws HttpFault 403
+   * @throws HttpException 403
    */
   void checkSite(HttpHeaders headers) {
     String host = headers.get(HttpHeaderNames.HOST, "");
@@ -57,7 +57,7 @@ record SiteCheck(Set<String> names, Set<String> origins, boolean open) {
    * Refuses what a foreign page causes without naming its origin: links, frames, images and forms.
    *
    * @param isLinkable whether the path is a page without data, to which other sites may link
-   * @throws HttpFault 403
+   * @throws HttpException 403
    */
   void checkFetch(HttpHeaders headers, boolean isLinkable) {
     // Another port of this host is the same site, but may be anyone's.
@@ -73,7 +73,7 @@ record SiteCheck(Set<String> names, Set<String> origins, boolean open) {
    * For a GET that changes something. Browsers say where a request comes from only over HTTPS and
    * on loopback; elsewhere a page proves itself with a header that links and images cannot have.
    *
-   * @throws HttpFault 403
+   * @throws HttpException 403
    */
   static void checkDeliberate(HttpHeaders headers) {
     if (isBrowser(headers)
@@ -93,8 +93,8 @@ record SiteCheck(Set<String> names, Set<String> origins, boolean open) {
     return origin != null && origins.contains(origin);
   }
 
-  private static HttpFault refusal(String reason) {
-    return new HttpFault(HttpFault.FORBIDDEN, reason);
+  private static HttpException refusal(String reason) {
+    return new HttpException(HttpException.FORBIDDEN, reason);
   }
 
   private static boolean isBrowser(HttpHeaders headers) {

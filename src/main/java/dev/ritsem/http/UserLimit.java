@@ -35,12 +35,12 @@ public final class UserLimit {
   /**
    * Called before {@link #add}, when the user can still get a response.
    *
-   * @throws HttpFault if the user or this node has as many as allowed
+   * @throws HttpException if the user or this node has as many as allowed
    */
   public synchronized void checkRoom(String user) {
     int own = byUser.getOrDefault(user, 0);
     if (own >= ofUserMax || sum >= max) {
-      throw HttpFault.tooManyRequests(
+      throw HttpException.tooManyRequests(
           own >= ofUserMax
               ? "a user has at most %,d %s at a node; end others first".formatted(ofUserMax, what)
               : "this node has %,d %s already; try another one".formatted(max, what),
@@ -71,8 +71,8 @@ public final class UserLimit {
   /**
    * Does some work that holds an amount until it ends, even if the client has left before.
    *
-   * @return fails with an {@link HttpFault}, without the work, if the user or this node holds too
-   *     much already
+   * @return fails with an {@link HttpException}, without the work, if the user or this node holds
+   *     too much already
    */
   public <T> CompletionStage<T> during(String user, int amount, Supplier<CompletionStage<T>> work) {
     checkRoom(user);

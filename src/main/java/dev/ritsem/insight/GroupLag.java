@@ -154,10 +154,10 @@ public record GroupLag(
   /** One sentence for operators. */
   @JsonProperty
   public String verdict() {
-    return lag == null || unknown == null ? judge() : judge() + "; " + unknown;
+    return lag == null || unknown == null ? evaluate() : evaluate() + "; " + unknown;
   }
 
-  private String judge() {
+  private String evaluate() {
     if (lag == null) {
       long known = knownSum(partitions);
       return "%s is not known: %s"

@@ -62,7 +62,7 @@ public final class RecordSearch {
   /** The last time when a leader responded. */
   private long readNanos;
 
-  private int turn;
+  private int roundRobin;
   private long found;
   private long bytes;
 
@@ -152,7 +152,7 @@ public final class RecordSearch {
           ? reader.offsets(known, ranges.keySet(), -1).thenCompose(this::extend)
           : CompletableFuture.completedFuture(step(List.of()));
     }
-    TopicPartition partition = open.get(Math.floorMod(turn++, open.size()));
+    TopicPartition partition = open.get(Math.floorMod(roundRobin++, open.size()));
     return read(known, partition)
         .handle(
             (step, failure) -> {

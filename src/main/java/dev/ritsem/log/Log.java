@@ -559,14 +559,14 @@ public final class Log implements Checkpointed {
     } catch (IOException e) {
       throw breakDown("it could not be closed in order", e);
     } finally {
-      letGo();
+      releaseSegments();
     }
   }
 
   /** Lets go of all files without writing anything, as a crash would. */
   public void abandon() {
     if (!closed) {
-      letGo();
+      releaseSegments();
     }
   }
 
@@ -582,10 +582,10 @@ public final class Log implements Checkpointed {
     return directory;
   }
 
-  private void letGo() {
+  private void releaseSegments() {
     closed = true;
     cleaning.interrupt();
-    chain.letGo();
+    chain.releaseSegments();
   }
 
   void publish() {

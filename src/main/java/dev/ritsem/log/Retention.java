@@ -88,7 +88,7 @@ final class Retention {
       return 0;
     }
     int count = 0;
-    while (mayGo(count) && nowMs - newestMs(count) > config.deletionMs()) {
+    while (isDeletable(count) && nowMs - newestMs(count) > config.deletionMs()) {
       count++;
     }
     return count;
@@ -100,14 +100,14 @@ final class Retention {
     }
     long excess = view.sizeInBytes() - config.deletionBytes();
     int count = 0;
-    while (mayGo(count) && excess - view.bytesOf(count) >= 0) {
+    while (isDeletable(count) && excess - view.bytesOf(count) >= 0) {
       excess -= view.bytesOf(count);
       count++;
     }
     return count;
   }
 
-  private boolean mayGo(int index) {
+  private boolean isDeletable(int index) {
     return isFlushed(index) && (!config.isTiered() || isReplaceable(index));
   }
 

@@ -290,7 +290,7 @@ final class SegmentChain {
   }
 
   /** Releases all files. */
-  void letGo() {
+  void releaseSegments() {
     segments.forEach(segment -> segment.health().removed());
     recentFiles.close();
     endAppends();

@@ -1,7 +1,7 @@
 package dev.ritsem.plan;
 
-import dev.ritsem.connect.ConnectFault;
 import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connect.ConnectRestException;
 import dev.ritsem.connect.ConnectorStatus;
 import dev.ritsem.plan.WantedConnector.State;
 import java.io.IOException;
@@ -41,8 +41,8 @@ public final class ConnectCluster {
     List<ConnectorStatus> connectors;
     try {
       connectors = rest.connectors();
-    } catch (ConnectException | ConnectFault e) {
-      if (e instanceof ConnectFault refusal && refusal.isUnauthorized()) {
+    } catch (ConnectException | ConnectRestException e) {
+      if (e instanceof ConnectRestException refusal && refusal.isUnauthorized()) {
         throw refusal;
       }
       // The usual port may be that of another program.
@@ -99,7 +99,7 @@ public final class ConnectCluster {
   private static <T> T call(Call<T> call) {
     try {
       return call.run();
-    } catch (ConnectFault e) {
+    } catch (ConnectRestException e) {
       throw new InvalidRequestException(e.getMessage(), e);
     } catch (IOException e) {
       throw new DisconnectException("the worker of Kafka Connect does not respond: " + e, e);

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.model.CompletionCause;
-import dev.ritsem.registry.RegistryFault;
+import dev.ritsem.registry.RegistryException;
 import dev.ritsem.registry.RemoteRegistry;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -174,7 +174,7 @@ public final class SchemaSubjects {
   }
 
   private static boolean hasStatus(Throwable failure, Set<Integer> statuses) {
-    return CompletionCause.of(failure) instanceof RegistryFault fault
+    return CompletionCause.of(failure) instanceof RegistryException fault
         && statuses.contains(fault.status());
   }
 

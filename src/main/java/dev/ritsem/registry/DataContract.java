@@ -29,7 +29,7 @@ record DataContract(@Nullable JsonFragment metadata, @Nullable JsonFragment rule
   /**
    * What a new version gets that was sent with this contract.
    *
-   * @throws RegistryFault if the result is too large
+   * @throws RegistryException if the result is too large
    */
   DataContract completed(SubjectRules rules) {
     DataContract previous = latest(rules.state(), rules.subject());
@@ -50,7 +50,7 @@ record DataContract(@Nullable JsonFragment metadata, @Nullable JsonFragment rule
             .map(JsonFragment::of)
             .orElse(null);
     if (merged != null && merged.json().length() > JsonFragment.LENGTH_MAX) {
-      throw RegistryFault.tooLarge(
+      throw RegistryException.tooLarge(
           "The metadata and the rules of a schema have at most %,d characters each."
               .formatted(JsonFragment.LENGTH_MAX));
     }

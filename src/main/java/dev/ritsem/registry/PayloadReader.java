@@ -44,7 +44,7 @@ final class PayloadReader {
   private static final long WORK_NANOS = Duration.ofSeconds(10).toNanos();
 
   /** After this time it is the turn of another client. */
-  private static final long TURN_NANOS = Duration.ofMillis(20).toNanos();
+  private static final long TIME_SLICE_NANOS = Duration.ofMillis(20).toNanos();
 
   /** Values up to the default size of a batch are read in any case. */
   private static final int VALUE_BYTES_MIN = 1_048_588;
@@ -185,13 +185,13 @@ final class PayloadReader {
     }
 
     CompletionStage<List<RecordError>> begin() {
-      place.execute(this::turn);
+      place.execute(this::readSlice);
       return result.whenComplete((read, failure) -> records.close());
     }
 
     // Each failure belongs to the batch.
     @SuppressWarnings("IllegalCatch")
-    private void turn() {
+    private void readSlice() {
       long begun = clock.nanoTime();
       try {
         while (records.hasNext() && errors.size() < ERRORS_MAX) {
@@ -202,9 +202,9 @@ final class PayloadReader {
                 ErrorCode.MESSAGE_TOO_LARGE,
                 "Reading the records with their schemas takes too long: send smaller batches");
           }
-          if (nanos > TURN_NANOS) {
+          if (nanos > TIME_SLICE_NANOS) {
             workedNanos += nanos;
-            place.execute(this::turn);
+            place.execute(this::readSlice);
             return;
           }
         }

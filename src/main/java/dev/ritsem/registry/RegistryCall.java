@@ -59,7 +59,7 @@ public record RegistryCall(
   /**
    * Reads the body.
    *
-   * @throws RegistryFault if it is no JSON; says where
+   * @throws RegistryException if it is no JSON; says where
    */
   JsonNode json() {
     try {
@@ -67,7 +67,7 @@ public record RegistryCall(
     } catch (JsonProcessingException e) {
       // Limits, of levels for example, have no place.
       JsonLocation at = e.getLocation();
-      throw RegistryFault.badRequest(
+      throw RegistryException.badRequest(
           "The body is no JSON: %s%s"
               .formatted(
                   e.getOriginalMessage(),
@@ -81,7 +81,7 @@ public record RegistryCall(
   String value(String name) {
     String value = values.get(name);
     if (value == null) {
-      throw RegistryFault.badRequest("'%s' is missing.".formatted(name));
+      throw RegistryException.badRequest("'%s' is missing.".formatted(name));
     }
     return value;
   }
@@ -89,12 +89,12 @@ public record RegistryCall(
   /**
    * The subject in the path, with its context.
    *
-   * @throws RegistryFault if no subject can have this name
+   * @throws RegistryException if no subject can have this name
    */
   String subject() {
     String text = value("subject");
     if (text.isBlank() || text.chars().anyMatch(Character::isISOControl)) {
-      throw RegistryFault.badSubject(text);
+      throw RegistryException.badSubject(text);
     }
     return SubjectName.of(text).text();
   }
@@ -102,7 +102,7 @@ public record RegistryCall(
   /**
    * The version in the path, or {@link SchemaControl#LATEST}.
    *
-   * @throws RegistryFault if it is something else
+   * @throws RegistryException if it is something else
    */
   int version() {
     String text = value("version");
@@ -114,7 +114,7 @@ public record RegistryCall(
     } catch (NumberFormatException e) {
       // The same answer as for a number that no version has.
     }
-    throw RegistryFault.badVersion(text);
+    throw RegistryException.badVersion(text);
   }
 
   /** A parameter of the query; empty if it is missing or has no text. */
@@ -145,7 +145,7 @@ public record RegistryCall(
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {
-      throw RegistryFault.badRequest("'%s' must be a number.".formatted(name));
+      throw RegistryException.badRequest("'%s' must be a number.".formatted(name));
     }
   }
 }

@@ -18,13 +18,13 @@ enum RegistryMode {
   /**
    * Reads a mode; clients may write it in lower case.
    *
-   * @throws RegistryFault if there is none with this name
+   * @throws RegistryException if there is none with this name
    */
   static RegistryMode of(String text) {
     try {
       return valueOf(text.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
-      throw RegistryFault.badMode(text);
+      throw RegistryException.badMode(text);
     }
   }
 }

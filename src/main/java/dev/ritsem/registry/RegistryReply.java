@@ -31,7 +31,7 @@ public record RegistryReply(int status, ByteBuffer body) {
   }
 
   /** The response that clients of the registry understand as this fault. */
-  static RegistryReply of(RegistryFault fault) {
+  static RegistryReply of(RegistryException fault) {
     return json(
         fault.status(),
         JsonNodeFactory.instance

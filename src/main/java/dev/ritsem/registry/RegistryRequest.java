@@ -9,7 +9,7 @@ import java.util.function.Function;
  * A request to the registry's state machine.
  *
  * @param decide what it does with the current state; quick, because it runs on an event loop. May
- *     throw a {@link RegistryFault}
+ *     throw a {@link RegistryException}
  * @param reply gets a stage that is complete, or has failed with that fault
  */
 public record RegistryRequest<R>(

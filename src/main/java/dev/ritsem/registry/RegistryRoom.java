@@ -19,18 +19,18 @@ record RegistryRoom(RegistryState state, long sizeMax) {
    *
    * @param subject with its context
    * @param more bytes that would be added
-   * @throws RegistryFault if there is no room for them
+   * @throws RegistryException if there is no room for them
    */
   void require(String subject, long more) {
     long all = state.sizeInBytes() + more;
     if (all > sizeMax) {
-      throw RegistryFault.tooLarge(
+      throw RegistryException.tooLarge(
           "The registry has schemas of %,d bytes and takes no more: delete some for good, or give the nodes more heap."
               .formatted(state.sizeInBytes()));
     }
     String topic = SubjectPermissions.topicOf(subject);
     if (all > sizeMax / 2 && !topic.isEmpty() && sizeOf(topic) + more > sizeMax / 2) {
-      throw RegistryFault.tooLarge(
+      throw RegistryException.tooLarge(
           "The schemas of topic '%s' take half of the registry, and get no more: delete some for good, or give the nodes more heap."
               .formatted(topic));
     }

@@ -36,7 +36,7 @@ public final class RegistryStateMachine
     Decision<R> decision;
     try {
       decision = request.decide().apply(state);
-    } catch (RegistryFault fault) {
+    } catch (RegistryException fault) {
       output.answer(request.reply(), CompletableFuture.failedFuture(fault));
       return;
     }

@@ -11,7 +11,7 @@ interface RegistryWriter {
    *
    * @param decide quick, because it runs on an event loop
    * @return completes when all changes up to this one are stored at the in-sync replicas. Fails
-   *     with a {@link RegistryFault}
+   *     with a {@link RegistryException}
    */
   <R> CompletionStage<R> decide(Function<RegistryState, Decision<R>> decide);
 }

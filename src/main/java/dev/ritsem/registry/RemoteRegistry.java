@@ -46,7 +46,7 @@ public final class RemoteRegistry {
    * @param values of the variables in the path
    * @param parameters of the query
    * @param body a null node if there is none
-   * @return fails with a {@link RegistryFault} that says what the registry did not like
+   * @return fails with a {@link RegistryException} that says what the registry did not like
    */
   public CompletionStage<JsonNode> call(
       String operation, Map<String, String> values, Map<String, String> parameters, JsonNode body) {
@@ -64,12 +64,12 @@ public final class RemoteRegistry {
   /**
    * The body of a reply.
    *
-   * @throws RegistryFault if it is a refusal
+   * @throws RegistryException if it is a refusal
    */
   static JsonNode read(RegistryReply reply) {
     JsonNode body = tree(reply);
     if (reply.status() >= ERRORS) {
-      throw new RegistryFault(
+      throw new RegistryException(
           reply.status(), body.path("error_code").asInt(), body.path("message").asText());
     }
     return body;

@@ -27,7 +27,7 @@ final class SchemaControl {
    *
    * @param sizeMax of the whole registry, in bytes
    * @return the version; empty if it has to be compared with other versions first
-   * @throws RegistryFault if the registry cannot take it
+   * @throws RegistryException if the registry cannot take it
    */
   static Decision<Optional<SchemaVersion>> register(
       RegistryState state, Registration added, long sizeMax) {
@@ -35,7 +35,7 @@ final class SchemaControl {
     rules.requireChanges();
     boolean imports = rules.mode() == RegistryMode.IMPORT;
     if (imports != added.id() > 0) {
-      throw RegistryFault.notPermitted(
+      throw RegistryException.notPermitted(
           imports
               ? "Subject '%s' is in mode IMPORT, and takes only schemas with their ids."
                   .formatted(added.subject())
@@ -94,7 +94,7 @@ final class SchemaControl {
       Place place = reference.place(context);
       SchemaVersion used = state.version(place.subject(), place.version());
       if (used == null || (used.deleted() && !withDeleted)) {
-        throw RegistryFault.badSchema(
+        throw RegistryException.badSchema(
             "it refers to version %d of subject '%s', which does not exist"
                 .formatted(place.version(), place.subject()));
       }
@@ -106,7 +106,7 @@ final class SchemaControl {
     if (added.version() <= 0 || added.id() <= 0) {
       int highest = subject == null ? 0 : subject.highest();
       if (highest == Integer.MAX_VALUE) {
-        throw RegistryFault.tooLarge(
+        throw RegistryException.tooLarge(
             "All versions of subject '%s' are used: delete the last one for good."
                 .formatted(added.subject()));
       }
@@ -114,7 +114,7 @@ final class SchemaControl {
     }
     SchemaVersion known = state.version(added.subject(), added.version());
     if (known != null && !known.content().equals(added.content())) {
-      throw RegistryFault.notPermitted(
+      throw RegistryException.notPermitted(
           "Version %d of subject '%s' is another schema."
               .formatted(added.version(), added.subject()));
     }
@@ -126,7 +126,7 @@ final class SchemaControl {
     if (added.id() > 0) {
       SchemaIds.Registered known = ids.byId().get(added.id());
       if (known != null && !known.content().equals(added.content())) {
-        throw RegistryFault.idInUse(added.id());
+        throw RegistryException.idInUse(added.id());
       }
       return added.id();
     }
@@ -163,13 +163,13 @@ final class SchemaControl {
         number == LATEST ? subject.latest(permanent).orElse(null) : subject.versions().get(number);
     if (version == null) {
       throw number == LATEST
-          ? RegistryFault.subjectDeleted(name)
-          : RegistryFault.noVersion(name, number);
+          ? RegistryException.subjectDeleted(name)
+          : RegistryException.noVersion(name, number);
     }
     if (version.deleted() != permanent) {
       throw permanent
-          ? RegistryFault.versionNotDeleted(version)
-          : RegistryFault.versionDeleted(version);
+          ? RegistryException.versionNotDeleted(version)
+          : RegistryException.versionDeleted(version);
     }
     checkUnused(state, List.of(version), permanent);
     return new Decision<>(
@@ -190,7 +190,9 @@ final class SchemaControl {
     new SubjectRules(state, name).requireChanges();
     Subject subject = present(state, name);
     if (subject.isDeleted() != permanent) {
-      throw permanent ? RegistryFault.subjectNotDeleted(name) : RegistryFault.subjectDeleted(name);
+      throw permanent
+          ? RegistryException.subjectNotDeleted(name)
+          : RegistryException.subjectDeleted(name);
     }
     List<SchemaVersion> versions = permanent ? subject.all() : subject.live();
     checkUnused(state, versions, permanent);
@@ -204,12 +206,12 @@ final class SchemaControl {
   /**
    * Finds a subject, also a deleted one.
    *
-   * @throws RegistryFault if there is none
+   * @throws RegistryException if there is none
    */
   static Subject present(RegistryState state, String name) {
     Subject subject = state.subject(name);
     if (subject == null) {
-      throw RegistryFault.noSubject(name);
+      throw RegistryException.noSubject(name);
     }
     return subject;
   }
@@ -229,7 +231,7 @@ final class SchemaControl {
                       .filter(one -> user.usesOneOf(Set.of(one.place())))
                       .findFirst()
                       .orElseThrow();
-              throw RegistryFault.stillUsed(used, user);
+              throw RegistryException.stillUsed(used, user);
             });
   }
 

@@ -40,7 +40,8 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
                       (metadata != null || ruleSet != null)
                           && session.permissions().mayRead(subject))
               .flatMap(found -> found.latest(false))
-              .orElseThrow(() -> RegistryFault.badSchema("the field 'schema' must have its text"))
+              .orElseThrow(
+                  () -> RegistryException.badSchema("the field 'schema' must have its text"))
               .content();
       content =
           new SchemaContent(latest.type(), latest.text(), latest.references(), metadata, ruleSet);
@@ -60,7 +61,7 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
       String name = one.path("name").asText("");
       String used = one.path("subject").asText("");
       if (name.isEmpty() || used.isEmpty()) {
-        throw RegistryFault.badSchema("each reference needs a name, a subject and a version");
+        throw RegistryException.badSchema("each reference needs a name, a subject and a version");
       }
       SchemaReference reference = new SchemaReference(name, used, one.path("version").asInt(-1));
       Place place = reference.place(context);

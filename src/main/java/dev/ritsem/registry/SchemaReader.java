@@ -21,7 +21,7 @@ record SchemaReader(RegistryState state) {
    * Reads a schema.
    *
    * @param context of its subject
-   * @throws RegistryFault if it is not valid
+   * @throws RegistryException if it is not valid
    */
   ParsedSchema read(String context, SchemaContent content) {
     SchemaType type =
@@ -30,21 +30,21 @@ record SchemaReader(RegistryState state) {
             .findFirst()
             .orElseThrow(
                 () ->
-                    RegistryFault.badSchema(
+                    RegistryException.badSchema(
                         "its type '%s' is none of %s"
                             .formatted(content.type(), List.of(SchemaType.values()))));
     List<ReferencedSchema> references = references(context, content);
     try {
       return type.parse(content.text(), references);
     } catch (InvalidSchemaException e) {
-      throw RegistryFault.badSchema(String.valueOf(e.getMessage()));
+      throw RegistryException.badSchema(String.valueOf(e.getMessage()));
     }
   }
 
   /**
    * All schemas that one uses; each comes after those that it uses itself.
    *
-   * @throws RegistryFault if one is missing
+   * @throws RegistryException if one is missing
    */
   List<ReferencedSchema> references(String context, SchemaContent content) {
     References references = new References();
@@ -68,12 +68,12 @@ record SchemaReader(RegistryState state) {
         Place place = reference.place(context);
         SchemaVersion used = state.version(place.subject(), place.version());
         if (used == null) {
-          throw RegistryFault.badSchema(
+          throw RegistryException.badSchema(
               "it refers to version %d of subject '%s', which does not exist"
                   .formatted(place.version(), place.subject()));
         }
         if (begun.size() > SchemaType.REFERENCES_MAX) {
-          throw RegistryFault.badSchema(
+          throw RegistryException.badSchema(
               "it uses more than %,d others".formatted(SchemaType.REFERENCES_MAX));
         }
         add(SubjectName.of(place.subject()).context(), used.content());

@@ -150,7 +150,7 @@ final class SchemaReads {
             .map(one -> one.deleted() && negative ? -one.version() : one.version())
             .toList();
     if (versions.isEmpty()) {
-      throw RegistryFault.noSubject(call.subject());
+      throw RegistryException.noSubject(call.subject());
     }
     return RegistryReply.json(call.page(versions));
   }
@@ -164,20 +164,20 @@ final class SchemaReads {
   /**
    * The version in the path.
    *
-   * @throws RegistryFault if there is none
+   * @throws RegistryException if there is none
    */
   static SchemaVersion version(RegistrySession session) {
     boolean withDeleted = session.call().isSet(DELETED);
     int version = session.call().version();
     Subject subject = subject(session);
     if (subject.isDeleted() && !withDeleted) {
-      throw RegistryFault.noSubject(subject.name());
+      throw RegistryException.noSubject(subject.name());
     }
     return (version == SchemaControl.LATEST
             ? subject.latest(withDeleted)
             : Optional.ofNullable(subject.versions().get(version)))
         .filter(one -> withDeleted || !one.deleted())
-        .orElseThrow(() -> RegistryFault.noVersion(subject.name(), version));
+        .orElseThrow(() -> RegistryException.noVersion(subject.name(), version));
   }
 
   static ObjectNode view(RegistrySession session, SchemaVersion version) {
@@ -224,7 +224,7 @@ final class SchemaReads {
     List<String> keys = session.call().parameters().getOrDefault("key", List.of());
     List<String> values = session.call().parameters().getOrDefault("value", List.of());
     if (keys.size() != values.size()) {
-      throw RegistryFault.badRequest("Each 'key' needs a 'value'.");
+      throw RegistryException.badRequest("Each 'key' needs a 'value'.");
     }
     return subject(session).all().stream()
         .filter(one -> session.call().isSet(DELETED) || !one.deleted())
@@ -237,7 +237,7 @@ final class SchemaReads {
                                 .equals(values.get(i))))
         .reduce((before, after) -> after)
         .map(found -> RegistryReply.json(view(session, found)))
-        .orElseThrow(() -> RegistryFault.noSchema("no version has these properties"));
+        .orElseThrow(() -> RegistryException.noSchema("no version has these properties"));
   }
 
   private static RegistryReply schemas(RegistrySession session) {
@@ -253,7 +253,7 @@ final class SchemaReads {
             .toList();
     List<SchemaVersion> page = session.call().page(all).stream().limit(SCHEMAS_MAX).toList();
     if (page.stream().mapToLong(one -> one.content().sizeInBytes()).sum() > LIST_BYTES_MAX) {
-      throw RegistryFault.tooLarge(
+      throw RegistryException.tooLarge(
           "The list has more than %,d bytes: ask for fewer schemas with 'limit' or 'subjectPrefix'."
               .formatted(LIST_BYTES_MAX));
     }
@@ -291,7 +291,7 @@ final class SchemaReads {
       // No schema has it.
     }
     if (found == null || !mayRead(session, found)) {
-      throw RegistryFault.noSchema("no schema that you may read has the id " + text);
+      throw RegistryException.noSchema("no schema that you may read has the id " + text);
     }
     return found;
   }
@@ -315,7 +315,7 @@ final class SchemaReads {
     try {
       guid = UUID.fromString(text);
     } catch (IllegalArgumentException e) {
-      throw RegistryFault.noSchema("'%s' is no global id".formatted(text));
+      throw RegistryException.noSchema("'%s' is no global id".formatted(text));
     }
     List<Registered> found =
         session.state().contexts().values().stream()
@@ -323,7 +323,7 @@ final class SchemaReads {
             .filter(one -> mayRead(session, one))
             .toList();
     if (found.isEmpty()) {
-      throw RegistryFault.noSchema("no schema that you may read has the global id " + text);
+      throw RegistryException.noSchema("no schema that you may read has the global id " + text);
     }
     return found;
   }

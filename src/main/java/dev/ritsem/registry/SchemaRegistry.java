@@ -60,7 +60,7 @@ public final class SchemaRegistry {
       FairExecutor.inOrder(IdleThreads.of("ritsem-registry", THREADS), THREADS);
   private final OpenCalls calls;
   private final RecentReplies recent;
-  private final ForwardTurns turns = new ForwardTurns();
+  private final ForwardLimiter turns = new ForwardLimiter();
 
   /** Empty until it is needed. Guarded by this. */
   private List<RegistryOperation> operations = List.of();
@@ -155,11 +155,11 @@ public final class SchemaRegistry {
     if (operation == null) {
       return CompletableFuture.completedFuture(
           RegistryReply.of(
-              RegistryFault.badRequest("'%s' is not known here.".formatted(call.operation()))));
+              RegistryException.badRequest("'%s' is not known here.".formatted(call.operation()))));
     }
     Object owner = ownerOf(user);
     if (!calls.begin(owner, call)) {
-      return CompletableFuture.completedFuture(RegistryReply.of(RegistryFault.busy()));
+      return CompletableFuture.completedFuture(RegistryReply.of(RegistryException.busy()));
     }
     return answer
         .apply(operation)
@@ -174,7 +174,7 @@ public final class SchemaRegistry {
       return CompletableFuture.completedFuture(reply);
     }
     Throwable cause = CompletionCause.ofNullable(failure);
-    if (cause instanceof RegistryFault fault) {
+    if (cause instanceof RegistryException fault) {
       return CompletableFuture.completedFuture(RegistryReply.of(fault));
     }
     if (!(cause instanceof WireException)) {
@@ -240,10 +240,10 @@ public final class SchemaRegistry {
         || (!hasNotBegun && !open.operation().isRepeatable())) {
       return CompletableFuture.failedFuture(
           hasNotBegun
-              ? RegistryFault.noLeader(
+              ? RegistryException.noLeader(
                   "The topic %s has no leader, or too few in-sync replicas; try again."
                       .formatted(TOPIC))
-              : RegistryFault.notForwarded(
+              : RegistryException.notForwarded(
                   "The leader of the topic %s does not respond, but may have done it."
                       .formatted(TOPIC)));
     }
@@ -330,7 +330,7 @@ public final class SchemaRegistry {
     String reason = message == null ? error.name() : message;
     return repeatable && isWithoutLeader(error)
         ? new WireException(error, reason)
-        : RegistryFault.notStored(
+        : RegistryException.notStored(
             "The change is not confirmed, but may be stored: %s".formatted(reason));
   }
 }

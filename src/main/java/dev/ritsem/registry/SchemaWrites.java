@@ -151,7 +151,7 @@ final class SchemaWrites {
                 return CompletableFuture.completedFuture(registered(version.get()));
               }
               if (attempts == 1) {
-                throw RegistryFault.timedOut(
+                throw RegistryException.timedOut(
                     "Other versions of subject '%s' were registered all the time; try again."
                         .formatted(proposal.subject()));
               }
@@ -181,11 +181,11 @@ final class SchemaWrites {
         .problemAsNewSchema()
         .ifPresent(
             problem -> {
-              throw RegistryFault.badSchema(problem);
+              throw RegistryException.badSchema(problem);
             });
     List<String> problems = problems(session, parsed, comparison);
     if (!problems.isEmpty()) {
-      throw RegistryFault.incompatible(session.call().subject(), String.join(" ", problems));
+      throw RegistryException.incompatible(session.call().subject(), String.join(" ", problems));
     }
   }
 
@@ -204,7 +204,7 @@ final class SchemaWrites {
     boolean withDeleted = session.call().isSet("deleted");
     Subject subject = session.state().subject(proposal.subject());
     if (subject == null || (subject.isDeleted() && !withDeleted)) {
-      throw RegistryFault.noSubject(proposal.subject());
+      throw RegistryException.noSubject(proposal.subject());
     }
     boolean normalize =
         session.call().isSet(NORMALIZE) || session.rules(proposal.subject()).normalizes();
@@ -213,7 +213,7 @@ final class SchemaWrites {
         .map(version -> RegistryReply.json(SchemaReads.view(session, version)))
         .orElseThrow(
             () ->
-                RegistryFault.noSchema(
+                RegistryException.noSchema(
                     "subject '%s' has no version with this text".formatted(proposal.subject())));
   }
 
@@ -238,7 +238,7 @@ final class SchemaWrites {
                 ? subject.latest(false)
                 : Optional.ofNullable(subject.versions().get(number)).filter(one -> !one.deleted());
     if (version.isEmpty() && number != SchemaControl.LATEST) {
-      throw RegistryFault.noVersion(name, number);
+      throw RegistryException.noVersion(name, number);
     }
     SubjectRules rules = session.rules(name);
     return new Comparison(rules.level(), rules.policy(), version.stream().toList());

@@ -47,7 +47,7 @@ final class SettingControl {
             .mapToLong(field -> field.getKey().length() + field.getValue().json().length())
             .sum()
         > JsonFragment.LENGTH_MAX) {
-      throw RegistryFault.tooLarge(
+      throw RegistryException.tooLarge(
           "A config has at most %,d characters.".formatted(JsonFragment.LENGTH_MAX));
     }
     requireRoom(state, before, new Setting(subject, merged), sizeMax);
@@ -76,7 +76,7 @@ final class SettingControl {
             .filter(one -> covers(subject, one.name()))
             .anyMatch(one -> !one.isDeleted());
     if (mode == RegistryMode.IMPORT && hasSchemas && !force) {
-      throw RegistryFault.notPermitted(
+      throw RegistryException.notPermitted(
           "Mode IMPORT is for places without schemas, so that ids do not collide; force=true sets it all the same.");
     }
     Map<String, JsonFragment> fields = Map.of(SubjectRules.MODE, JsonFragment.ofText(mode.name()));
@@ -95,7 +95,7 @@ final class SettingControl {
    * Removes a config or mode.
    *
    * @return its fields
-   * @throws RegistryFault if the subject has none; all subjects have the default then
+   * @throws RegistryException if the subject has none; all subjects have the default then
    */
   static Decision<Map<String, JsonFragment>> remove(
       RegistryState state, SettingKind kind, String subject) {
@@ -105,8 +105,8 @@ final class SettingControl {
         return Decision.of(Map.of());
       }
       throw kind == SettingKind.CONFIG
-          ? RegistryFault.noConfig(subject)
-          : RegistryFault.noMode(subject);
+          ? RegistryException.noConfig(subject)
+          : RegistryException.noMode(subject);
     }
     return new Decision<>(List.of(new SettingRemoved(kind, subject)), before.fields());
   }
@@ -114,12 +114,12 @@ final class SettingControl {
   /**
    * Removes the settings of a context.
    *
-   * @throws RegistryFault if it has subjects
+   * @throws RegistryException if it has subjects
    */
   static Decision<Boolean> removeContext(RegistryState state, String context) {
     String name = new SubjectName(context, "").text();
     if (name.isEmpty() || state.ids(context).byId().size() > 0) {
-      throw RegistryFault.notPermitted(
+      throw RegistryException.notPermitted(
           "Context '%s' has subjects: first delete them for good.".formatted(context));
     }
     return new Decision<>(

@@ -51,7 +51,7 @@ final class SettingOperations {
                 session -> {
                   String subject = readable(session);
                   if (isMissing(session, SettingKind.MODE, subject)) {
-                    throw RegistryFault.noMode(subject);
+                    throw RegistryException.noMode(subject);
                   }
                   return RegistryReply.json(mode(session.rules(subject).mode()));
                 })
@@ -98,7 +98,7 @@ final class SettingOperations {
   private static RegistryReply config(RegistrySession session) {
     String subject = readable(session);
     if (isMissing(session, SettingKind.CONFIG, subject)) {
-      throw RegistryFault.noConfig(subject);
+      throw RegistryException.noConfig(subject);
     }
     Setting own = session.state().configs().get(subject);
     return RegistryReply.json(
@@ -126,7 +126,7 @@ final class SettingOperations {
       fields.put(field.getKey(), field.getValue());
     }
     if (fields.isEmpty()) {
-      throw RegistryFault.badLevel("");
+      throw RegistryException.badLevel("");
     }
     return session.change(
         state -> SettingControl.setConfig(state, subject, fields, session.sizeMax()),

@@ -35,7 +35,7 @@ record SubjectPermissions(RequestAccess access) {
   /**
    * Rejects users who may not read the schemas of a subject, or the settings of a context.
    *
-   * @throws RegistryFault then
+   * @throws RegistryException then
    */
   void requireRead(String subject) {
     if (SubjectName.of(subject).subject().isEmpty()) {
@@ -49,12 +49,12 @@ record SubjectPermissions(RequestAccess access) {
    * Rejects users who may not do this with the topic of a subject; without a subject, with the
    * cluster.
    *
-   * @throws RegistryFault then
+   * @throws RegistryException then
    */
   void require(AclOperation operation, String subject) {
     if (SubjectName.of(subject).subject().isEmpty()) {
       if (!access.allowsOnCluster(operation)) {
-        throw RegistryFault.forbidden(
+        throw RegistryException.forbidden(
             "User '%s' needs the %s permission on the cluster for this."
                 .formatted(access.request().principal().getName(), operation));
       }
@@ -63,9 +63,9 @@ record SubjectPermissions(RequestAccess access) {
     }
   }
 
-  private RegistryFault missing(String subject, AclOperation operation) {
+  private RegistryException missing(String subject, AclOperation operation) {
     String user = access.request().principal().getName();
-    return RegistryFault.forbidden(
+    return RegistryException.forbidden(
         "User '%s' needs the %s permission on topic '%s' for this. An administrator gives it with: ritsem acls allow %s %s"
             .formatted(
                 user,

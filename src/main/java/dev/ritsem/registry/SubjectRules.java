@@ -50,13 +50,13 @@ record SubjectRules(RegistryState state, String subject) {
   /**
    * Reads a level; clients may write it in lower case.
    *
-   * @throws RegistryFault if there is none with this name
+   * @throws RegistryException if there is none with this name
    */
   static CompatibilityLevel level(String text) {
     return Stream.of(CompatibilityLevel.values())
         .filter(level -> level.name().equalsIgnoreCase(text))
         .findFirst()
-        .orElseThrow(() -> RegistryFault.badLevel(text));
+        .orElseThrow(() -> RegistryException.badLevel(text));
   }
 
   CompatibilityPolicy policy() {
@@ -68,13 +68,13 @@ record SubjectRules(RegistryState state, String subject) {
   /**
    * Reads a policy; clients may write it in lower case.
    *
-   * @throws RegistryFault if there is none with this name
+   * @throws RegistryException if there is none with this name
    */
   static CompatibilityPolicy policy(String text) {
     return Stream.of(CompatibilityPolicy.values())
         .filter(policy -> policy.name().equalsIgnoreCase(text))
         .findFirst()
-        .orElseThrow(() -> RegistryFault.badPolicy(text));
+        .orElseThrow(() -> RegistryException.badPolicy(text));
   }
 
   /**
@@ -99,11 +99,12 @@ record SubjectRules(RegistryState state, String subject) {
   /**
    * Rejects changes of a subject that is read-only.
    *
-   * @throws RegistryFault then
+   * @throws RegistryException then
    */
   void requireChanges() {
     if (!mode().allowsChanges()) {
-      throw RegistryFault.notPermitted("Subject '%s' is in mode %s.".formatted(subject, mode()));
+      throw RegistryException.notPermitted(
+          "Subject '%s' is in mode %s.".formatted(subject, mode()));
     }
   }
 

@@ -125,7 +125,7 @@ final class ValidationReads {
     String schema = session.call().parameter(SCHEMA).orElse("0");
     Registered found =
         registered(session.state(), schema)
-            .orElseThrow(() -> RegistryFault.noSchema("no schema has the id " + schema));
+            .orElseThrow(() -> RegistryException.noSchema("no schema has the id " + schema));
     ObjectNode view =
         JsonNodeFactory.instance
             .objectNode()

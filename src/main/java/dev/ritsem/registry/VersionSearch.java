@@ -55,7 +55,7 @@ record VersionSearch(
     }
     try {
       return parsed.standsFor(new SchemaReader(state).read(version), normalize, sameReferences);
-    } catch (RegistryFault e) {
+    } catch (RegistryException e) {
       // A text that cannot be read is another one.
       return false;
     }

@@ -121,7 +121,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
         .onMessage(PartitionCommand.TaskDone.class, this::onTaskDone)
         .onMessage(PartitionCommand.RoleTimeReached.class, message -> onRoleTimeReached())
         .onMessage(PartitionCommand.Maintain.class, message -> maintain(message.task()))
-        .onMessage(PartitionCommand.InTurn.class, this::onInTurn)
+        .onMessage(PartitionCommand.RunOnLog.class, this::onRunOnLog)
         .onMessage(PartitionCommand.DeleteRecords.class, this::onDeleteRecords)
         .onMessage(PartitionCommand.ListProducers.class, this::onListProducers)
         .onMessage(
@@ -366,7 +366,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     return this;
   }
 
-  private Behavior<PartitionCommand> onInTurn(PartitionCommand.InTurn<?> request) {
+  private Behavior<PartitionCommand> onRunOnLog(PartitionCommand.RunOnLog<?> request) {
     try {
       if (log != null) {
         request.applyTo(log);

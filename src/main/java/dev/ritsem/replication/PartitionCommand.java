@@ -109,7 +109,7 @@ public sealed interface PartitionCommand {
    *
    * @param what for the message if it fails
    */
-  record InTurn<T>(String what, Function<Log, T> action, CompletableFuture<Optional<T>> reply)
+  record RunOnLog<T>(String what, Function<Log, T> action, CompletableFuture<Optional<T>> reply)
       implements PartitionCommand, DeadLetterSuppression {
     void applyTo(Log log) {
       reply.complete(Optional.of(action.apply(log)));

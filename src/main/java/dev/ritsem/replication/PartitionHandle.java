@@ -356,9 +356,9 @@ public final class PartitionHandle implements Partition {
    * @param action must not block
    * @return its result; empty if the log is closed, is being truncated, or has failed
    */
-  public <T> CompletionStage<Optional<T>> inTurn(String what, Function<Log, T> action) {
+  public <T> CompletionStage<Optional<T>> runOnLog(String what, Function<Log, T> action) {
     CompletableFuture<Optional<T>> reply = new CompletableFuture<>();
-    askOwner(new PartitionCommand.InTurn<>(what, action, reply));
+    askOwner(new PartitionCommand.RunOnLog<>(what, action, reply));
     return reply;
   }
 

@@ -55,7 +55,7 @@ final class PartitionTruncating extends AbstractBehavior<PartitionCommand> {
         .onMessage(PartitionCommand.IntegrityChanged.class, this::onIntegrityChanged)
         .onMessage(PartitionCommand.Journaled.class, this::onManifestJournaled)
         .onMessage(PartitionCommand.Repair.class, this::refuse)
-        .onMessage(PartitionCommand.InTurn.class, this::refuse)
+        .onMessage(PartitionCommand.RunOnLog.class, this::refuse)
         .onMessage(PartitionCommand.ListProducers.class, this::refuse)
         .onMessage(PartitionCommand.BecomeIdle.class, this::refuse)
         .onAnyMessage(this::onOther)

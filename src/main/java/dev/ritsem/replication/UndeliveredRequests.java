@@ -55,7 +55,7 @@ public final class UndeliveredRequests {
       request.refuse();
     } else if (message instanceof PartitionCommand.Repair request) {
       request.started().complete(false);
-    } else if (message instanceof PartitionCommand.InTurn<?> request) {
+    } else if (message instanceof PartitionCommand.RunOnLog<?> request) {
       request.refuse();
     }
   }

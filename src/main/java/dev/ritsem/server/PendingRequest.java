@@ -40,7 +40,7 @@ final class PendingRequest implements Reply, Runnable {
 
   // Written before `replied`, which publishes them to the event loop.
   private @Nullable ApiMessage response;
-  private @Nullable Supplier<ApiMessage> responseInTurn;
+  private @Nullable Supplier<ApiMessage> lazyResponse;
   private @Nullable String closeReason;
 
   // The rest is used on the event loop only.
@@ -108,11 +108,11 @@ final class PendingRequest implements Reply, Runnable {
   }
 
   @Override
-  public void sendInTurn(Supplier<ApiMessage> message) {
+  public void sendLazily(Supplier<ApiMessage> message) {
     if (!replied.compareAndSet(false, true)) {
       throw new IllegalStateException("a second reply to " + api.name);
     }
-    responseInTurn = message;
+    lazyResponse = message;
     deliver();
   }
 
@@ -212,7 +212,7 @@ final class PendingRequest implements Reply, Runnable {
    * caller releases its records.
    */
   @Nullable ApiMessage takeResponse() {
-    ApiMessage taken = responseInTurn == null ? response : responseInTurn.get();
+    ApiMessage taken = lazyResponse == null ? response : lazyResponse.get();
     response = null;
     if (metrics != null) {
       metrics.answered(

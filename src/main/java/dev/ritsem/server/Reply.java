@@ -20,7 +20,7 @@ public interface Reply {
    *
    * @param response runs once at most, on the connection's event loop if it has one
    */
-  default void sendInTurn(Supplier<ApiMessage> response) {
+  default void sendLazily(Supplier<ApiMessage> response) {
     send(response.get());
   }
 

@@ -8,12 +8,12 @@ import dev.ritsem.transport.SharedBudget;
 /**
  * What all connections of a node share.
  *
- * @param strangers memory of connections whose clients have yet to authenticate
+ * @param unauthenticated memory of connections whose clients have yet to authenticate
  * @param known memory of the other connections, without their requests
  */
 record ServerParts(
     RequestMemory memory,
-    SharedBudget<Object> strangers,
+    SharedBudget<Object> unauthenticated,
     SharedBudget<Object> known,
     ServerCounters counters,
     RequestMetrics requests,

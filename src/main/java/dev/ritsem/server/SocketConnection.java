@@ -153,9 +153,9 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
       connection.allowFrames(settings.saslRequestBytesMax());
     }
     connection.attach(channel, encryption);
-    memory.ofStranger(
+    memory.ofUnauthenticated(
         claim(
-            parts.strangers(),
+            parts.unauthenticated(),
             network,
             "too many connections have not authenticated, and most of them are this client's"));
   }
@@ -558,7 +558,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   /** Closes if nothing came or went for too long; called now and then. */
   void checkTimeouts(long nowNanos) {
-    if (memory.isOfStranger()
+    if (memory.isUnauthenticated()
         && TimeUnit.NANOSECONDS.toMillis(nowNanos - openedNanos) > LOGIN_MS_MAX) {
       connection.close("it has not authenticated in %d s".formatted(LOGIN_MS_MAX / 1_000));
       return;

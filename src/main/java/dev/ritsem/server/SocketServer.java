@@ -66,7 +66,7 @@ public final class SocketServer {
    * Connections may take this part of what requests may: those of clients that have yet to
    * authenticate, and the others.
    */
-  private static final int STRANGERS_PART = 8;
+  private static final int UNAUTHENTICATED_PART = 8;
 
   private static final int KNOWN_PART = 2;
 
@@ -122,7 +122,7 @@ public final class SocketServer {
     this.parts =
         new ServerParts(
             new RequestMemory(settings.queuedRequestBytesMax()),
-            budget(STRANGERS_PART),
+            budget(UNAUTHENTICATED_PART),
             budget(KNOWN_PART),
             new ServerCounters(),
             new RequestMetrics(clock),
@@ -187,10 +187,10 @@ public final class SocketServer {
         acceptors
             .get(0)
             .eventLoop()
-            .schedule(this::turnAwayUnlessServing, START_MS_MAX, TimeUnit.MILLISECONDS);
+            .schedule(this::rejectUnlessServing, START_MS_MAX, TimeUnit.MILLISECONDS);
   }
 
-  private void turnAwayUnlessServing() {
+  private void rejectUnlessServing() {
     if (!stopping && enter(Phase.STARTING_SLOWLY)) {
       log.info(
           "Not ready {} s after binding: closing client connections until the node serves",

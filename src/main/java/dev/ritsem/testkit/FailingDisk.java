@@ -41,7 +41,7 @@ public final class FailingDisk implements Disk {
   }
 
   /** The disk works again; a node that has seen it fail needs a new start. */
-  public void mend() {
+  public void repair() {
     failed = false;
     full = false;
   }

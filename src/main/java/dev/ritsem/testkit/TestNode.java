@@ -74,7 +74,7 @@ final class TestNode implements AutoCloseable {
 
   void heal() {
     links.values().forEach(Link::heal);
-    disk.mend();
+    disk.repair();
   }
 
   /** Where clients reach the node, running or not. */

@@ -26,7 +26,7 @@ final class Downloads {
 
   private static final int AHEAD_MAX = 4;
 
-  private final TopicTurns turns;
+  private final FairTopicQueue queue;
   private final ScheduledExecutorService timer;
   private final TransferLimit limit;
   private final int delayedMax;
@@ -47,7 +47,7 @@ final class Downloads {
       TransferLimit limit,
       int delayedMax,
       Clock clock) {
-    this.turns = new TopicTurns(threads);
+    this.queue = new FairTopicQueue(threads);
     this.timer = timer;
     this.limit = limit;
     this.delayedMax = delayedMax;
@@ -65,7 +65,7 @@ final class Downloads {
       delay(waitMs, topic, bytes, download, refused);
       return;
     }
-    turns.execute(
+    queue.execute(
         topic,
         () -> run(download),
         () -> refused.accept(new IOException("too many reads wait for the remote storage")));

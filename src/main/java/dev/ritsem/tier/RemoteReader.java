@@ -192,11 +192,11 @@ final class RemoteReader {
             new Wanted(id(segment), position),
             () -> {
               // Several parts at once need a request each, and have to know where they end.
-              boolean inTurn = downloads.partsAhead() == 1;
-              if (!inTurn) {
+              boolean isSequential = downloads.partsAhead() == 1;
+              if (!isSequential) {
                 services.indexes().readAhead(segment);
               }
-              loader.prefetchAt(position, inTurn);
+              loader.prefetchAt(position, isSequential);
             });
     return loader.endOfPart(position);
   }

@@ -29,7 +29,7 @@ final class RemoteTimeSearches {
 
   private final RemoteReader reader;
   private final RemoteIndexes indexes;
-  private final TopicTurns turns;
+  private final FairTopicQueue queue;
   private final ScheduledExecutorService timer;
   private final LongSupplier limitMs;
   private final Waits waits;
@@ -47,7 +47,7 @@ final class RemoteTimeSearches {
       Waits waits) {
     this.reader = reader;
     this.indexes = indexes;
-    this.turns = new TopicTurns(threads);
+    this.queue = new FairTopicQueue(threads);
     this.timer = timer;
     this.limitMs = limitMs;
     this.waits = waits;
@@ -57,7 +57,7 @@ final class RemoteTimeSearches {
   CompletionStage<Optional<TimestampAndOffset>> firstAtOrAfter(
       RemoteSegments segments, long timestampMs, long fromOffset, int givenLimitMs) {
     CompletableFuture<Optional<TimestampAndOffset>> search = new CompletableFuture<>();
-    turns.execute(
+    queue.execute(
         topicOf(segments),
         () -> run(search, segments, timestampMs, fromOffset),
         () ->

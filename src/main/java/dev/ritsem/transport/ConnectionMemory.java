@@ -23,7 +23,7 @@ public final class ConnectionMemory {
   private Share share;
 
   /** Whether the client has yet to authenticate. */
-  private boolean stranger = true;
+  private boolean anonymous = true;
 
   /** Whether the connection waits while there is no memory. */
   private boolean waits = true;
@@ -57,7 +57,7 @@ public final class ConnectionMemory {
    *
    * @param held is released when the connection has ended, or belongs to another owner
    */
-  public void ofStranger(SharedBudget<Object>.Claim held) {
+  public void ofUnauthenticated(SharedBudget<Object>.Claim held) {
     replaceClaim(held);
     held.add(requestBytes);
   }
@@ -68,7 +68,7 @@ public final class ConnectionMemory {
    * @param held as above
    */
   public void ofKnown(Object owner, SharedBudget<Object>.Claim held) {
-    stranger = false;
+    anonymous = false;
     replaceClaim(held);
     if (!ended && !share.belongsTo(owner)) {
       Share next = requests.join(owner);
@@ -93,8 +93,8 @@ public final class ConnectionMemory {
   }
 
   /** Whether the client has yet to authenticate. */
-  public boolean isOfStranger() {
-    return stranger;
+  public boolean isUnauthenticated() {
+    return anonymous;
   }
 
   /** The connection reads on even if there is no memory. */
@@ -128,7 +128,7 @@ public final class ConnectionMemory {
 
   private void changeRequests(long more) {
     requestBytes += more;
-    if (claim != null && stranger) {
+    if (claim != null && anonymous) {
       claim.add(more);
     }
   }
@@ -151,11 +151,11 @@ public final class ConnectionMemory {
 
   /** Whether a frame should get no more memory than it needs at once. */
   boolean isShort() {
-    return waits && !stranger && !share.hasRoom();
+    return waits && !anonymous && !share.hasRoom();
   }
 
   boolean mayRead(Paused connection, boolean midFrame) {
-    return !waits || stranger || share.mayRead(connection, midFrame);
+    return !waits || anonymous || share.mayRead(connection, midFrame);
   }
 
   void frameEnded(Paused connection) {

@@ -7,12 +7,12 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 /** Has a channel read straight into the buffer that its {@link FrameAssembler} names. */
 public final class ReadingAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
   /** Reads of one connection before others get their turn. */
-  private static final int READS_PER_TURN = 8;
+  private static final int READS_PER_BATCH = 8;
 
   private final FrameAssembler frames;
 
   public ReadingAllocator(FrameAssembler frames) {
-    super(READS_PER_TURN);
+    super(READS_PER_BATCH);
     this.frames = frames;
   }
 

@@ -229,7 +229,7 @@ class ConsolePermissionsTest {
       ((HttpReply.Events) reply).begin().accept(stream);
       return stream.text.toString();
     } catch (RuntimeException refusal) {
-      return String.valueOf(HttpFault.of(refusal).getMessage());
+      return String.valueOf(HttpException.of(refusal).getMessage());
     }
   }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class HttpFaultTest {
   @Test
   void aSlowBrokerIsNoFailureOfTheNode() {
-    HttpFault fault = HttpFault.of(new CompletionException(new TimeoutException("5 s")));
+    HttpException fault = HttpException.of(new CompletionException(new TimeoutException("5 s")));
 
     assertThat(fault.status()).isEqualTo(503);
     assertThat(fault).hasMessageContaining("Try again");
@@ -35,10 +35,10 @@ class HttpFaultTest {
                     new EnvelopeResponseData().setResponseData(refusal.flip())),
             new BrokerId(1));
 
-    HttpFault fault =
+    HttpException fault =
         registry
             .call("GET /subjects", Map.of(), Map.of(), NullNode.instance)
-            .handle((answer, failure) -> HttpFault.of(failure))
+            .handle((answer, failure) -> HttpException.of(failure))
             .toCompletableFuture()
             .join();
 

@@ -162,14 +162,14 @@ class HttpLoginTest {
   /** So strangers cannot fill the memory with bodies. */
   @Test
   void aBodyIsReceivedOnlyFromAUser() throws Exception {
-    try (Socket stranger = trusting.getSocketFactory().createSocket("localhost", url.getPort())) {
-      stranger.setSoTimeout((int) TimeUnit.SECONDS.toMillis(LIMIT_S));
-      stranger
+    try (Socket anonymous = trusting.getSocketFactory().createSocket("localhost", url.getPort())) {
+      anonymous.setSoTimeout((int) TimeUnit.SECONDS.toMillis(LIMIT_S));
+      anonymous
           .getOutputStream()
           .write(
               "POST /who HTTP/1.1\r\nHost: localhost\r\nContent-Length: 900\r\n\r\n"
                   .getBytes(StandardCharsets.UTF_8));
-      assertThat(new String(stranger.getInputStream().readNBytes(12), StandardCharsets.UTF_8))
+      assertThat(new String(anonymous.getInputStream().readNBytes(12), StandardCharsets.UTF_8))
           .as("the response comes before the body")
           .isEqualTo("HTTP/1.1 401");
     }
@@ -228,20 +228,20 @@ class HttpLoginTest {
             .formatted(
                 Base64.getEncoder()
                     .encodeToString("paula:plain secret".getBytes(StandardCharsets.UTF_8)));
-    List<Socket> strangers = new ArrayList<>();
+    List<Socket> unauthenticated = new ArrayList<>();
     try (Socket user = trusting.getSocketFactory().createSocket("localhost", url.getPort())) {
       user.setSoTimeout((int) TimeUnit.SECONDS.toMillis(LIMIT_S));
       assertThat(exchange(user, request)).contains("User:paula");
       for (int i = 0; i < 600; i++) {
-        strangers.add(new Socket("localhost", url.getPort()));
+        unauthenticated.add(new Socket("localhost", url.getPort()));
       }
-      strangers.get(0).setSoTimeout((int) TimeUnit.SECONDS.toMillis(LIMIT_S));
-      assertThat(strangers.get(0).getInputStream().read()).as("closed").isEqualTo(-1);
+      unauthenticated.get(0).setSoTimeout((int) TimeUnit.SECONDS.toMillis(LIMIT_S));
+      assertThat(unauthenticated.get(0).getInputStream().read()).as("closed").isEqualTo(-1);
 
       assertThat(exchange(user, request)).contains("User:paula");
     } finally {
-      for (Socket stranger : strangers) {
-        stranger.close();
+      for (Socket anonymous : unauthenticated) {
+        anonymous.close();
       }
     }
   }
@@ -256,8 +256,9 @@ class HttpLoginTest {
       String login =
           Base64.getEncoder()
               .encodeToString((STRANGER + i + ":guess").getBytes(StandardCharsets.UTF_8));
-      try (Socket stranger = trusting.getSocketFactory().createSocket("localhost", url.getPort())) {
-        stranger
+      try (Socket anonymous =
+          trusting.getSocketFactory().createSocket("localhost", url.getPort())) {
+        anonymous
             .getOutputStream()
             .write(
                 "GET /who HTTP/1.1\r\nHost: localhost\r\nAuthorization: Basic %s\r\n\r\n"

@@ -9,10 +9,10 @@ class HttpReplyTest {
   @Test
   void aBodyThatIsNoJsonIsABadRequest() {
     assertThatThrownBy(() -> parse("{\"name\": }"))
-        .isInstanceOf(HttpFault.class)
+        .isInstanceOf(HttpException.class)
         .hasMessageContaining("line 1, column 10");
     assertThatThrownBy(() -> parse("[".repeat(900_000)))
-        .isInstanceOf(HttpFault.class)
+        .isInstanceOf(HttpException.class)
         .hasMessageContaining("depth");
   }
 

@@ -75,9 +75,9 @@ class ControllerListenerTest {
   void clientsNeedPermissionsAndGetNoBrokerApis() throws Exception {
     nodes = List.of(StartedNode.of(settings(1, 1, "PLAINTEXT")));
 
-    try (Admin stranger = admin("bootstrap.controllers");
+    try (Admin anonymous = admin("bootstrap.controllers");
         Admin mistaken = admin("bootstrap.servers")) {
-      assertThatThrownBy(() -> stranger.describeCluster().nodes().get())
+      assertThatThrownBy(() -> anonymous.describeCluster().nodes().get())
           .hasCauseInstanceOf(ClusterAuthorizationException.class);
       assertThatThrownBy(() -> mistaken.listTopics().names().get())
           .hasCauseInstanceOf(UnsupportedVersionException.class);

@@ -156,7 +156,7 @@ class KafkaSettingsFilesTest {
         BROKER.formatted(2, servers, portBelow(FreePorts.next()), data.resolve("2")) + tls,
         CONTROLLER.formatted(1, servers, controller, data.resolve("1")) + tls);
 
-    try (Admin stranger =
+    try (Admin anonymous =
         Admin.create(
             Map.of(
                 "bootstrap.servers", "localhost:" + second,
@@ -165,7 +165,7 @@ class KafkaSettingsFilesTest {
                 "ssl.protocol", "TLSv1.2",
                 "ssl.truststore.type", "PEM",
                 "ssl.truststore.certificates", certificate.certificateText()))) {
-      assertThatThrownBy(() -> stranger.describeCluster().clusterId().get())
+      assertThatThrownBy(() -> anonymous.describeCluster().clusterId().get())
           .hasCauseInstanceOf(SslAuthenticationException.class);
     }
   }

@@ -76,13 +76,13 @@ class ForwardedCallsTest {
     for (int i = 0; i < 50; i++) {
       many.add(registry.answer(SUBJECTS, ada));
     }
-    assertThat(waiting).hasSize(ForwardTurns.CALLS_MAX);
+    assertThat(waiting).hasSize(ForwardLimiter.CALLS_MAX);
 
     CompletionStage<RegistryReply> other =
         registry.answer(SUBJECTS, new RequestAccess(new SomeRequest("bob"), null));
-    assertThat(waiting).hasSize(ForwardTurns.CALLS_MAX + 1);
+    assertThat(waiting).hasSize(ForwardLimiter.CALLS_MAX + 1);
     waiting
-        .get(ForwardTurns.CALLS_MAX)
+        .get(ForwardLimiter.CALLS_MAX)
         .complete(RegistryEnvelope.response(RegistryReply.text("for bob")));
     assertThat(text(other)).isEqualTo("for bob");
 

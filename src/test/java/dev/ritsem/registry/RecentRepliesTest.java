@@ -47,7 +47,7 @@ class RecentRepliesTest {
   void onlySchemasAreKept() {
     RegistryCall subjects = new RegistryCall("GET /subjects", Map.of(), Map.of(), "");
     replies.add(subjects, ada, ACLS, SCHEMA);
-    replies.add(withId(1), ada, ACLS, RegistryReply.of(RegistryFault.noSchema("1")));
+    replies.add(withId(1), ada, ACLS, RegistryReply.of(RegistryException.noSchema("1")));
 
     assertThat(replies.find(subjects, ada, ACLS)).isNull();
     assertThat(replies.find(withId(1), ada, ACLS)).isNull();

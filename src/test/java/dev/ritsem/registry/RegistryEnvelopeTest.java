@@ -71,7 +71,7 @@ class RegistryEnvelopeTest {
   void aBodyOfManyLevelsIsABadRequest() {
     RegistryCall call =
         new RegistryCall("POST /subjects/{subject}", Map.of(), Map.of(), "[".repeat(900_000));
-    assertThatThrownBy(call::json).isInstanceOf(RegistryFault.class);
+    assertThatThrownBy(call::json).isInstanceOf(RegistryException.class);
   }
 
   @Test

@@ -76,7 +76,7 @@ final class RegistryInMemory implements RegistryWriter {
         append(text(format.key(event)), value == null ? null : text(value));
       }
       return CompletableFuture.completedFuture(decision.response());
-    } catch (RegistryFault fault) {
+    } catch (RegistryException fault) {
       return CompletableFuture.failedFuture(fault);
     }
   }
@@ -205,10 +205,10 @@ final class RegistryInMemory implements RegistryWriter {
     RegistryReply reply;
     try {
       reply = operation.answer().apply(session).toCompletableFuture().join();
-    } catch (RegistryFault fault) {
+    } catch (RegistryException fault) {
       reply = RegistryReply.of(fault);
     } catch (CompletionException e) {
-      reply = RegistryReply.of((RegistryFault) CompletionCause.of(e));
+      reply = RegistryReply.of((RegistryException) CompletionCause.of(e));
     }
     String text = StandardCharsets.UTF_8.decode(reply.body().duplicate()).toString();
     return (reply.status() + " " + text).strip();

@@ -474,7 +474,7 @@ class PartitionActorTest extends PartitionActorFixture {
       PartitionHandle partition, Log log) {
     CleanableLog target = log.cleaning().candidate(0);
     CleanerLimits limits = CleanerLimits.of(Settings.defaults());
-    return partition.inTurn(
+    return partition.runOnLog(
         "a compaction", open -> open.cleaning().begin(target, limits, /* deletionsExpire= */ true));
   }
 

@@ -244,7 +244,7 @@ class SocketServerTest {
       handler
           .next()
           .reply()
-          .sendInTurn(() -> new MetadataResponseData().setControllerId(controller.get()));
+          .sendLazily(() -> new MetadataResponseData().setControllerId(controller.get()));
       controller.set(2);
       first.reply().send(new MetadataResponseData());
       assertThat(client.receive(ApiKeys.METADATA, METADATA_VERSION).correlationId()).isEqualTo(1);

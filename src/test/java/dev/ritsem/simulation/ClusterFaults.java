@@ -363,9 +363,9 @@ final class ClusterFaults {
         .afterMs(
             ms,
             () -> {
-              network.mend(from, to);
+              network.repair(from, to);
               if (bothWays) {
-                network.mend(to, from);
+                network.repair(to, from);
               }
             });
   }
@@ -389,11 +389,11 @@ final class ClusterFaults {
   }
 
   /** Nothing goes wrong any more, and everything is there. */
-  void mend() {
+  void repair() {
     over = true;
     cluster.trace().fault("all faults have ended");
     cluster.network().reliability(0, 0);
-    cluster.network().mendAll();
+    cluster.network().repairAll();
     for (BrokerId broker : cluster.brokers()) {
       cluster.machine(broker).spare();
       cluster.machine(broker).resumed();

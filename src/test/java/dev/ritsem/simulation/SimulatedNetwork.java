@@ -50,11 +50,11 @@ final class SimulatedNetwork {
     cut.merge(new Direction(from, to), 1, Integer::sum);
   }
 
-  void mend(int from, int to) {
+  void repair(int from, int to) {
     cut.computeIfPresent(new Direction(from, to), (direction, cuts) -> cuts > 1 ? cuts - 1 : null);
   }
 
-  void mendAll() {
+  void repairAll() {
     cut.clear();
   }
 

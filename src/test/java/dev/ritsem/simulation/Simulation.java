@@ -147,7 +147,7 @@ final class Simulation {
     faults.start();
     operator.start();
     runUntil(TROUBLED_MS, log, () -> false);
-    faults.mend();
+    faults.repair();
     operator.stop();
     workload.end();
     Convergence convergence = new Convergence(cluster, workload);

@@ -104,7 +104,7 @@ class FaultsTest {
       assertThatThrownBy(() -> send(producer, topic, 1)).isInstanceOf(ExecutionException.class);
     }
     cluster.killNode(1);
-    cluster.disk(1).mend();
+    cluster.disk(1).repair();
     cluster.startNode(1);
 
     assertThat(latest(cluster.admin(), topic)).isEqualTo(10);
@@ -186,7 +186,7 @@ class FaultsTest {
       sendToAll(producer, topic, 6);
 
       cluster.killNode(2);
-      cluster.disk(2).mend();
+      cluster.disk(2).repair();
       cluster.startNode(2);
       await(
           "all are in sync again",

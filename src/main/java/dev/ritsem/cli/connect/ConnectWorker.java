@@ -3,8 +3,8 @@ package dev.ritsem.cli.connect;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connect.ConnectDirectory;
-import dev.ritsem.connect.ConnectFault;
 import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connect.ConnectRestException;
 import dev.ritsem.connect.FailedTaskRestarts;
 import dev.ritsem.connect.FailedTaskRestarts.Restart;
 import dev.ritsem.server.BindFaults;
@@ -101,7 +101,7 @@ final class ConnectWorker {
         say("%s has failed and starts again: %s".formatted(failed.place(), failed.error()));
         rest.restart(failed.place());
       }
-    } catch (IOException | ConnectFault e) {
+    } catch (IOException | ConnectRestException e) {
       // The next reading finds the same failures.
       say("Failed tasks could not be started again: " + e.getMessage());
     }

@@ -4,8 +4,8 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.connect.ConnectFault;
 import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connect.ConnectRestException;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ abstract class ConnectorSubcommand extends RitsemCommand {
       int exitCode = run(worker.rest(directory.directory()));
       out().flush();
       return exitCode;
-    } catch (ConnectFault e) {
+    } catch (ConnectRestException e) {
       throw new ToolException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       throw new ToolException(

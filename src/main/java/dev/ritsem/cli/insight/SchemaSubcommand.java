@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.model.FileFaults;
-import dev.ritsem.registry.RegistryFault;
+import dev.ritsem.registry.RegistryException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ abstract class SchemaSubcommand extends InsightCommand {
       JsonNode body) {
     try {
       return cluster.await(cluster.registry().call(operation, values, parameters, body));
-    } catch (RegistryFault e) {
+    } catch (RegistryException e) {
       throw new ToolException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
     }
   }

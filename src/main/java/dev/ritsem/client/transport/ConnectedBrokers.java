@@ -41,7 +41,7 @@ public final class ConnectedBrokers implements BrokerClient {
   /** Where requests to any broker go in turn; the bootstrap servers come after them. */
   private volatile List<BrokerAddress> live = List.of();
 
-  private final AtomicInteger turn = new AtomicInteger();
+  private final AtomicInteger roundRobin = new AtomicInteger();
 
   /** The last one that {@link #ANY} stood for; null if it has not responded. */
   private volatile @Nullable BrokerAddress responding;
@@ -105,7 +105,7 @@ public final class ConnectedBrokers implements BrokerClient {
     List<BrokerAddress> candidates = candidates();
     BrokerAddress next =
         Objects.requireNonNullElseGet(
-            responding, () -> candidates.get(Math.floorMod(turn.get(), candidates.size())));
+            responding, () -> candidates.get(Math.floorMod(roundRobin.get(), candidates.size())));
     return send(next, api, request, highestVersion)
         .whenComplete(
             (response, failure) -> {
@@ -113,7 +113,7 @@ public final class ConnectedBrokers implements BrokerClient {
                 responding = next;
               } else {
                 responding = null;
-                turn.incrementAndGet();
+                roundRobin.incrementAndGet();
               }
             });
   }

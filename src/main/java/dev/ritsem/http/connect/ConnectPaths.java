@@ -1,7 +1,7 @@
 package dev.ritsem.http.connect;
 
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
@@ -56,7 +56,7 @@ public final class ConnectPaths {
         HttpPath.get(prefix + "/{path*}", "Nothing.")
             .answer(
                 call -> {
-                  throw HttpFault.notFound(prefix + "/" + call.part("path"));
+                  throw HttpException.notFound(prefix + "/" + call.part("path"));
                 }));
     state("/", "The version of Kafka Connect.");
     state("/health", "Whether the worker can respond.");
@@ -133,7 +133,8 @@ public final class ConnectPaths {
     boolean onlyStates =
         call.parameters().getOrDefault("expand", List.of()).stream().allMatch("status"::equals);
     if (!onlyStates && !call.access().allowsOnCluster(AclOperation.ALTER)) {
-      throw HttpFault.missingPermission(call.access(), "Alter on the cluster", "--cluster alter");
+      throw HttpException.missingPermission(
+          call.access(), "Alter on the cluster", "--cluster alter");
     }
     return forward(HttpMethod.GET, CONNECTORS, call);
   }
@@ -159,7 +160,7 @@ public final class ConnectPaths {
    */
   private static String segment(String name) {
     if (name.isEmpty() || name.equals(".") || name.equals("..")) {
-      throw HttpFault.badRequest("Kafka Connect cannot serve the name '%s'".formatted(name));
+      throw HttpException.badRequest("Kafka Connect cannot serve the name '%s'".formatted(name));
     }
     return encoded(name);
   }

@@ -5,7 +5,7 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsCatalogue.Section;
 import dev.ritsem.connect.ConnectRest;
 import dev.ritsem.connect.WorkerCredentials;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.http.UserLimit;
@@ -144,7 +144,7 @@ public final class ConnectWorkers {
       String user, HttpMethod method, String path, byte[] body) {
     List<String> workers = settings.get().get(WORKERS);
     if (workers.isEmpty()) {
-      throw new HttpFault(
+      throw new HttpException(
           UNAVAILABLE,
           "This cluster names no worker of Kafka Connect. An administrator does it with: ritsem configs --alter --broker-defaults --add-config ritsem.connect.workers=HOST:8083");
     }
@@ -154,7 +154,7 @@ public final class ConnectWorkers {
   private CompletableFuture<HttpReply.Document> send(
       List<String> workers, int index, HttpMethod method, String path, byte[] body) {
     if (index == workers.size()) {
-      throw new HttpFault(
+      throw new HttpException(
           UNAVAILABLE,
           "This node reaches no worker of Kafka Connect at %s. Start one with 'ritsem connect start', or correct ritsem.connect.workers"
               .formatted(String.join(", ", workers)));
@@ -189,7 +189,7 @@ public final class ConnectWorkers {
               }
               log.warn("Kafka Connect at {} does not respond", workers.get(index), failure);
               return CompletableFuture.failedFuture(
-                  new HttpFault(
+                  new HttpException(
                       UNAVAILABLE,
                       "The worker of Kafka Connect has not responded. It may have done what was requested."));
             });
@@ -198,7 +198,7 @@ public final class ConnectWorkers {
   /** The type is always JSON, so that no page comes from another server. */
   private static HttpReply.Document document(HttpResponse<byte[]> response) {
     if (response.statusCode() == UNAUTHORIZED) {
-      return new HttpFault(
+      return new HttpException(
               UNAVAILABLE,
               "The worker refuses this node's password. Set %s as in the worker's %s"
                   .formatted(PASSWORD, WorkerCredentials.FILE))

@@ -1,7 +1,7 @@
 package dev.ritsem.http.console;
 
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.console.OtherConsoles.Console;
 import dev.ritsem.insight.ClientTraffic;
 import dev.ritsem.insight.ClusterReader;
@@ -111,7 +111,7 @@ final class ClusterViews {
                         group.partitions().stream()
                             .allMatch(one -> VisibleParts.mayDescribe(call, one.topic())));
     if (!isVisible) {
-      throw HttpFault.notFound("history of " + series);
+      throw HttpException.notFound("history of " + series);
     }
     return known;
   }

@@ -2,7 +2,7 @@ package dev.ritsem.http.console;
 
 import dev.ritsem.http.FairLimit;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.insight.BalanceView;
@@ -222,6 +222,6 @@ public final class ConsolePaths {
   }
 
   private static HttpReply unknown(HttpCall call) {
-    throw HttpFault.notFound("/api/" + call.part("path"));
+    throw HttpException.notFound("/api/" + call.part("path"));
   }
 }

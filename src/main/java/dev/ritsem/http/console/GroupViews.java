@@ -1,7 +1,7 @@
 package dev.ritsem.http.console;
 
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.insight.GroupLag;
 import java.util.Comparator;
 import java.util.List;
@@ -86,6 +86,6 @@ final class GroupViews {
                     .filter(group -> group.group().equals(call.part("group")))
                     .flatMap(VisibleParts.groups(call))
                     .findFirst()
-                    .orElseThrow(() -> HttpFault.notFound("group " + call.part("group"))));
+                    .orElseThrow(() -> HttpException.notFound("group " + call.part("group"))));
   }
 }

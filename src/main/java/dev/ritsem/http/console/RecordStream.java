@@ -3,7 +3,7 @@ package dev.ritsem.http.console;
 import dev.ritsem.http.EventStream;
 import dev.ritsem.http.FairLimit;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.insight.ClusterReader;
@@ -83,7 +83,7 @@ final class RecordStream {
       FairLimit<RecordStream> running) {
     String topic = call.part("topic");
     if (!call.access().allows(AclOperation.READ, ResourceType.TOPIC, topic)) {
-      throw HttpFault.missingPermission(
+      throw HttpException.missingPermission(
           call.access(), "Read on the topic", ShellWords.option("--read", topic));
     }
     long partition = call.number("partition", -1, Integer.MAX_VALUE);
@@ -116,7 +116,7 @@ final class RecordStream {
         .ifPresent(
             oldest ->
                 oldest.fail(
-                    new HttpFault(
+                    new HttpException(
                         429, "This search has ended, because you have begun newer ones")));
     stream.onClose(() -> running.remove(this));
     step();
@@ -144,12 +144,12 @@ final class RecordStream {
                   if (failure != null) {
                     fail(failure);
                   } else {
-                    go(step, Duration.ofNanos(clock.nanoTime() - begin));
+                    advance(step, Duration.ofNanos(clock.nanoTime() - begin));
                   }
                 });
   }
 
-  private void go(Step step, Duration took) {
+  private void advance(Step step, Duration took) {
     if (ended) {
       return;
     }

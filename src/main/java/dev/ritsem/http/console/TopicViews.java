@@ -1,7 +1,7 @@
 package dev.ritsem.http.console;
 
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.insight.ClusterState.Partition;
 import dev.ritsem.insight.ClusterState.Topic;
 import dev.ritsem.insight.GroupLag;
@@ -186,7 +186,7 @@ final class TopicViews {
             known -> {
               Topic topic = known.topics().get(call.part("topic"));
               if (topic == null) {
-                throw HttpFault.notFound("topic " + call.part("topic"));
+                throw HttpException.notFound("topic " + call.part("topic"));
               }
               TopicRates traffic = readings.rates.latest().orElse(TopicRates.NONE);
               GroupLags lags = readings.groups.latest().orElse(ClusterReadings.UNKNOWN_GROUPS);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.IOContext;
 import com.fasterxml.jackson.core.json.UTF8StreamJsonParser;
 import com.fasterxml.jackson.core.sym.ByteQuadsCanonicalizer;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -53,7 +53,7 @@ final class BodyParser extends UTF8StreamJsonParser {
   /**
    * Reads a body.
    *
-   * @throws HttpFault if it is no JSON; says where
+   * @throws HttpException if it is no JSON; says where
    */
   static <T> T read(byte[] body, Reading<T> reading) {
     return read(ByteBuffer.wrap(body), reading);
@@ -66,7 +66,7 @@ final class BodyParser extends UTF8StreamJsonParser {
             part.array(), part.arrayOffset() + part.position(), part.remaining())) {
       return reading.read((BodyParser) json);
     } catch (JsonProcessingException e) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "the body is not as expected: %s, at byte %d"
               .formatted(
                   e.getOriginalMessage(),
@@ -79,7 +79,7 @@ final class BodyParser extends UTF8StreamJsonParser {
   /**
    * The bytes of the value at which this stands. Goes on to the end of the value.
    *
-   * @throws HttpFault if they are not UTF-8, of which the parser accepts more than others do
+   * @throws HttpException if they are not UTF-8, of which the parser accepts more than others do
    */
   ByteBuffer value() throws IOException {
     int start = (int) (_tokenInputTotal - _currInputProcessed) - 1;
@@ -91,7 +91,7 @@ final class BodyParser extends UTF8StreamJsonParser {
       finishToken();
       if (hasText
           && RecordText.utf8(ByteBuffer.wrap(_inputBuffer, start, _inputPtr - start)) == null) {
-        throw HttpFault.badRequest("the key or value at byte %d is not UTF-8".formatted(start));
+        throw HttpException.badRequest("the key or value at byte %d is not UTF-8".formatted(start));
       }
     } else {
       _inputPtr = end;

@@ -3,7 +3,7 @@ package dev.ritsem.http.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonToken;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordHeader;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -44,7 +44,7 @@ final class CloudEvents {
    * @param type the header Content-Type; may be empty
    * @param attributes the headers that begin with {@link #IN_HTTP}, without that
    * @param keyed whether their partition keys become the keys of the records
-   * @throws HttpFault if an attribute is missing
+   * @throws HttpException if an attribute is missing
    */
   static Optional<List<RecordToWrite>> read(
       String type, Map<String, String> attributes, byte[] body, boolean keyed) {
@@ -69,7 +69,7 @@ final class CloudEvents {
 
   private static void requireEvent(boolean isExpected) {
     if (!isExpected) {
-      throw HttpFault.badRequest("a CloudEvent is a JSON object");
+      throw HttpException.badRequest("a CloudEvent is a JSON object");
     }
   }
 
@@ -87,7 +87,7 @@ final class CloudEvents {
 
   private static void requireBatch(boolean isExpected) {
     if (!isExpected) {
-      throw HttpFault.badRequest("a batch is a JSON array of CloudEvents");
+      throw HttpException.badRequest("a batch is a JSON array of CloudEvents");
     }
   }
 
@@ -140,13 +140,13 @@ final class CloudEvents {
     try {
       return QueryStringDecoder.decodeComponent(value.replace("+", "%2B"));
     } catch (IllegalArgumentException e) {
-      throw HttpFault.badRequest("an attribute is badly encoded: " + value);
+      throw HttpException.badRequest("an attribute is badly encoded: " + value);
     }
   }
 
   private static void requireAll(Set<String> names) {
     if (!names.containsAll(REQUIRED)) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "a CloudEvent has the attributes id, source, specversion and type");
     }
   }

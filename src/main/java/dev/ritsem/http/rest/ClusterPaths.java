@@ -2,7 +2,7 @@ package dev.ritsem.http.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
@@ -81,11 +81,11 @@ record ClusterPaths(BrokerClient brokers, BrokerId self, Supplier<String> cluste
   /**
    * The call, if it is for this cluster.
    *
-   * @throws HttpFault if it is for another one
+   * @throws HttpException if it is for another one
    */
   HttpCall checked(HttpCall call) {
     if (!call.part("cluster").equals(clusterId.get())) {
-      throw HttpFault.notFound("cluster " + call.part("cluster"));
+      throw HttpException.notFound("cluster " + call.part("cluster"));
     }
     return call;
   }

@@ -2,7 +2,7 @@ package dev.ritsem.http.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
@@ -76,7 +76,7 @@ record ConfigPaths(ClusterPaths cluster) {
 
   private static HttpReply only(List<Map<String, Object>> found) {
     if (found.isEmpty()) {
-      throw HttpFault.notFound("this setting");
+      throw HttpException.notFound("this setting");
     }
     return HttpReply.json(found.get(0));
   }
@@ -156,7 +156,7 @@ record ConfigPaths(ClusterPaths cluster) {
     for (JsonNode one : body.path("data")) {
       String operation = one.path("operation").asText("SET");
       if (!operation.equals("SET") && !operation.equals("DELETE")) {
-        throw HttpFault.badRequest("operation is SET or DELETE, not " + operation);
+        throw HttpException.badRequest("operation is SET or DELETE, not " + operation);
       }
       changes.add(change(one.path("name").asText(), OpType.valueOf(operation), one.path("value")));
     }
@@ -165,7 +165,7 @@ record ConfigPaths(ClusterPaths cluster) {
 
   private static AlterableConfig change(String name, OpType operation, JsonNode value) {
     if (operation == OpType.SET && !value.isValueNode()) {
-      throw HttpFault.badRequest("%s needs a value".formatted(name));
+      throw HttpException.badRequest("%s needs a value".formatted(name));
     }
     return new AlterableConfig()
         .setName(name)

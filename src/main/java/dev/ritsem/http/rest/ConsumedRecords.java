@@ -2,7 +2,7 @@ package dev.ritsem.http.rest;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.rest.ReadRecords.ReadRecord;
 import dev.ritsem.insight.schema.SchemaDecoder;
 import dev.ritsem.record.LogRecord;
@@ -76,7 +76,7 @@ final class ConsumedRecords {
    *
    * @return false if it does not fit or cannot be written in this format, so the response ends
    *     before it
-   * @throws HttpFault if the first one cannot be written
+   * @throws HttpException if the first one cannot be written
    */
   boolean add(TopicPartition partition, ReadRecord one) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
@@ -93,7 +93,7 @@ final class ConsumedRecords {
       return true;
     }
     if (isEmpty()) {
-      throw new HttpFault(
+      throw new HttpException(
           UNSUITABLE,
           "The record at offset %d of partition %d of %s %s. Skip it with the path /positions, or read with the format binary"
               .formatted(one.record().offset(), partition.partition(), partition.topic(), problem));

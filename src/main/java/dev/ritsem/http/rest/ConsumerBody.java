@@ -3,7 +3,7 @@ package dev.ritsem.http.rest;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
@@ -39,9 +39,9 @@ record ConsumerBody(JsonNode json) {
         return new ConsumerBody(json);
       }
     } catch (JsonProcessingException e) {
-      throw HttpFault.badRequest("the body is not JSON: " + e.getOriginalMessage());
+      throw HttpException.badRequest("the body is not JSON: " + e.getOriginalMessage());
     }
-    throw HttpFault.badRequest("the body must be a JSON object");
+    throw HttpException.badRequest("the body must be a JSON object");
   }
 
   /** The name of a new consumer, if the client gives it one. */
@@ -54,7 +54,7 @@ record ConsumerBody(JsonNode json) {
     String format = json.path("format").asText("binary").toLowerCase(Locale.ROOT);
     String start = json.path("auto.offset.reset").asText("latest");
     if (!start.equals("earliest") && !start.equals("latest")) {
-      throw HttpFault.badRequest("auto.offset.reset is earliest or latest, not " + start);
+      throw HttpException.badRequest("auto.offset.reset is earliest or latest, not " + start);
     }
     JsonNode commits = json.path("auto.commit.enable");
     boolean withSchemas = WITH_SCHEMAS.contains(format);
@@ -76,7 +76,7 @@ record ConsumerBody(JsonNode json) {
   private JsonNode items(String name, int max) {
     JsonNode items = json.path(name);
     if (items.size() > max) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "a request names at most %,d %s, and not %,d".formatted(max, name, items.size()));
     }
     return items;
@@ -84,7 +84,7 @@ record ConsumerBody(JsonNode json) {
 
   private static String topicName(JsonNode name) {
     if (!Topic.isValid(name.asText())) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "a topic has a name of at most 249 letters, digits, dots, underscores and hyphens");
     }
     return name.asText();
@@ -94,7 +94,7 @@ record ConsumerBody(JsonNode json) {
   String pattern() {
     String text = json.path("topic_pattern").asText();
     if (text.isEmpty() || text.length() > PATTERN_CHARACTERS_MAX) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "a subscription has topics, or a topic_pattern of at most %,d characters"
               .formatted(PATTERN_CHARACTERS_MAX));
     }
@@ -122,7 +122,7 @@ record ConsumerBody(JsonNode json) {
     for (JsonNode one : items("offsets", PARTITIONS_MAX)) {
       JsonNode offset = one.path("offset");
       if (!offset.canConvertToLong() || offset.asLong() + added < 0) {
-        throw HttpFault.badRequest(
+        throw HttpException.badRequest(
             "an offset is a number from %d, not %s".formatted(-added, offset));
       }
       offsets.put(partition(one), offset.asLong() + added);
@@ -133,7 +133,7 @@ record ConsumerBody(JsonNode json) {
   private static TopicPartition partition(JsonNode one) {
     JsonNode partition = one.path("partition");
     if (!one.path("topic").isTextual() || !partition.canConvertToInt() || partition.asInt() < 0) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "a partition is named by {\"topic\":\"rides\",\"partition\":0}, not by " + one);
     }
     return new TopicPartition(topicName(one.path("topic")), partition.asInt());

@@ -3,7 +3,7 @@ package dev.ritsem.http.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonToken;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.schema.SchemaType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -84,7 +84,7 @@ enum EmbeddedFormat {
    *
    * @param type the header Content-Type; bodies without a format have {@link #BINARY} at REST
    *     proxies, and {@link #JSON} if they are just JSON
-   * @throws HttpFault if this node does not know it
+   * @throws HttpException if this node does not know it
    */
   static EmbeddedFormat ofType(@Nullable String type) {
     String plain = type == null ? "" : type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
@@ -99,7 +99,7 @@ enum EmbeddedFormat {
         .findFirst()
         .orElseThrow(
             () ->
-                new HttpFault(
+                new HttpException(
                     UNSUPPORTED_TYPE,
                     "records come as %s, not as %s"
                         .formatted(
@@ -122,7 +122,7 @@ enum EmbeddedFormat {
   /**
    * The format of a new consumer.
    *
-   * @throws HttpFault if this node does not know it
+   * @throws HttpException if this node does not know it
    */
   static EmbeddedFormat named(String name) {
     return Stream.of(values())
@@ -130,7 +130,7 @@ enum EmbeddedFormat {
         .findFirst()
         .orElseThrow(
             () ->
-                HttpFault.badRequest(
+                HttpException.badRequest(
                     "format is binary, json, text, avro, jsonschema or protobuf, not " + name));
   }
 
@@ -155,7 +155,7 @@ enum EmbeddedFormat {
 
   private static void requireString(BodyParser json, String content) {
     if (!json.hasToken(JsonToken.VALUE_STRING)) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "keys and values of this type are strings with %s; send Content-Type: %s for others"
               .formatted(content, JSON.type()));
     }

@@ -1,6 +1,6 @@
 package dev.ritsem.http.rest;
 
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.schema.SchemaType;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ record EncodedRecord(
     RecordToWrite record,
     @Nullable Version keySchema,
     @Nullable Version valueSchema,
-    @Nullable HttpFault fault) {
+    @Nullable HttpException fault) {
   private static final int OK = 200;
   private static final int BAD_REQUEST = 400;
   private static final int UNAVAILABLE = 503;

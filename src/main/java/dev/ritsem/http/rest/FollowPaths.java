@@ -2,7 +2,7 @@ package dev.ritsem.http.rest;
 
 import dev.ritsem.http.EventStream;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.http.UserLimit;
@@ -152,7 +152,7 @@ final class FollowPaths {
                 return CompletableFuture.completedFuture(found);
               }
               if (pausesLeft == 0) {
-                throw new HttpFault(
+                throw new HttpException(
                     UNAVAILABLE, "some partitions cannot be read at the moment; try again later");
               }
               return CompletableFuture.supplyAsync(
@@ -194,11 +194,11 @@ final class FollowPaths {
             .map(FollowPaths::numbers)
             .orElseGet(() -> IntStream.range(0, count).boxed().toList());
     if (wanted.stream().anyMatch(partition -> partition < 0 || partition >= count)) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "topic %s has the partitions 0 to %d".formatted(topic.name(), count - 1));
     }
     if (wanted.size() > StreamPosition.PARTITIONS_MAX) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "a stream has at most %d partitions; choose some of the %d with partition=0,1,2"
               .formatted(StreamPosition.PARTITIONS_MAX, wanted.size()));
     }
@@ -209,7 +209,7 @@ final class FollowPaths {
     try {
       return Arrays.stream(text.split(",", -1)).map(Integer::valueOf).distinct().toList();
     } catch (NumberFormatException e) {
-      throw HttpFault.badRequest("partition has numbers, for example 0,2, and not " + text);
+      throw HttpException.badRequest("partition has numbers, for example 0,2, and not " + text);
     }
   }
 
@@ -222,7 +222,7 @@ final class FollowPaths {
           ? Long.parseLong(from)
           : Instant.parse(from).toEpochMilli();
     } catch (NumberFormatException | DateTimeException | ArithmeticException e) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "from is start, end, or a time such as 2026-12-22T10:00:00Z, and not " + from);
     }
   }

@@ -1,6 +1,6 @@
 package dev.ritsem.http.rest;
 
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.rest.HttpGroupMember.Next;
 import dev.ritsem.http.rest.ReadRecords.ReadRecord;
 import dev.ritsem.insight.ClusterReader;
@@ -102,9 +102,9 @@ final class HttpConsumer {
     return options;
   }
 
-  private synchronized <T> CompletionStage<T> inTurn(Supplier<CompletionStage<T>> task) {
+  private synchronized <T> CompletionStage<T> enqueue(Supplier<CompletionStage<T>> task) {
     if (tasks == TASKS_MAX) {
-      throw HttpFault.tooManyRequests(
+      throw HttpException.tooManyRequests(
           "%d requests to this consumer wait already".formatted(TASKS_MAX), RETRY_S);
     }
     tasks++;
@@ -130,7 +130,7 @@ final class HttpConsumer {
    */
   CompletionStage<Boolean> subscribe(
       Supplier<CompletionStage<Set<String>>> wanted, String memberId) {
-    return inTurn(
+    return enqueue(
         () -> {
           topics = wanted;
           chosen = Set.of();
@@ -149,7 +149,7 @@ final class HttpConsumer {
 
   /** Reads these partitions, whatever others of the group do; leaves the group. */
   CompletionStage<Boolean> assign(Set<TopicPartition> partitions) {
-    return inTurn(
+    return enqueue(
         () ->
             leave()
                 .thenApply(
@@ -162,12 +162,12 @@ final class HttpConsumer {
 
   /** The topics of the subscription; empty if there is none. */
   CompletionStage<Set<String>> subscription() {
-    return inTurn(() -> member == null ? done(Set.of()) : topics.get());
+    return enqueue(() -> member == null ? done(Set.of()) : topics.get());
   }
 
   /** Sends a heartbeat, if this is a member; more of them while its partitions change. */
   CompletionStage<Next> beat() {
-    return inTurn(() -> beat(BEATS_MAX));
+    return enqueue(() -> beat(BEATS_MAX));
   }
 
   private CompletionStage<Next> beat(int left) {
@@ -222,7 +222,7 @@ final class HttpConsumer {
 
   /** The records that follow; none if there are none now. */
   CompletionStage<ConsumedRecords> read(int bytesMax) {
-    return inTurn(
+    return enqueue(
         () ->
             commitForNextRead()
                 .thenCompose(committed -> findPositions())
@@ -324,13 +324,13 @@ final class HttpConsumer {
    * @param offsets of partitions that it reads
    */
   CompletionStage<Boolean> seek(Map<TopicPartition, Long> offsets) {
-    return inTurn(
+    return enqueue(
         () ->
             findPositions()
                 .thenApply(
                     found -> {
                       if (!positions.keySet().containsAll(offsets.keySet())) {
-                        throw HttpFault.badRequest(
+                        throw HttpException.badRequest(
                             "the consumer does not have all these partitions");
                       }
                       positions.putAll(offsets);
@@ -348,12 +348,12 @@ final class HttpConsumer {
    * @param offsets empty for all that was received
    */
   CompletionStage<Boolean> commit(Map<TopicPartition, Long> offsets) {
-    return inTurn(() -> offsets.isEmpty() ? commitReceived() : commitNow(offsets));
+    return enqueue(() -> offsets.isEmpty() ? commitReceived() : commitNow(offsets));
   }
 
   /** What the group has committed; partitions without an offset are missing. */
   CompletionStage<Map<TopicPartition, Long>> committed(Set<TopicPartition> partitions) {
-    return inTurn(() -> parts.groups().committed(group, partitions));
+    return enqueue(() -> parts.groups().committed(group, partitions));
   }
 
   private CompletionStage<Boolean> commitReceived() {
@@ -397,7 +397,7 @@ final class HttpConsumer {
 
   /** Ends the consumer: others of its group get its partitions. */
   CompletionStage<Boolean> close() {
-    return inTurn(this::leave);
+    return enqueue(this::leave);
   }
 
   private CompletionStage<Boolean> leave() {
@@ -417,6 +417,6 @@ final class HttpConsumer {
 
   /** The partitions that it reads at the moment. */
   CompletionStage<Set<TopicPartition>> partitions() {
-    return inTurn(() -> findPositions().thenApply(found -> Set.copyOf(positions.keySet())));
+    return enqueue(() -> findPositions().thenApply(found -> Set.copyOf(positions.keySet())));
   }
 }

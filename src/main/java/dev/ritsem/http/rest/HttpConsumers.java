@@ -1,6 +1,6 @@
 package dev.ritsem.http.rest;
 
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.http.UserLimit;
 import dev.ritsem.http.rest.HttpGroupMember.Next;
@@ -130,7 +130,7 @@ final class HttpConsumers implements ForwardedCalls {
         .thenComposeAsync(one -> run(one, user), threads)
         .exceptionally(
             failure -> {
-              HttpReply.Document fault = HttpFault.logged(failure).document();
+              HttpReply.Document fault = HttpException.logged(failure).document();
               return new RegistryReply(fault.status(), fault.body());
             });
   }
@@ -139,7 +139,7 @@ final class HttpConsumers implements ForwardedCalls {
     ConsumerOperation operation = ConsumerOperation.of(call.operation()).orElseThrow();
     String group = call.values().getOrDefault("group", "");
     if (!user.allows(AclOperation.READ, ResourceType.GROUP, group)) {
-      throw HttpFault.missingPermission(
+      throw HttpException.missingPermission(
           user, "Read on the group", ShellWords.option("--group", group));
     }
     Key key = new Key(group, call.values().getOrDefault("instance", ""));
@@ -162,7 +162,7 @@ final class HttpConsumers implements ForwardedCalls {
 
   private RegistryReply create(Key key, ConsumerBody body, RequestAccess user) {
     if (key.group().length() + key.name().length() > NAME_CHARACTERS_MAX) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "the names of a consumer and its group have at most %,d characters"
               .formatted(NAME_CHARACTERS_MAX));
     }
@@ -172,7 +172,7 @@ final class HttpConsumers implements ForwardedCalls {
         new Entry(
             owner, new HttpConsumer(key.group(), body.options(), parts, user), clock.nanoTime());
     if (consumers.putIfAbsent(key, entry) != null) {
-      throw new HttpFault(
+      throw new HttpException(
           CONFLICT,
           CONSUMER_EXISTS,
           "Group %s has a consumer %s already".formatted(key.group(), key.name()));
@@ -185,7 +185,7 @@ final class HttpConsumers implements ForwardedCalls {
   private Entry find(Key key, RequestAccess user) {
     Entry entry = consumers.get(key);
     if (entry == null || !entry.owner.equals(user.request().principal())) {
-      throw new HttpFault(
+      throw new HttpException(
           NOT_FOUND,
           UNKNOWN_CONSUMER,
           "Consumer instance not found: group %s has no %s; it ends when it is not used for five minutes"
@@ -285,7 +285,7 @@ final class HttpConsumers implements ForwardedCalls {
     if (accepted.contains(EmbeddedFormat.TYPE_PREFIX)
         && !accepted.contains(type)
         && !accepted.contains(EmbeddedFormat.PLAIN_TYPE)) {
-      throw new HttpFault(
+      throw new HttpException(
           NOT_ACCEPTABLE, WRONG_FORMAT, "This consumer sends %s, not %s".formatted(type, accepted));
     }
     long wantedBytes =
@@ -310,7 +310,7 @@ final class HttpConsumers implements ForwardedCalls {
 
   private static void requireRead(String topic, RequestAccess user) {
     if (!user.allows(AclOperation.READ, ResourceType.TOPIC, topic)) {
-      throw HttpFault.missingPermission(
+      throw HttpException.missingPermission(
           user, "Read on the topic", ShellWords.option("--read", topic));
     }
   }

@@ -1,7 +1,7 @@
 package dev.ritsem.http.rest;
 
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.insight.ClusterReader;
@@ -56,7 +56,7 @@ record LagPaths(ClusterPaths cluster, ClusterReader reader, GroupReader groups) 
         .thenApply(
             names -> {
               if (!names.missing().isEmpty()) {
-                throw new HttpFault(
+                throw new HttpException(
                     UNAVAILABLE, "not all groups are known: " + String.join("; ", names.missing()));
               }
               return Entities.list(
@@ -72,7 +72,7 @@ record LagPaths(ClusterPaths cluster, ClusterReader reader, GroupReader groups) 
   private CompletionStage<GroupLag> group(HttpCall call) {
     String name = call.part("group");
     if (!mayDescribe(call, name)) {
-      throw HttpFault.missingPermission(
+      throw HttpException.missingPermission(
           call.access(), "Describe on the group", ShellWords.option("--group", name));
     }
     return reader
@@ -82,7 +82,7 @@ record LagPaths(ClusterPaths cluster, ClusterReader reader, GroupReader groups) 
             found ->
                 found.groups().stream()
                     .findFirst()
-                    .orElseThrow(() -> HttpFault.notFound("group " + name)));
+                    .orElseThrow(() -> HttpException.notFound("group " + name)));
   }
 
   /**

@@ -2,7 +2,7 @@ package dev.ritsem.http.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import java.io.ByteArrayOutputStream;
 
 /**
@@ -26,7 +26,7 @@ final class ObjectStream {
    * Takes the next part.
    *
    * @return all objects that are whole now, one after the other; empty if there is none
-   * @throws HttpFault if an object is too long
+   * @throws HttpException if an object is too long
    */
   byte[] add(byte[] part) {
     int end = 0;
@@ -38,7 +38,7 @@ final class ObjectStream {
     if (end == 0) {
       rest.writeBytes(part);
       if (rest.size() > OBJECT_BYTES_MAX) {
-        throw HttpFault.badRequest(
+        throw HttpException.badRequest(
             "a record has at most %,d bytes as JSON".formatted(OBJECT_BYTES_MAX));
       }
       return new byte[0];

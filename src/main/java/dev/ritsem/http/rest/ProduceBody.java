@@ -1,7 +1,7 @@
 package dev.ritsem.http.rest;
 
 import com.fasterxml.jackson.core.JsonToken;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.record.RecordHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,7 +39,7 @@ final class ProduceBody {
    * Reads all records.
    *
    * @param partition for records that name none; null if their keys decide
-   * @throws HttpFault if something is wrong; says where
+   * @throws HttpException if something is wrong; says where
    */
   static List<RecordToWrite> parse(
       byte[] body, EmbeddedFormat format, @Nullable Integer partition) {
@@ -66,7 +66,7 @@ final class ProduceBody {
   /** Refuses one record more than a request can have. */
   static void checkCount(int count) {
     if (count == RECORDS_MAX) {
-      throw new HttpFault(
+      throw new HttpException(
           TOO_MANY_PARTS, "a request has at most %,d records".formatted(RECORDS_MAX));
     }
   }
@@ -89,7 +89,7 @@ final class ProduceBody {
 
   private static void require(boolean isExpected) {
     if (!isExpected) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "the body must be an object with records: {\"records\":[{\"value\":…}]}");
     }
   }
@@ -124,7 +124,7 @@ final class ProduceBody {
         case "timestamp" -> timestampMs = timestamp();
         case "headers" -> headers = headers();
         default ->
-            throw HttpFault.badRequest(
+            throw HttpException.badRequest(
                 "a record has key, value, partition, timestamp and headers, but no " + name);
       }
     }
@@ -134,7 +134,8 @@ final class ProduceBody {
   private long timestamp() throws IOException {
     long timestampMs = json.getLongValue();
     if (timestampMs < 0) {
-      throw HttpFault.badRequest("a timestamp is a number of ms since 1970, not " + timestampMs);
+      throw HttpException.badRequest(
+          "a timestamp is a number of ms since 1970, not " + timestampMs);
     }
     return timestampMs;
   }
@@ -142,7 +143,7 @@ final class ProduceBody {
   /** Headers: {@code [{"key":"h","value":"eA=="}]}. */
   List<RecordHeader> headers() throws IOException {
     if (!json.hasToken(JsonToken.START_ARRAY)) {
-      throw HttpFault.badRequest("headers are an array: [{\"key\":…,\"value\":…}]");
+      throw HttpException.badRequest("headers are an array: [{\"key\":…,\"value\":…}]");
     }
     List<RecordHeader> headers = new ArrayList<>();
     while (json.nextToken() == JsonToken.START_OBJECT) {
@@ -158,7 +159,7 @@ final class ProduceBody {
         }
       }
       if (headerCount++ == HEADERS_MAX) {
-        throw new HttpFault(
+        throw new HttpException(
             TOO_MANY_PARTS,
             "the records of a request have at most %,d headers".formatted(HEADERS_MAX));
       }

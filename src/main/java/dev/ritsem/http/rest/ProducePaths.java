@@ -1,7 +1,7 @@
 package dev.ritsem.http.rest;
 
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
@@ -67,7 +67,7 @@ record ProducePaths(
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {
-      throw HttpFault.badRequest("%s is no partition".formatted(text));
+      throw HttpException.badRequest("%s is no partition".formatted(text));
     }
   }
 
@@ -177,7 +177,7 @@ record ProducePaths(
       HttpCall call, List<RecordToWrite> records, int sentBytes) {
     long stored = records.stream().mapToLong(RecordToWrite::bytes).sum();
     if (stored > BODY_BYTES_MAX) {
-      throw new HttpFault(
+      throw new HttpException(
           TOO_LONG,
           "The keys and values have more than %,d bytes together: send fewer at once"
               .formatted(BODY_BYTES_MAX));

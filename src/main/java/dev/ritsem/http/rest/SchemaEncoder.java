@@ -1,7 +1,7 @@
 package dev.ritsem.http.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.rest.EncodedRecord.Version;
 import dev.ritsem.insight.schema.ValueEncoder;
 import dev.ritsem.model.BrokerId;
@@ -38,7 +38,7 @@ final class SchemaEncoder {
   private static final long WORK_NANOS = Duration.ofSeconds(10).toNanos();
 
   /** After this time it is the turn of another user. */
-  private static final long TURN_NANOS = Duration.ofMillis(20).toNanos();
+  private static final long TIME_SLICE_NANOS = Duration.ofMillis(20).toNanos();
 
   /** Of a key or value as JSON. It is compared with its schema as a tree, many times as large. */
   private static final int JSON_BYTES_MAX = 4_000_000;
@@ -52,7 +52,7 @@ final class SchemaEncoder {
   private final BrokerClient brokers;
   private final BrokerId self;
   private final Clock clock;
-  private final FairExecutor turns =
+  private final FairExecutor fairExecutor =
       FairExecutor.inOrder(IdleThreads.of("ritsem-rest-schemas", THREADS), THREADS);
 
   SchemaEncoder(BrokerClient brokers, BrokerId self, Clock clock) {
@@ -70,7 +70,7 @@ final class SchemaEncoder {
       @Nullable SchemaChoice choice,
       @Nullable Version version,
       @Nullable ParsedSchema schema,
-      @Nullable HttpFault fault) {
+      @Nullable HttpException fault) {
     static final Lookup NONE = new Lookup(null, null, null, null);
   }
 
@@ -78,7 +78,7 @@ final class SchemaEncoder {
    * Encodes the keys and values that have a schema.
    *
    * @param owner whose turns it takes
-   * @return fails with an {@link HttpFault} if it takes too long
+   * @return fails with an {@link HttpException} if it takes too long
    */
   CompletionStage<List<EncodedRecord>> encode(
       RequestAccess user, Object owner, String topic, List<TypedRecord> records) {
@@ -92,7 +92,8 @@ final class SchemaEncoder {
     RemoteRegistry registry =
         new RemoteRegistry(new UserBrokers(brokers, self, user, "http"), self);
     return new Encoding(
-            records, new SchemaFinder(registry, topic, task -> turns.place(owner).execute(task)))
+            records,
+            new SchemaFinder(registry, topic, task -> fairExecutor.place(owner).execute(task)))
         .next();
   }
 
@@ -118,7 +119,7 @@ final class SchemaEncoder {
         return CompletableFuture.completedFuture(done);
       }
       if (workedNanos > WORK_NANOS) {
-        throw new HttpFault(
+        throw new HttpException(
             TOO_LONG,
             "encoding these records with their schema takes too long: send fewer at once");
       }
@@ -139,7 +140,7 @@ final class SchemaEncoder {
       return finder
           .find(Objects.requireNonNull(choice), part)
           .thenApplyAsync(found -> parse(choice, found), finder.threads())
-          .exceptionally(failure -> new Lookup(choice, null, null, HttpFault.logged(failure)));
+          .exceptionally(failure -> new Lookup(choice, null, null, HttpException.logged(failure)));
     }
 
     private static boolean fits(Lookup last, @Nullable SchemaChoice choice) {
@@ -170,7 +171,7 @@ final class SchemaEncoder {
     private void turn() {
       long begun = clock.nanoTime();
       long nanos = 0;
-      while (done.size() < given.size() && nanos <= TURN_NANOS) {
+      while (done.size() < given.size() && nanos <= TIME_SLICE_NANOS) {
         TypedRecord record = given.get(done.size());
         if (!fits(key, record.key().schema()) || !fits(value, record.value().schema())) {
           break;
@@ -200,7 +201,7 @@ final class SchemaEncoder {
           key.version(),
           value.version(),
           null);
-    } catch (HttpFault fault) {
+    } catch (HttpException fault) {
       return new EncodedRecord(sent, record, null, null, fault);
     }
   }
@@ -217,7 +218,7 @@ final class SchemaEncoder {
       return json;
     }
     if (json.remaining() > JSON_BYTES_MAX) {
-      throw new HttpFault(
+      throw new HttpException(
           TOO_LONG,
           "a value with a schema has at most %,d bytes as JSON".formatted(JSON_BYTES_MAX));
     }
@@ -229,7 +230,7 @@ final class SchemaEncoder {
           .put(value)
           .flip();
     } catch (IOException | RuntimeException e) {
-      throw new HttpFault(
+      throw new HttpException(
           UNPROCESSABLE,
           BAD_VALUE,
           "a value does not fit schema %d: %s".formatted(known.id(), e.getMessage()));

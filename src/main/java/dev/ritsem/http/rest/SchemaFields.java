@@ -1,7 +1,7 @@
 package dev.ritsem.http.rest;
 
 import com.fasterxml.jackson.core.JsonToken;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.schema.SchemaType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,7 +16,7 @@ record SchemaFields(@Nullable SchemaChoice key, @Nullable SchemaChoice value) {
   /**
    * Reads the fields.
    *
-   * @throws HttpFault if the body is no JSON object
+   * @throws HttpException if the body is no JSON object
    */
   static SchemaFields of(byte[] body, SchemaType type) {
     return BodyParser.read(body, json -> read(json, type));
@@ -28,7 +28,7 @@ record SchemaFields(@Nullable SchemaChoice key, @Nullable SchemaChoice value) {
     String keyText = null;
     String valueText = null;
     if (json.nextToken() != JsonToken.START_OBJECT) {
-      throw HttpFault.badRequest("the body must be a JSON object");
+      throw HttpException.badRequest("the body must be a JSON object");
     }
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
@@ -51,7 +51,7 @@ record SchemaFields(@Nullable SchemaChoice key, @Nullable SchemaChoice value) {
   /**
    * A record of a request in the form of REST Proxy v2, with these schemas.
    *
-   * @throws HttpFault if it has a key or value without a schema
+   * @throws HttpException if it has a key or value without a schema
    */
   TypedRecord typed(RecordToWrite record) {
     return new TypedRecord(

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.registry.RemoteRegistry;
 import dev.ritsem.schema.RecordNames;
 import dev.ritsem.schema.SchemaType;
@@ -26,8 +26,8 @@ record SchemaFinder(RemoteRegistry registry, String topic, Executor threads) {
   /** The code of REST Proxy for a schema that cannot be used. */
   private static final int MISSING_SCHEMA = 42_201;
 
-  static HttpFault unusable(String reason) {
-    return new HttpFault(UNPROCESSABLE, MISSING_SCHEMA, reason);
+  static HttpException unusable(String reason) {
+    return new HttpException(UNPROCESSABLE, MISSING_SCHEMA, reason);
   }
 
   static SchemaType typeOf(JsonNode schema) {

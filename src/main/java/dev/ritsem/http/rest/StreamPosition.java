@@ -1,6 +1,6 @@
 package dev.ritsem.http.rest;
 
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -30,7 +30,7 @@ final class StreamPosition {
   /**
    * Reads a text.
    *
-   * @throws HttpFault if it is none of ours
+   * @throws HttpException if it is none of ours
    */
   static StreamPosition parse(String text) {
     SortedMap<Integer, Long> offsets = new TreeMap<>();
@@ -45,7 +45,7 @@ final class StreamPosition {
         offsets.put(partition, offset);
       }
     } catch (NumberFormatException e) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "Last-Event-ID has the next offset of each partition, such as 0:17,1:4, and not " + text);
     }
     return new StreamPosition(offsets);

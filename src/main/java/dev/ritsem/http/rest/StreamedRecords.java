@@ -3,12 +3,12 @@ package dev.ritsem.http.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.http.HttpReply.BodyPart;
-import dev.ritsem.http.HttpReply.Turn;
+import dev.ritsem.http.HttpReply.PartReply;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
@@ -50,21 +50,21 @@ record StreamedRecords(ProducePaths produce, ClusterPaths cluster) {
                             .exceptionally(StreamedRecords::refused)));
   }
 
-  private CompletionStage<Turn> write(HttpCall call, ObjectStream objects, BodyPart part) {
+  private CompletionStage<PartReply> write(HttpCall call, ObjectStream objects, BodyPart part) {
     byte[] arrived = new byte[part.bytes().remaining()];
     part.bytes().duplicate().get(arrived);
     byte[] whole = objects.add(arrived);
     if (part.isLast() && objects.isInside()) {
-      throw HttpFault.badRequest("the last record is not complete");
+      throw HttpException.badRequest("the last record is not complete");
     }
     if (whole.length == 0) {
       return CompletableFuture.completedFuture(
-          new Turn(ByteBuffer.allocate(0), objects.heldBytes(), part.isLast()));
+          new PartReply(ByteBuffer.allocate(0), objects.heldBytes(), part.isLast()));
     }
     return produce
         .encode(call, TypedBody.parse(whole), whole.length)
         .thenCompose(records -> write(call, records, whole.length))
-        .thenApply(results -> new Turn(results, objects.heldBytes(), part.isLast()));
+        .thenApply(results -> new PartReply(results, objects.heldBytes(), part.isLast()));
   }
 
   /** Writes the records without a fault. Each record gets a line with a status of its own. */
@@ -79,7 +79,7 @@ record StreamedRecords(ProducePaths produce, ClusterPaths cluster) {
               Iterator<WrittenRecord> results = written.iterator();
               ByteArrayOutputStream lines = new ByteArrayOutputStream();
               for (EncodedRecord record : records) {
-                HttpFault fault = record.fault();
+                HttpException fault = record.fault();
                 lines.writeBytes(
                     HttpReply.jsonBytes(
                         fault == null
@@ -97,10 +97,10 @@ record StreamedRecords(ProducePaths produce, ClusterPaths cluster) {
   }
 
   /** The status was sent before, so the last object has the reason. */
-  private static Turn refused(Throwable failure) {
+  private static PartReply refused(Throwable failure) {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
-    line.writeBytes(HttpFault.logged(failure).document().body().array());
+    line.writeBytes(HttpException.logged(failure).document().body().array());
     line.writeBytes("\n".getBytes(UTF_8));
-    return new Turn(ByteBuffer.wrap(line.toByteArray()), 0, true);
+    return new PartReply(ByteBuffer.wrap(line.toByteArray()), 0, true);
   }
 }

@@ -3,7 +3,7 @@ package dev.ritsem.http.rest;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.ritsem.http.EventStream;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.http.rest.ReadRecords.ReadRecord;
 import dev.ritsem.insight.FoundRecord;
@@ -170,7 +170,7 @@ final class TopicFollower {
         && !(cause instanceof UnknownTopicOrPartitionException)) {
       client.stream().later(PAUSE, this::step);
     } else {
-      end(String.valueOf(HttpFault.logged(cause).getMessage()));
+      end(String.valueOf(HttpException.logged(cause).getMessage()));
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.ritsem.http.rest;
 
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.insight.ClusterReader;
@@ -115,7 +115,7 @@ record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader)
                     .findFirst()
                     .orElseThrow(
                         () ->
-                            new HttpFault(
+                            new HttpException(
                                 NOT_FOUND,
                                 PARTITION_NOT_FOUND,
                                 "Topic %s has no partition %s"
@@ -136,7 +136,7 @@ record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader)
                         Long start = starts.get(partition);
                         Long end = ends.get(partition);
                         if (start == null || end == null) {
-                          throw new HttpFault(
+                          throw new HttpException(
                               UNAVAILABLE, "the partition has no leader at the moment; try again");
                         }
                         return HttpReply.json(Map.of("beginning_offset", start, "end_offset", end));

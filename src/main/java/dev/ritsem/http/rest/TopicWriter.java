@@ -50,7 +50,7 @@ final class TopicWriter {
   private final ProducerPool producers;
 
   /** Spreads the records without a key: those of a request go to one partition. */
-  private final AtomicInteger turn = new AtomicInteger();
+  private final AtomicInteger roundRobin = new AtomicInteger();
 
   /**
    * @param self gives ids to producers
@@ -75,14 +75,14 @@ final class TopicWriter {
     return producers
         .take()
         .thenCompose(
-            producer -> new Run(topic, write, producer, clock.nanoTime() + WAIT_NANOS).go());
+            producer -> new Run(topic, write, producer, clock.nanoTime() + WAIT_NANOS).attempt());
   }
 
   private int[] partitions(TopicImage topic, List<RecordToWrite> records) {
     int count = topic.partitions().size();
     int[] led =
         IntStream.range(0, count).filter(partition -> topic.leader(partition) != null).toArray();
-    int next = Math.floorMod(turn.getAndIncrement(), Math.max(1, led.length));
+    int next = Math.floorMod(roundRobin.getAndIncrement(), Math.max(1, led.length));
     int withoutKey = led.length == 0 ? 0 : led[next];
     return records.stream()
         .mapToInt(
@@ -117,7 +117,7 @@ final class TopicWriter {
     private record Answer(
         Map<Integer, List<RecordToWrite>> batches, @Nullable ProduceResponseData response) {}
 
-    private CompletionStage<List<WrittenRecord>> go() {
+    private CompletionStage<List<WrittenRecord>> attempt() {
       if (write.isDone()) {
         producers.release(producer);
         return CompletableFuture.completedFuture(write.results());
@@ -138,7 +138,7 @@ final class TopicWriter {
                 for (CompletableFuture<Answer> answer : answers) {
                   isAdvanced |= accept(answer.join());
                 }
-                return write.isDone() ? go() : later(isAdvanced ? 0 : PAUSE_MS);
+                return write.isDone() ? attempt() : later(isAdvanced ? 0 : PAUSE_MS);
               });
     }
 
@@ -148,7 +148,7 @@ final class TopicWriter {
           pauseMs == 0
               ? threads
               : CompletableFuture.delayedExecutor(pauseMs, TimeUnit.MILLISECONDS, threads);
-      return CompletableFuture.supplyAsync(this::go, next).thenCompose(written -> written);
+      return CompletableFuture.supplyAsync(this::attempt, next).thenCompose(written -> written);
     }
 
     private Map<BrokerId, Map<Integer, List<RecordToWrite>>> byLeader(TopicImage current) {

@@ -1,7 +1,7 @@
 package dev.ritsem.http.rest;
 
 import com.fasterxml.jackson.core.JsonToken;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.record.RecordHeader;
 import dev.ritsem.schema.SchemaType;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class TypedBody {
   /**
    * Reads all records.
    *
-   * @throws HttpFault if something is wrong; says where
+   * @throws HttpException if something is wrong; says where
    */
   static List<TypedRecord> parse(byte[] body) {
     return BodyParser.read(body, json -> new TypedBody(json).records());
@@ -51,13 +51,14 @@ final class TypedBody {
     List<TypedRecord> records = new ArrayList<>();
     while (json.nextToken() != null) {
       if (!json.hasToken(JsonToken.START_OBJECT)) {
-        throw HttpFault.badRequest("the body has one JSON object after the other, each a record");
+        throw HttpException.badRequest(
+            "the body has one JSON object after the other, each a record");
       }
       ProduceBody.checkCount(records.size());
       records.add(oneRecord());
     }
     if (records.isEmpty()) {
-      throw HttpFault.badRequest("the body has no record");
+      throw HttpException.badRequest("the body has no record");
     }
     return records;
   }
@@ -93,14 +94,15 @@ final class TypedBody {
     try {
       return Math.max(0, Instant.parse(text).toEpochMilli());
     } catch (DateTimeException | ArithmeticException e) {
-      throw HttpFault.badRequest("timestamp is a time such as 2026-12-22T10:00:00Z, not " + text);
+      throw HttpException.badRequest(
+          "timestamp is a time such as 2026-12-22T10:00:00Z, not " + text);
     }
   }
 
   /** The type may stand behind the data. */
   private Part part() throws IOException {
     if (!json.hasToken(JsonToken.START_OBJECT)) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "key and value are objects with type and data: {\"type\":\"JSON\",\"data\":…}");
     }
     Map<String, String> fields = new HashMap<>();
@@ -129,7 +131,7 @@ final class TypedBody {
       case "JSONSCHEMA" -> withSchema(SchemaType.JSON, fields, data);
       case "" -> withSchema(null, fields, data);
       default ->
-          throw HttpFault.badRequest(
+          throw HttpException.badRequest(
               "the type of data is BINARY, JSON, STRING, AVRO, JSONSCHEMA or PROTOBUF, not "
                   + type);
     };
@@ -148,7 +150,7 @@ final class TypedBody {
       @Nullable SchemaType type, Map<String, String> fields, ByteBuffer data) {
     if (Stream.of("schema", "schema_id", "schema_version").filter(fields::containsKey).count() > 1
         || (type == null && fields.containsKey("schema"))) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "a schema is named by one of schema_id, schema_version, or schema with its type");
     }
     try {
@@ -163,7 +165,7 @@ final class TypedBody {
               fields.get("schema"));
       return new Part(new TypedRecord.Form(null, schema), data);
     } catch (IllegalArgumentException e) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "schema_id and schema_version are numbers, and subject_name_strategy is one of "
               + List.of(SchemaChoice.Strategy.values()));
     }

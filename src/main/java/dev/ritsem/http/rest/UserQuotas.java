@@ -1,6 +1,6 @@
 package dev.ritsem.http.rest;
 
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.quota.ClientQuotas;
 import dev.ritsem.server.quota.ConnectionQuota;
@@ -27,7 +27,7 @@ record UserQuotas(Supplier<@Nullable ClientQuotas> quotas) {
   /**
    * Waits until the user may write.
    *
-   * @throws HttpFault if that takes long; says how long
+   * @throws HttpException if that takes long; says how long
    */
   CompletionStage<Boolean> mayWrite(RequestAccess user) {
     return after(written(user, 0), user, "producer_byte_rate");
@@ -40,7 +40,7 @@ record UserQuotas(Supplier<@Nullable ClientQuotas> quotas) {
 
   private static CompletionStage<Boolean> after(int waitMs, RequestAccess user, String quota) {
     if (waitMs > WAIT_MS_MAX) {
-      throw HttpFault.tooManyRequests(
+      throw HttpException.tooManyRequests(
           "%s is above the quota %s".formatted(user.request().principal().getName(), quota),
           TimeUnit.MILLISECONDS.toSeconds(waitMs));
     }

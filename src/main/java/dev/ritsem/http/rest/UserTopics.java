@@ -1,6 +1,6 @@
 package dev.ritsem.http.rest;
 
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
@@ -27,7 +27,7 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
   /**
    * A topic to write to. It is created if it is missing and Kafka's clients could create it, too.
    *
-   * @return fails with an {@link HttpFault}
+   * @return fails with an {@link HttpException}
    */
   CompletionStage<TopicImage> toWrite(RequestAccess user, String name) {
     requireWrite(user, name);
@@ -45,18 +45,18 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
         .thenApply(response -> existing(name));
   }
 
-  /** Throws an {@link HttpFault} unless the user may write to the topic. */
+  /** Throws an {@link HttpException} unless the user may write to the topic. */
   private void requireWrite(RequestAccess user, String name) {
     if (!user.allows(AclOperation.WRITE, ResourceType.TOPIC, name)) {
-      throw HttpFault.missingPermission(
+      throw HttpException.missingPermission(
           user, "Write on the topic", ShellWords.option("--write", name));
     }
     if (!user.isTrustedWith(name)) {
-      throw HttpFault.missingPermission(user, "ClusterAction", "--cluster cluster-action");
+      throw HttpException.missingPermission(user, "ClusterAction", "--cluster cluster-action");
     }
     if (!DelayedDelivery.mayFeed(user, name, this::find)) {
       String target = DelayedDelivery.targetOf(name).orElseThrow();
-      throw HttpFault.missingPermission(
+      throw HttpException.missingPermission(
           user, "Write on the topic that gets these records", ShellWords.option("--write", target));
     }
   }
@@ -64,11 +64,11 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
   /**
    * A topic to read.
    *
-   * @throws HttpFault if there is none, or the user may not read it
+   * @throws HttpException if there is none, or the user may not read it
    */
   TopicImage toRead(RequestAccess user, String name) {
     if (!user.allows(AclOperation.READ, ResourceType.TOPIC, name)) {
-      throw HttpFault.missingPermission(
+      throw HttpException.missingPermission(
           user, "Read on the topic", ShellWords.option("--read", name));
     }
     return existing(name);
@@ -86,7 +86,7 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
   private TopicImage existing(String name) {
     TopicImage topic = find(name);
     if (topic == null) {
-      throw new HttpFault(
+      throw new HttpException(
           NOT_FOUND,
           TOPIC_NOT_FOUND,
           "Topic %s does not exist. Create it with: ritsem topics --create %s"

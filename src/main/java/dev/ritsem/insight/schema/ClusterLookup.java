@@ -3,7 +3,7 @@ package dev.ritsem.insight.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.model.CompletionCause;
-import dev.ritsem.registry.RegistryFault;
+import dev.ritsem.registry.RegistryException;
 import dev.ritsem.registry.RemoteRegistry;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -35,7 +35,7 @@ record ClusterLookup(RemoteRegistry registry) implements SchemaLookup {
           .get();
     } catch (ExecutionException e) {
       Throwable cause = CompletionCause.of(e);
-      throw cause instanceof RegistryFault fault && fault.status() == NOT_FOUND
+      throw cause instanceof RegistryException fault && fault.status() == NOT_FOUND
           ? new FileNotFoundException("the schema registry does not have it")
           : new IOException("the schema registry does not respond: " + cause.getMessage(), cause);
     }

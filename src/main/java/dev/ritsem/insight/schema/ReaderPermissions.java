@@ -3,7 +3,7 @@ package dev.ritsem.insight.schema;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
-import dev.ritsem.registry.RegistryFault;
+import dev.ritsem.registry.RegistryException;
 import dev.ritsem.registry.RemoteRegistry;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -87,7 +87,7 @@ final class ReaderPermissions {
 
   /** The registry responds to a missing permission as if it did not have the schema. */
   private static boolean isRefusal(Throwable failure) {
-    return CompletionCause.of(failure) instanceof RegistryFault fault
+    return CompletionCause.of(failure) instanceof RegistryException fault
         && fault.status() == NOT_FOUND;
   }
 

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.model.CompletionCause;
-import dev.ritsem.registry.RegistryFault;
+import dev.ritsem.registry.RegistryException;
 import dev.ritsem.registry.RemoteRegistry;
 import dev.ritsem.schema.ParsedSchema;
 import java.io.IOException;
@@ -52,7 +52,7 @@ public record ValueEncoder(int id, ParsedSchema schema) {
         .handle(
             (found, failure) ->
                 failure != null
-                        && CompletionCause.of(failure) instanceof RegistryFault fault
+                        && CompletionCause.of(failure) instanceof RegistryException fault
                         && fault.status() == NOT_FOUND
                     ? CompletableFuture.completedFuture(Optional.<ValueEncoder>empty())
                     : failure == null

@@ -89,7 +89,7 @@ public final class ControllerActor
   }
 
   /** The operator's policies have judged a request. */
-  private record Judged<R>(Ask<R> ask, PolicyVerdicts verdicts) implements Command {}
+  private record PolicyChecked<R>(Ask<R> ask, PolicyVerdicts verdicts) implements Command {}
 
   /**
    * A broker has reported a newer image than this controller's.
@@ -223,7 +223,7 @@ public final class ControllerActor
         .forAnyState()
         .onCommand(Start.class, this::onStart)
         .onCommand(Ask.class, this::onAsk)
-        .onCommand(Judged.class, this::onJudged)
+        .onCommand(PolicyChecked.class, this::onPolicyChecked)
         .onCommand(NewerImage.class, this::onNewerImage)
         .onCommand(WriterStopped.class, this::onWriterStopped)
         .onCommand(ContinueWriting.class, this::onContinueWriting)
@@ -303,12 +303,13 @@ public final class ControllerActor
     return decide(image, command, core.newVerdicts());
   }
 
-  private ReplyEffect<MetadataEvent, ClusterImage> onJudged(ClusterImage image, Judged<?> command) {
+  private ReplyEffect<MetadataEvent, ClusterImage> onPolicyChecked(
+      ClusterImage image, PolicyChecked<?> command) {
     return decide(image, command);
   }
 
   private <R> ReplyEffect<MetadataEvent, ClusterImage> decide(
-      ClusterImage image, Judged<R> command) {
+      ClusterImage image, PolicyChecked<R> command) {
     return decide(image, command.ask(), command.verdicts());
   }
 
@@ -391,7 +392,7 @@ public final class ControllerActor
   private ReplyEffect<MetadataEvent, ClusterImage> askPolicies(
       Ask<?> ask, PolicyVerdicts verdicts) {
     ActorRef<Command> self = context.getSelf();
-    verdicts.completed().thenAccept(judged -> self.tell(new Judged<>(ask, judged)));
+    verdicts.completed().thenAccept(judged -> self.tell(new PolicyChecked<>(ask, judged)));
     return Effect().noReply();
   }
 

@@ -17,5 +17,5 @@ public interface Policies {
    *
    * @return the refusal of each change; empty if it is allowed. Never fails
    */
-  CompletionStage<Map<PolicyCheck, Optional<WireException>>> judge(List<PolicyCheck> checks);
+  CompletionStage<Map<PolicyCheck, Optional<WireException>>> evaluate(List<PolicyCheck> checks);
 }

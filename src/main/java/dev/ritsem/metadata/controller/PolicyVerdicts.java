@@ -84,7 +84,7 @@ public final class PolicyVerdicts {
 
   CompletionStage<PolicyVerdicts> completed() {
     return policies
-        .judge(List.copyOf(missing))
+        .evaluate(List.copyOf(missing))
         .thenApply(
             verdicts -> {
               Map<PolicyCheck, Optional<WireException>> all = new HashMap<>(known);

@@ -25,7 +25,7 @@ public final class ActorDispatchers {
   private static final String EVENT_LOOP_PREFIX = "ritsem.event-loop-";
 
   /** How many messages an actor on a loop handles before the loop turns to its sockets again. */
-  private static final int MESSAGES_PER_TURN = 100;
+  private static final int MESSAGES_PER_BATCH = 100;
 
   /** A loop is given back at once when its last actor stops: borrowing it again costs nothing. */
   private static final String SHUTDOWN_TIMEOUT = "10 ms";
@@ -60,7 +60,7 @@ public final class ActorDispatchers {
   private static void putLoop(Map<String, Object> values, String id, int index) {
     values.put(id + ".type", "Dispatcher");
     values.put(id + ".executor", EventLoopDispatcherConfigurator.class.getName());
-    values.put(id + ".throughput", MESSAGES_PER_TURN);
+    values.put(id + ".throughput", MESSAGES_PER_BATCH);
     values.put(id + ".shutdown-timeout", SHUTDOWN_TIMEOUT);
     values.put(id + "." + EventLoopDispatcherConfigurator.LOOP_INDEX, index);
   }

@@ -29,10 +29,10 @@ public final class BoundedExecutor implements Executor {
       }
       running++;
     }
-    target.execute(() -> runAndGoOn(task));
+    target.execute(() -> runAndContinue(task));
   }
 
-  private void runAndGoOn(Runnable task) {
+  private void runAndContinue(Runnable task) {
     try {
       task.run();
     } finally {
@@ -45,7 +45,7 @@ public final class BoundedExecutor implements Executor {
       }
       if (next != null) {
         Runnable following = next;
-        target.execute(() -> runAndGoOn(following));
+        target.execute(() -> runAndContinue(following));
       }
     }
   }

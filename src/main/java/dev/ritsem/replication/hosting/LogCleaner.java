@@ -223,7 +223,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     CleanerLimits limits = CleanerLimits.of(settings);
     boolean deletionsExpire = areAllInSync(partition);
     CompletionStage<Optional<LogCompaction>> begun =
-        partition.inTurn(
+        partition.runOnLog(
             "a compaction", log -> log.cleaning().begin(found.target(), limits, deletionsExpire));
     Run run = new Run(found, parts.clock().nanoTime(), workers.start(partition, begun));
     runs.put(run.name(), run);

@@ -61,7 +61,7 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   /** How long the call for another request may delay this one. */
-  private static final Duration TURN_LIMIT = Duration.ofMillis(500);
+  private static final Duration WAIT_LIMIT = Duration.ofMillis(500);
 
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
@@ -72,7 +72,7 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
   private final @Nullable AlterConfigPolicy configs;
   private final Duration limit;
   private final Executor threads = IdleThreads.of("ritsem-policies", CALLS_MAX);
-  private final Semaphore turn = new Semaphore(1);
+  private final Semaphore permit = new Semaphore(1);
 
   PolicyPlugins(
       @Nullable CreateTopicPolicy newTopics, @Nullable AlterConfigPolicy configs, Duration limit) {
@@ -117,11 +117,11 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Map<PolicyCheck, Optional<WireException>>> judge(
+  public CompletionStage<Map<PolicyCheck, Optional<WireException>>> evaluate(
       List<PolicyCheck> checks) {
     CompletableFuture<Map<PolicyCheck, Optional<WireException>>> verdicts =
         new CompletableFuture<>();
-    FutureTask<Boolean> call = new FutureTask<>(() -> verdicts.complete(judgeNow(checks)));
+    FutureTask<Boolean> call = new FutureTask<>(() -> verdicts.complete(evaluateNow(checks)));
     threads.execute(call);
     return verdicts
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
@@ -143,16 +143,16 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
     return refusals;
   }
 
-  private Map<PolicyCheck, Optional<WireException>> judgeNow(List<PolicyCheck> checks)
+  private Map<PolicyCheck, Optional<WireException>> evaluateNow(List<PolicyCheck> checks)
       throws InterruptedException {
-    boolean alone = turn.tryAcquire(TURN_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    boolean alone = permit.tryAcquire(WAIT_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     try {
       Map<PolicyCheck, Optional<WireException>> verdicts = new HashMap<>();
       checks.forEach(check -> verdicts.put(check, refusal(check)));
       return verdicts;
     } finally {
       if (alone) {
-        turn.release();
+        permit.release();
       }
     }
   }

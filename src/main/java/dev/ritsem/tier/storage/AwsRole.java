@@ -111,10 +111,10 @@ final class AwsRole {
                 .POST(BodyPublishers.ofString(parameters)))
             .getBytes(StandardCharsets.UTF_8);
     return expiring(
-        S3Fault.element(xml, "AccessKeyId").orElse(""),
-        S3Fault.element(xml, "SecretAccessKey").orElse(""),
-        S3Fault.element(xml, "SessionToken").orElse(""),
-        S3Fault.element(xml, "Expiration").orElse(""));
+        S3Error.element(xml, "AccessKeyId").orElse(""),
+        S3Error.element(xml, "SecretAccessKey").orElse(""),
+        S3Error.element(xml, "SessionToken").orElse(""),
+        S3Error.element(xml, "Expiration").orElse(""));
   }
 
   private Expiring ofContainer(URI uri) throws IOException, InterruptedException {

@@ -192,7 +192,7 @@ final class S3Client implements AutoCloseable {
     sign(range, NO_BODY_SHA256).forEach(connection::setRequestProperty);
     int status = connection.getResponseCode();
     if (status >= REDIRECT) {
-      throw S3Fault.of(status, errorOf(connection)).toException(range, bucket);
+      throw S3Error.of(status, errorOf(connection)).toException(range, bucket);
     }
     // A server that ignores the range sends the object from its beginning.
     long length = connection.getContentLengthLong();
@@ -298,8 +298,8 @@ final class S3Client implements AutoCloseable {
     // S3 may begin its response before it knows the result.
     if (response.statusCode() >= REDIRECT
         || (request.responseBytes() == S3Request.ANY
-            && S3Fault.element(body, "Code").isPresent())) {
-      throw S3Fault.of(response.statusCode(), body).toException(request, bucket);
+            && S3Error.element(body, "Code").isPresent())) {
+      throw S3Error.of(response.statusCode(), body).toException(request, bucket);
     }
     if (request.responseBytes() != S3Request.ANY && request.responseBytes() != body.length) {
       throw new IOException(

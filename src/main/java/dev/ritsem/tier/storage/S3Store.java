@@ -65,7 +65,7 @@ final class S3Store implements ObjectStore {
 
   private static String required(HttpResponse<byte[]> response, String element)
       throws RemoteStorageException {
-    return S3Fault.element(response.body(), element)
+    return S3Error.element(response.body(), element)
         .orElseThrow(
             () -> new RemoteStorageException("the response of S3 has no element " + element));
   }
@@ -161,7 +161,7 @@ final class S3Store implements ObjectStore {
           client
               .send(S3Request.of("GET", bucket.all(parameters), ByteSource.EMPTY), deadline(LIMIT))
               .body();
-      S3Fault.elements(uploads, "UploadId").forEach(upload -> abort(name, upload));
+      S3Error.elements(uploads, "UploadId").forEach(upload -> abort(name, upload));
     } catch (RetriableRemoteStorageException e) {
       throw e;
     } catch (RemoteStorageException e) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.node.NodeSettings;
 import java.io.IOException;
@@ -43,7 +43,7 @@ class ConnectWorkersTest {
             .failsWithin(LIMIT)
             .withThrowableThat()
             .havingRootCause()
-            .isInstanceOf(HttpFault.class);
+            .isInstanceOf(HttpException.class);
         // The connection ends, too.
         assertThat(accepted.getInputStream().readAllBytes()).isNotEmpty();
       }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordHeader;
 import java.lang.management.ManagementFactory;
@@ -89,14 +89,14 @@ class CloudEventsTest {
 
       assertThatThrownBy(
               () -> CloudEvents.read("application/cloudevents+json", Map.of(), event, false))
-          .isInstanceOf(HttpFault.class);
+          .isInstanceOf(HttpException.class);
       assertThatThrownBy(
               () -> CloudEvents.read("application/cloudevents-batch+json", Map.of(), batch, false))
-          .isInstanceOf(HttpFault.class);
+          .isInstanceOf(HttpException.class);
     }
     assertThatThrownBy(
             () -> read("application/cloudevents-batch+json", Map.of(), "[" + EVENT + "] 5", false))
-        .isInstanceOf(HttpFault.class);
+        .isInstanceOf(HttpException.class);
   }
 
   /** A tree of such an event takes thirty times as much, and can end the node. */
@@ -117,7 +117,7 @@ class CloudEventsTest {
     assertThat(read("application/json", Map.of(), "{}", false)).isEmpty();
     assertThat(CloudEvents.json(new LogRecord(0, 0, null, UTF_8.encode("{}"), List.of()))).isNull();
     assertThatThrownBy(() -> read("", Map.of("id", "1"), "{}", false))
-        .isInstanceOf(HttpFault.class)
+        .isInstanceOf(HttpException.class)
         .hasMessageContaining("specversion");
   }
 

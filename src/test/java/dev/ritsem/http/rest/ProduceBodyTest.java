@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -47,7 +47,7 @@ class ProduceBodyTest {
           ("{\"records\":[{\"value\":" + form.formatted(invalid) + "}]}").getBytes(ISO_8859_1);
 
       assertThatThrownBy(() -> ProduceBody.parse(body, EmbeddedFormat.JSON, null))
-          .isInstanceOf(HttpFault.class)
+          .isInstanceOf(HttpException.class)
           .hasMessageContaining("UTF-8");
     }
   }
@@ -98,7 +98,7 @@ class ProduceBodyTest {
   void aWrongBodyIsABadRequest(String body) {
     assertThatThrownBy(() -> parse(body, EmbeddedFormat.BINARY))
         .isInstanceOfSatisfying(
-            HttpFault.class, fault -> assertThat(fault.status()).isEqualTo(400));
+            HttpException.class, fault -> assertThat(fault.status()).isEqualTo(400));
   }
 
   @Test

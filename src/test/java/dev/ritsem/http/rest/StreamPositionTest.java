@@ -3,7 +3,7 @@ package dev.ritsem.http.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,7 +21,7 @@ class StreamPositionTest {
   @ValueSource(strings = {"", "17", "0:", "0:x", "-1:4", "0:-4", "0:1,,1:1"})
   void otherTextsAreRefused(String text) {
     assertThatThrownBy(() -> StreamPosition.parse(text))
-        .isInstanceOf(HttpFault.class)
+        .isInstanceOf(HttpException.class)
         .hasMessageContaining("0:17,1:4");
   }
 }

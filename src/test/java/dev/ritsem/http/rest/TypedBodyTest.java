@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,7 @@ class TypedBodyTest {
   void aWrongBodyIsABadRequest(String body) {
     assertThatThrownBy(() -> parse(body))
         .isInstanceOfSatisfying(
-            HttpFault.class, fault -> assertThat(fault.status()).isEqualTo(400));
+            HttpException.class, fault -> assertThat(fault.status()).isEqualTo(400));
   }
 
   private static List<TypedRecord> parse(String body) {

@@ -357,10 +357,10 @@ class ControllerActorTest {
     registerNode(new ControllerProxy(first, actors.system(), publisher));
     stop(first);
 
-    ActorRef<ControllerActor.Command> stranger =
+    ActorRef<ControllerActor.Command> anonymous =
         spawnIn(new ControllerDeployment("another", true, NODE, journalId(), snapshotsId()), 1_000);
 
-    actors.probe(Object.class).expectTerminated(stranger, Duration.ofSeconds(ANSWER_MAX_S));
+    actors.probe(Object.class).expectTerminated(anonymous, Duration.ofSeconds(ANSWER_MAX_S));
   }
 
   @Test

@@ -125,7 +125,7 @@ class IsrChangesTest {
 
   @Test
   void unknownTopicsAndPartitionsAreRefusedByThemselves() {
-    IsrProposal stranger = new IsrProposal(new TopicId(9, 9), 0, 0, 0, List.of(member(0)));
+    IsrProposal anonymous = new IsrProposal(new TopicId(9, 9), 0, 0, 0, List.of(member(0)));
     IsrProposal beyond = new IsrProposal(topic(), 7, 0, 0, List.of(member(0)));
 
     List<AlterPartitionResult> results =
@@ -135,7 +135,7 @@ class IsrChangesTest {
                 new AlterPartitions(
                     B0,
                     cluster.broker(0).epoch(),
-                    List.of(stranger, beyond, proposal(0, 1), proposal(0)))));
+                    List.of(anonymous, beyond, proposal(0, 1), proposal(0)))));
 
     assertThat(results)
         .extracting(AlterPartitionResult::error)

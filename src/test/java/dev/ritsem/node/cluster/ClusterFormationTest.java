@@ -114,8 +114,8 @@ class ClusterFormationTest {
   @Test
   void aNodeWithDataOfAnotherClusterIsRejected() throws Exception {
     await(start(1, address(1), "ours"), start(2, address(2), "ours"));
-    CompletionStage<Done> stranger = start(3, address(3), "theirs");
-    assertThatThrownBy(() -> await(stranger)).hasMessageContaining("cluster theirs");
+    CompletionStage<Done> anonymous = start(3, address(3), "theirs");
+    assertThatThrownBy(() -> await(anonymous)).hasMessageContaining("cluster theirs");
   }
 
   /** The others would take its announcement for that of a larger cluster, and restart. */

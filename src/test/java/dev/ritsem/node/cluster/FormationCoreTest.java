@@ -83,9 +83,9 @@ class FormationCoreTest {
   @Test
   void votersOfAnotherClusterAreNotCountedAsAwake() {
     FormationCore one = core(1, 3);
-    NodeAnnouncement stranger =
+    NodeAnnouncement anonymous =
         new NodeAnnouncement(new BrokerId(2), "x", address(2), "other", false, 0, 0, 0);
-    one.onAnswer(10, stranger, false, 0);
+    one.onAnswer(10, anonymous, false, 0);
     assertThat(one.requestsVotes(20, MembershipView.OUTSIDE, "ours")).isFalse();
     assertThat(one.requestsVotes(20, MembershipView.OUTSIDE, null)).isTrue();
   }
@@ -117,9 +117,9 @@ class FormationCoreTest {
   void aNodeWithTheDataOfAnotherClusterIsRefused() {
     FormationCore one = core(1, 3);
     MembershipView view = new MembershipView(true, List.of());
-    NodeAnnouncement stranger =
+    NodeAnnouncement anonymous =
         new NodeAnnouncement(new BrokerId(2), "x", address(2), "other", false, 0, 0, 0);
-    assertThat(one.onGreeting(0, view, "ours", stranger, false).refusal())
+    assertThat(one.onGreeting(0, view, "ours", anonymous, false).refusal())
         .contains("cluster other")
         .contains("cluster ours");
   }

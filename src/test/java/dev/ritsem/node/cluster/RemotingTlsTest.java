@@ -81,13 +81,13 @@ class RemotingTlsTest {
     int port = FreePorts.next();
     EventLoops loops = EventLoops.ofClients(1);
     ActorSystem<Void> first = start(1, port, port, certificate, loops);
-    List<SocketChannel> strangers = new ArrayList<>();
+    List<SocketChannel> unauthenticated = new ArrayList<>();
     try {
       for (int i = 0; i < 5 * UnfinishedHandshakes.CONNECTIONS_MAX; i++) {
-        SocketChannel stranger =
+        SocketChannel anonymous =
             SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        stranger.configureBlocking(false);
-        strangers.add(stranger);
+        anonymous.configureBlocking(false);
+        unauthenticated.add(anonymous);
       }
       ActorSystem<Void> second = start(2, FreePorts.next(), port, certificate, loops);
       try {
@@ -100,15 +100,15 @@ class RemotingTlsTest {
         await(
             "few strangers are left",
             () ->
-                strangers.stream().filter(RemotingTlsTest::isOpen).count()
+                unauthenticated.stream().filter(RemotingTlsTest::isOpen).count()
                     <= UnfinishedHandshakes.CONNECTIONS_MAX);
       } finally {
         second.terminate();
         second.getWhenTerminated().toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
       }
     } finally {
-      for (SocketChannel stranger : strangers) {
-        stranger.close();
+      for (SocketChannel anonymous : unauthenticated) {
+        anonymous.close();
       }
       first.terminate();
       first.getWhenTerminated().toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);

@@ -54,7 +54,7 @@ class PolicyPluginsTest {
       // Repeated, because a busy machine may not even begin the call in time.
       await(
           () -> {
-            WireException refusal = judge(policies, TOPIC).orElseThrow();
+            WireException refusal = evaluate(policies, TOPIC).orElseThrow();
             assertThat(refusal.error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
             assertThat(refusal).hasMessageContaining("in time");
             return interrupted.getCount() == 0;
@@ -72,9 +72,9 @@ class PolicyPluginsTest {
           }
         };
     try (PolicyPlugins policies = new PolicyPlugins(slow, null, LONG)) {
-      var first = policies.judge(List.of(TOPIC)).toCompletableFuture();
+      var first = policies.evaluate(List.of(TOPIC)).toCompletableFuture();
 
-      assertThat(judge(policies, OTHER_TOPIC)).isEmpty();
+      assertThat(evaluate(policies, OTHER_TOPIC)).isEmpty();
       assertThat(first).isNotDone();
 
       otherJudged.countDown();
@@ -89,7 +89,7 @@ class PolicyPluginsTest {
           throw new InvalidConfigurationException("no such class of service");
         };
     try (PolicyPlugins policies = new PolicyPlugins(rule, null, LONG)) {
-      WireException refusal = judge(policies, TOPIC).orElseThrow();
+      WireException refusal = evaluate(policies, TOPIC).orElseThrow();
 
       assertThat(refusal.error()).isEqualTo(ErrorCode.INVALID_CONFIG);
       assertThat(refusal).hasMessage("no such class of service");
@@ -114,10 +114,10 @@ class PolicyPluginsTest {
         .hasMessageStartingWith("alter.config.policy.class.name: java.lang.String");
   }
 
-  private static Optional<WireException> judge(PolicyPlugins policies, PolicyCheck check)
+  private static Optional<WireException> evaluate(PolicyPlugins policies, PolicyCheck check)
       throws Exception {
     return Objects.requireNonNull(
-        policies.judge(List.of(check)).toCompletableFuture().get().get(check));
+        policies.evaluate(List.of(check)).toCompletableFuture().get().get(check));
   }
 
   private static void uninterrupted(CountDownLatch latch) {

@@ -16,7 +16,7 @@ final class GroupFaults {
 
   private final GroupEnvironment environment;
   private final Population population;
-  private boolean isMended;
+  private boolean isRepaired;
   private int failovers;
 
   GroupFaults(GroupEnvironment environment, Population population) {
@@ -34,8 +34,8 @@ final class GroupFaults {
     next();
   }
 
-  void mend() {
-    isMended = true;
+  void repair() {
+    isRepaired = true;
     environment.trouble(Trouble.NONE);
     List.copyOf(population.clients()).forEach(GroupClient::goOn);
     if (population.clients().isEmpty()) {
@@ -47,7 +47,7 @@ final class GroupFaults {
     environment.scheduler.afterMs(
         PAUSE_MIN_MS + environment.random.nextInt(PAUSE_MAX_MS),
         () -> {
-          if (!isMended) {
+          if (!isRepaired) {
             happen();
             next();
           }

@@ -118,7 +118,7 @@ final class GroupSimulation {
           random.nextInt(TROUBLED_MS), () -> environment.grow(1 + random.nextInt(3)));
     }
     until(TROUBLED_MS, () -> false);
-    faults.mend();
+    faults.repair();
     int heartbeats = heartbeatsUntilSettled();
     staysSettled();
     environment.unloadAll();

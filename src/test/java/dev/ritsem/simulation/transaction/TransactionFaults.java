@@ -19,7 +19,7 @@ final class TransactionFaults {
   private final TransactionEnvironment environment;
   private final TransactionScenario scenario;
   private final List<SimulatedTransactionalProducer> producers = new ArrayList<>();
-  private boolean isMended;
+  private boolean isRepaired;
   private int failovers;
   private int named;
 
@@ -51,15 +51,15 @@ final class TransactionFaults {
   }
 
   /** No more faults happen, and no new transactions begin. */
-  void mend() {
-    isMended = true;
+  void repair() {
+    isRepaired = true;
     environment.trouble(Trouble.NONE);
     producers.forEach(SimulatedTransactionalProducer::stop);
     environment.trace.note("mended");
   }
 
   private void startProducer(String id) {
-    if (isMended) {
+    if (isRepaired) {
       return;
     }
     boolean isNew =
@@ -76,7 +76,7 @@ final class TransactionFaults {
     environment.scheduler.afterMs(
         PAUSE_MIN_MS + environment.random.nextInt(PAUSE_MAX_MS),
         () -> {
-          if (!isMended) {
+          if (!isRepaired) {
             happen();
             next();
           }

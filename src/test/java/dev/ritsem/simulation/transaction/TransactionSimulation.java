@@ -99,7 +99,7 @@ final class TransactionSimulation {
     faults.start();
     readers.forEach(SimulatedCommittedReader::start);
     until(TROUBLED_MS, () -> false);
-    faults.mend();
+    faults.repair();
     if (!until(TROUBLED_MS + QUIET_WITHIN_MS, this::isQuiet)) {
       throw new AssertionError("it does not become quiet");
     }

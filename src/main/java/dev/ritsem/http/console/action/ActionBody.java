@@ -2,7 +2,7 @@ package dev.ritsem.http.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +17,11 @@ record ActionBody(JsonNode json) {
   /**
    * A text that is needed.
    *
-   * @throws HttpFault if it is missing
+   * @throws HttpException if it is missing
    */
   String text(String name) {
     return optionalText(name)
-        .orElseThrow(() -> HttpFault.badRequest("The field %s is missing.".formatted(name)));
+        .orElseThrow(() -> HttpException.badRequest("The field %s is missing.".formatted(name)));
   }
 
   /** Empty if it is missing or has no text. */
@@ -32,7 +32,7 @@ record ActionBody(JsonNode json) {
   /**
    * A whole number; empty if it is missing.
    *
-   * @throws HttpFault if it is something else
+   * @throws HttpException if it is something else
    */
   Optional<Integer> number(String name) {
     return optionalText(name)
@@ -41,7 +41,7 @@ record ActionBody(JsonNode json) {
               try {
                 return Integer.valueOf(text);
               } catch (NumberFormatException e) {
-                throw HttpFault.badRequest(
+                throw HttpException.badRequest(
                     "%s must be a whole number, and not '%s'.".formatted(name, text));
               }
             });

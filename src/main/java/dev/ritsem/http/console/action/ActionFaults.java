@@ -2,10 +2,10 @@ package dev.ritsem.http.console.action;
 
 import dev.ritsem.client.PartitionsRejectedException;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.WireException;
-import dev.ritsem.registry.RegistryFault;
+import dev.ritsem.registry.RegistryException;
 import java.util.Map;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -42,7 +42,7 @@ final class ActionFaults {
   private ActionFaults() {}
 
   /** The response to an action that has failed; null if it is none of the brokers' errors. */
-  static @Nullable HttpFault explain(Throwable failure, HttpCall call, Permission permission) {
+  static @Nullable HttpException explain(Throwable failure, HttpCall call, Permission permission) {
     Throwable cause = CompletionCause.of(failure);
     if (cause instanceof WireException refusal) {
       cause = Errors.forCode(refusal.error().code()).exception(refusal.getMessage());
@@ -50,22 +50,22 @@ final class ActionFaults {
     if (cause instanceof PartitionsRejectedException rejected) {
       cause = rejected.failures().values().iterator().next();
     }
-    if (cause instanceof RegistryFault fault) {
-      return new HttpFault(fault.status(), sentence(fault));
+    if (cause instanceof RegistryException fault) {
+      return new HttpException(fault.status(), sentence(fault));
     }
     if (cause instanceof AuthorizationException) {
-      return new HttpFault(
+      return new HttpException(
           FORBIDDEN,
           permission.explain(call.access(), call.parts().getOrDefault(permission.parameter(), "")));
     }
     if (cause instanceof TimeoutException
         || cause instanceof java.util.concurrent.TimeoutException) {
-      return new HttpFault(
+      return new HttpException(
           UNAVAILABLE,
           "The nodes did not respond in time. It may be done all the same: look before you repeat it.");
     }
     return cause instanceof ApiException
-        ? new HttpFault(BAD_REQUEST, sentence(cause) + next(cause))
+        ? new HttpException(BAD_REQUEST, sentence(cause) + next(cause))
         : null;
   }
 

@@ -1,7 +1,7 @@
 package dev.ritsem.http.console.action;
 
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
@@ -38,7 +38,7 @@ final class BalanceActions {
           case "now" -> Command.START;
           case "pause" -> Command.PAUSE;
           case "resume" -> Command.RESUME;
-          default -> throw HttpFault.notFound("command " + name);
+          default -> throw HttpException.notFound("command " + name);
         };
     String done =
         switch (command) {

@@ -1,10 +1,10 @@
 package dev.ritsem.http.console.action;
 
-import dev.ritsem.connect.ConnectFault;
 import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connect.ConnectRestException;
 import dev.ritsem.connect.ConnectorStatus;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
@@ -54,7 +54,7 @@ final class ConnectorActions {
     return known.connectors().stream()
         .filter(one -> one.name().equals(name))
         .findFirst()
-        .orElseThrow(() -> HttpFault.notFound("connector " + name));
+        .orElseThrow(() -> HttpException.notFound("connector " + name));
   }
 
   /**
@@ -70,16 +70,16 @@ final class ConnectorActions {
         restart(connector, worker);
         return Outcome.recorded(
             "Started %s again.".formatted(name), "connector", name, "restarted");
-      } catch (ConnectFault e) {
-        throw HttpFault.badRequest("The worker refuses it: " + e.getMessage());
+      } catch (ConnectRestException e) {
+        throw HttpException.badRequest("The worker refuses it: " + e.getMessage());
       } catch (IOException e) {
         // Each worker can do it, so the next one is tried.
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new HttpFault(UNAVAILABLE, "The node stops.");
+        throw new HttpException(UNAVAILABLE, "The node stops.");
       }
     }
-    throw new HttpFault(
+    throw new HttpException(
         UNAVAILABLE,
         "This node reaches no worker in ritsem.connect.workers. On the machine of the worker: ritsem connect restart "
             + ShellWords.quote(name));

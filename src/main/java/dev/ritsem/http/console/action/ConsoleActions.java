@@ -2,7 +2,7 @@ package dev.ritsem.http.console.action;
 
 import dev.ritsem.connect.ConnectRest;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.http.console.action.ConsoleAction.Change;
@@ -169,7 +169,7 @@ public final class ConsoleActions {
               if (failure == null) {
                 return CompletableFuture.completedFuture(outcome);
               }
-              HttpFault fault = ActionFaults.explain(failure, call, action.permission());
+              HttpException fault = ActionFaults.explain(failure, call, action.permission());
               return CompletableFuture.<Outcome>failedFuture(fault == null ? failure : fault);
             })
         .thenCompose(result -> result)
@@ -180,7 +180,7 @@ public final class ConsoleActions {
 
   private static HttpReply reply(Outcome outcome) {
     if (outcome.failure() != null) {
-      throw HttpFault.badRequest(outcome.failure());
+      throw HttpException.badRequest(outcome.failure());
     }
     return HttpReply.json(Map.of("done", outcome.done()));
   }

@@ -2,7 +2,7 @@ package dev.ritsem.http.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
@@ -57,7 +57,7 @@ final class GroupActions {
     for (JsonNode one : ActionBody.of(call).json().path("offsets")) {
       long offset = one.path("to").asLong(-1);
       if (offset < 0) {
-        throw HttpFault.badRequest("An offset is a number from 0 on.");
+        throw HttpException.badRequest("An offset is a number from 0 on.");
       }
       offsets.put(
           new TopicPartition(one.path("topic").asText(), one.path("partition").asInt()),
@@ -65,7 +65,7 @@ final class GroupActions {
     }
     if (offsets.isEmpty()) {
       // The brokers would accept it, and the history of changes would have a change that is none.
-      throw HttpFault.badRequest("There is no offset to reset.");
+      throw HttpException.badRequest("There is no offset to reset.");
     }
     String text =
         offsets.size() == 1 ? "1 offset reset" : "%,d offsets reset".formatted(offsets.size());

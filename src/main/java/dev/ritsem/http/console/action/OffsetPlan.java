@@ -3,7 +3,7 @@ package dev.ritsem.http.console.action;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.OffsetQuery;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -89,12 +89,13 @@ record OffsetPlan(String group, @Nullable String topic, String to, String value)
         try {
           yield OffsetQuery.timestamp(Instant.parse(value).toEpochMilli());
         } catch (DateTimeException e) {
-          throw HttpFault.badRequest(
+          throw HttpException.badRequest(
               "A time is like 2026-11-20T08:00:00Z, and not '" + value + "'.");
         }
       }
       default ->
-          throw HttpFault.badRequest("Offsets go to earliest, latest, time or shift, not " + to);
+          throw HttpException.badRequest(
+              "Offsets go to earliest, latest, time or shift, not " + to);
     };
   }
 
@@ -164,7 +165,7 @@ record OffsetPlan(String group, @Nullable String topic, String to, String value)
     try {
       return Long.parseLong(value);
     } catch (NumberFormatException e) {
-      throw HttpFault.badRequest(
+      throw HttpException.badRequest(
           "Offsets are shifted by a whole number, for example -100, and not by '" + value + "'.");
     }
   }

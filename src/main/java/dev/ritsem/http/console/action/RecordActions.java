@@ -2,7 +2,7 @@ package dev.ritsem.http.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
@@ -138,7 +138,7 @@ final class RecordActions {
           new RecordPlace(topic, one.path("partition").asInt(), one.path("offset").asLong()));
     }
     if (records.isEmpty() || records.size() > RESENT_MAX) {
-      throw HttpFault.badRequest("Name 1 to %,d records.".formatted(RESENT_MAX));
+      throw HttpException.badRequest("Name 1 to %,d records.".formatted(RESENT_MAX));
     }
     String to = body.optionalText("to").orElse(null);
     Set<String> origins = new HashSet<>();
@@ -165,7 +165,7 @@ final class RecordActions {
   private static Outcome outcome(String topic, int wanted, Resent resent, String problem) {
     int count = resent.written().size();
     if (count == 0) {
-      throw HttpFault.badRequest(problem);
+      throw HttpException.badRequest(problem);
     }
     String to =
         resent.written().stream()

@@ -2,7 +2,7 @@ package dev.ritsem.http.console.action;
 
 import dev.ritsem.client.OffsetQuery;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
@@ -99,7 +99,8 @@ final class TopicActions {
                     new AlterConfigOp(
                         new ConfigEntry(name, value), value == null ? OpType.DELETE : OpType.SET)));
     if (changes.isEmpty()) {
-      throw HttpFault.badRequest("Name the settings: {\"settings\":{\"retention.ms\":\"1000\"}}.");
+      throw HttpException.badRequest(
+          "Name the settings: {\"settings\":{\"retention.ms\":\"1000\"}}.");
     }
     return cluster
         .admin()

@@ -2,7 +2,7 @@ package dev.ritsem.http.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpFault;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
@@ -112,7 +112,7 @@ final class UserActions {
         .thenCompose(
             known -> {
               if (known.containsKey(user)) {
-                throw HttpFault.badRequest(
+                throw HttpException.badRequest(
                     "There is a user %s already. Choose another name.".formatted(user));
               }
               return alter(cluster, Passwords.set(user, password));
@@ -125,7 +125,7 @@ final class UserActions {
     call.access().requireOnCluster(AclOperation.ALTER);
     String password = body.json().path("password").asText("");
     if (password.isEmpty()) {
-      throw HttpFault.badRequest("The password is missing.");
+      throw HttpException.badRequest("The password is missing.");
     }
     return password;
   }
@@ -191,7 +191,7 @@ final class UserActions {
                         operation(body.text("name")),
                         permission)))
             : NamedPermission.of(kind)
-                .orElseThrow(() -> HttpFault.badRequest("There is no permission " + kind + "."))
+                .orElseThrow(() -> HttpException.badRequest("There is no permission " + kind + "."))
                 .bindings(body.text("name"), ClusterUsers.principal(user), host, permission);
     return cluster
         .client()
@@ -214,7 +214,7 @@ final class UserActions {
   private static AclOperation operation(String name) {
     AclOperation operation = AclOperation.fromString(name.replace('-', '_'));
     if (operation == AclOperation.UNKNOWN || operation == AclOperation.ANY) {
-      throw HttpFault.badRequest("There is no operation %s.".formatted(name));
+      throw HttpException.badRequest("There is no operation %s.".formatted(name));
     }
     return operation;
   }
@@ -290,7 +290,7 @@ final class UserActions {
       return null;
     }
     if (!value.isNumber() || value.asDouble() <= 0) {
-      throw HttpFault.badRequest("A quota is a number above 0.");
+      throw HttpException.badRequest("A quota is a number above 0.");
     }
     return value.asDouble();
   }

@@ -103,7 +103,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     List<MetadataRequestTopic> wanted = request.topics();
     if (wanted == null
         || (wanted.isEmpty() && context.version() < FIRST_VERSION_WITH_NULL_FOR_ALL)) {
-      reply.sendInTurn(() -> answerAll(request, context));
+      reply.sendLazily(() -> answerAll(request, context));
       return;
     }
     if (context.version() < FIRST_VERSION_WITH_TOPIC_IDS
@@ -117,7 +117,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
             ? missing(wanted, images.current(), context.access())
             : List.of();
     if (missing.isEmpty()) {
-      reply.sendInTurn(() -> answer(request, wanted, context, Map.of()));
+      reply.sendLazily(() -> answer(request, wanted, context, Map.of()));
       return;
     }
     ResponseSender.sendWhenDone(

@@ -191,21 +191,21 @@ class DelegationTokenHandlersTest {
   void onlyAuthenticatedClientsWithoutATokenMayManageTokens() {
     KafkaPrincipal byToken = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "alice");
     byToken.tokenAuthenticated(true);
-    List<Client> strangers =
+    List<Client> unauthenticated =
         List.of(
             new Client(KafkaPrincipal.ANONYMOUS, SecurityProtocol.PLAINTEXT),
             new Client(KafkaPrincipal.ANONYMOUS, SecurityProtocol.SSL),
             new Client(KafkaPrincipal.ANONYMOUS, SecurityProtocol.SASL_SSL),
             new Client(byToken, SecurityProtocol.SASL_SSL));
 
-    assertThat(strangers)
+    assertThat(unauthenticated)
         .allSatisfy(
-            stranger -> {
+            anonymous -> {
               short refused = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code();
-              assertThat(create(stranger, -1).errorCode()).isEqualTo(refused);
-              assertThat(renew(stranger, new byte[1], -1).errorCode()).isEqualTo(refused);
-              assertThat(expire(stranger, new byte[1], -1).errorCode()).isEqualTo(refused);
-              assertThat(describe(stranger, null).errorCode()).isEqualTo(refused);
+              assertThat(create(anonymous, -1).errorCode()).isEqualTo(refused);
+              assertThat(renew(anonymous, new byte[1], -1).errorCode()).isEqualTo(refused);
+              assertThat(expire(anonymous, new byte[1], -1).errorCode()).isEqualTo(refused);
+              assertThat(describe(anonymous, null).errorCode()).isEqualTo(refused);
             });
   }
 

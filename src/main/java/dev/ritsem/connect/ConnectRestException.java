@@ -1,7 +1,7 @@
 package dev.ritsem.connect;
 
 /** A worker of Kafka Connect has rejected a request. */
-public final class ConnectFault extends RuntimeException {
+public final class ConnectRestException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final int status;
@@ -9,7 +9,7 @@ public final class ConnectFault extends RuntimeException {
   /**
    * @param status of the HTTP response
    */
-  ConnectFault(int status, String message) {
+  ConnectRestException(int status, String message) {
     super(message);
     this.status = status;
   }

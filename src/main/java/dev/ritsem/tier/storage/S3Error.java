@@ -14,7 +14,7 @@ import org.apache.kafka.server.log.remote.storage.RetriableRemoteStorageExceptio
  *
  * @param code S3's name of the error; empty if the response has none
  */
-record S3Fault(int status, String code, String message) {
+record S3Error(int status, String code, String message) {
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
   private static final int RANGE_NOT_SATISFIABLE = 416;
@@ -32,8 +32,8 @@ record S3Fault(int status, String code, String message) {
           "PermanentRedirect",
           "TemporaryRedirect");
 
-  static S3Fault of(int status, byte[] body) {
-    return new S3Fault(
+  static S3Error of(int status, byte[] body) {
+    return new S3Error(
         status, element(body, "Code").orElse(""), element(body, "Message").orElse(""));
   }
 

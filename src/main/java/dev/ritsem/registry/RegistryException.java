@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * Why a request to the registry fails, with the status and the code that Confluent's clients know.
  */
-public final class RegistryFault extends RuntimeException {
+public final class RegistryException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private static final int BAD_REQUEST = 400;
@@ -21,7 +21,7 @@ public final class RegistryFault extends RuntimeException {
   private final int status;
   private final int code;
 
-  RegistryFault(int status, int code, String message) {
+  RegistryException(int status, int code, String message) {
     super(message, null, false, false);
     this.status = status;
     this.code = code;
@@ -38,158 +38,160 @@ public final class RegistryFault extends RuntimeException {
   }
 
   /** The body or a parameter makes no sense. */
-  static RegistryFault badRequest(String reason) {
-    return new RegistryFault(BAD_REQUEST, BAD_REQUEST, reason);
+  static RegistryException badRequest(String reason) {
+    return new RegistryException(BAD_REQUEST, BAD_REQUEST, reason);
   }
 
-  static RegistryFault forbidden(String reason) {
-    return new RegistryFault(FORBIDDEN, 40301, reason);
+  static RegistryException forbidden(String reason) {
+    return new RegistryException(FORBIDDEN, 40301, reason);
   }
 
-  static RegistryFault noSubject(String subject) {
-    return new RegistryFault(NOT_FOUND, 40401, "Subject '%s' not found.".formatted(subject));
+  static RegistryException noSubject(String subject) {
+    return new RegistryException(NOT_FOUND, 40401, "Subject '%s' not found.".formatted(subject));
   }
 
-  static RegistryFault noVersion(String subject, int version) {
-    return new RegistryFault(
+  static RegistryException noVersion(String subject, int version) {
+    return new RegistryException(
         NOT_FOUND, 40402, "Version %d of subject '%s' not found.".formatted(version, subject));
   }
 
-  static RegistryFault noSchema(String what) {
-    return new RegistryFault(NOT_FOUND, 40403, "Schema not found: %s.".formatted(what));
+  static RegistryException noSchema(String what) {
+    return new RegistryException(NOT_FOUND, 40403, "Schema not found: %s.".formatted(what));
   }
 
-  static RegistryFault subjectDeleted(String subject) {
-    return new RegistryFault(
+  static RegistryException subjectDeleted(String subject) {
+    return new RegistryException(
         NOT_FOUND,
         40404,
         "Subject '%s' is deleted already. To remove it for good, repeat the request with permanent=true."
             .formatted(subject));
   }
 
-  static RegistryFault subjectNotDeleted(String subject) {
-    return new RegistryFault(
+  static RegistryException subjectNotDeleted(String subject) {
+    return new RegistryException(
         NOT_FOUND,
         40405,
         "Subject '%s' is in use: first delete it without permanent=true.".formatted(subject));
   }
 
-  static RegistryFault versionDeleted(SchemaVersion version) {
-    return new RegistryFault(
+  static RegistryException versionDeleted(SchemaVersion version) {
+    return new RegistryException(
         NOT_FOUND,
         40406,
         "Version %d of subject '%s' is deleted already. To remove it for good, repeat the request with permanent=true."
             .formatted(version.version(), version.subject()));
   }
 
-  static RegistryFault versionNotDeleted(SchemaVersion version) {
-    return new RegistryFault(
+  static RegistryException versionNotDeleted(SchemaVersion version) {
+    return new RegistryException(
         NOT_FOUND,
         40407,
         "Version %d of subject '%s' is in use: first delete it without permanent=true."
             .formatted(version.version(), version.subject()));
   }
 
-  static RegistryFault noConfig(String subject) {
-    return new RegistryFault(
+  static RegistryException noConfig(String subject) {
+    return new RegistryException(
         NOT_FOUND,
         40408,
         "Subject '%s' has no compatibility level of its own; defaultToGlobal=true returns the one in force."
             .formatted(subject));
   }
 
-  static RegistryFault noMode(String subject) {
-    return new RegistryFault(
+  static RegistryException noMode(String subject) {
+    return new RegistryException(
         NOT_FOUND,
         40409,
         "Subject '%s' has no mode of its own; defaultToGlobal=true returns the one in force."
             .formatted(subject));
   }
 
-  static RegistryFault incompatible(String subject, String reasons) {
-    return new RegistryFault(
+  static RegistryException incompatible(String subject, String reasons) {
+    return new RegistryException(
         CONFLICT,
         CONFLICT,
         "The schema is not compatible with subject '%s': %s".formatted(subject, reasons));
   }
 
-  static RegistryFault badSchema(String reason) {
-    return new RegistryFault(UNUSABLE, 42201, "The schema cannot be used: %s".formatted(reason));
+  static RegistryException badSchema(String reason) {
+    return new RegistryException(
+        UNUSABLE, 42201, "The schema cannot be used: %s".formatted(reason));
   }
 
-  static RegistryFault badVersion(String text) {
-    return new RegistryFault(
+  static RegistryException badVersion(String text) {
+    return new RegistryException(
         UNUSABLE, 42202, "The version '%s' must be a number from 1, or latest.".formatted(text));
   }
 
-  static RegistryFault badLevel(String text) {
-    return new RegistryFault(
+  static RegistryException badLevel(String text) {
+    return new RegistryException(
         UNUSABLE,
         42203,
         "The compatibility level '%s' must be one of %s."
             .formatted(text, List.of(CompatibilityLevel.values())));
   }
 
-  static RegistryFault badPolicy(String text) {
-    return new RegistryFault(
+  static RegistryException badPolicy(String text) {
+    return new RegistryException(
         UNUSABLE,
         42203,
         "The compatibility policy '%s' must be one of %s."
             .formatted(text, List.of(CompatibilityPolicy.values())));
   }
 
-  static RegistryFault badMode(String text) {
-    return new RegistryFault(
+  static RegistryException badMode(String text) {
+    return new RegistryException(
         UNUSABLE,
         42204,
         "The mode '%s' must be READWRITE, READONLY, READONLY_OVERRIDE or IMPORT.".formatted(text));
   }
 
-  static RegistryFault notPermitted(String reason) {
-    return new RegistryFault(UNUSABLE, 42205, reason);
+  static RegistryException notPermitted(String reason) {
+    return new RegistryException(UNUSABLE, 42205, reason);
   }
 
   /** Names the other schema by its id only, because the user may not know its subject. */
-  static RegistryFault stillUsed(SchemaVersion used, SchemaVersion user) {
-    return new RegistryFault(
+  static RegistryException stillUsed(SchemaVersion used, SchemaVersion user) {
+    return new RegistryException(
         UNUSABLE,
         42206,
         "Version %d of subject '%s' is used by the schema with the id %d."
             .formatted(used.version(), used.subject(), user.id()));
   }
 
-  static RegistryFault idInUse(int id) {
-    return new RegistryFault(UNUSABLE, 42207, "The id %d belongs to another schema.".formatted(id));
+  static RegistryException idInUse(int id) {
+    return new RegistryException(
+        UNUSABLE, 42207, "The id %d belongs to another schema.".formatted(id));
   }
 
-  static RegistryFault badSubject(String name) {
-    return new RegistryFault(
+  static RegistryException badSubject(String name) {
+    return new RegistryException(
         UNUSABLE, 42208, "'%s' cannot be the name of a subject.".formatted(name));
   }
 
-  static RegistryFault tooLarge(String reason) {
-    return new RegistryFault(UNUSABLE, 42209, reason);
+  static RegistryException tooLarge(String reason) {
+    return new RegistryException(UNUSABLE, 42209, reason);
   }
 
   /** Clients try again after this status. */
-  static RegistryFault busy() {
-    return new RegistryFault(
+  static RegistryException busy() {
+    return new RegistryException(
         TOO_MANY, TOO_MANY, "The registry has too many requests, or you have; try again.");
   }
 
-  static RegistryFault notStored(String reason) {
-    return new RegistryFault(FAILED, 50001, reason);
+  static RegistryException notStored(String reason) {
+    return new RegistryException(FAILED, 50001, reason);
   }
 
-  static RegistryFault timedOut(String reason) {
-    return new RegistryFault(FAILED, 50002, reason);
+  static RegistryException timedOut(String reason) {
+    return new RegistryException(FAILED, 50002, reason);
   }
 
-  static RegistryFault notForwarded(String reason) {
-    return new RegistryFault(FAILED, 50003, reason);
+  static RegistryException notForwarded(String reason) {
+    return new RegistryException(FAILED, 50003, reason);
   }
 
-  static RegistryFault noLeader(String reason) {
-    return new RegistryFault(FAILED, 50004, reason);
+  static RegistryException noLeader(String reason) {
+    return new RegistryException(FAILED, 50004, reason);
   }
 }

@@ -10,12 +10,12 @@ import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-class TopicTurnsTest {
+class FairTopicQueueTest {
   private static final int WAITING_MAX = 4;
 
   private final Queue<Runnable> threads = new ArrayDeque<>();
-  private final TopicTurns turns =
-      new TopicTurns(
+  private final FairTopicQueue turns =
+      new FairTopicQueue(
           task -> {
             if (threads.size() == WAITING_MAX) {
               throw new RejectedExecutionException();

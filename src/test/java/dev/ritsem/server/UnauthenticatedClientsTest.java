@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Clients that hold memory, before and after they have authenticated, and those beside them. */
 @Timeout(120)
-class StrangersTest {
+class UnauthenticatedClientsTest {
   private static final Duration STOP = Duration.ofSeconds(5);
 
   /** Connections of strangers fill their part of it without a rest. */
@@ -165,14 +165,14 @@ class StrangersTest {
   void halfRequestsBeforeTheLoginLeaveRoomForOthers() throws Exception {
     start(SystemClock.INSTANCE);
     RawClient user = login("alice");
-    List<RawClient> strangers = new ArrayList<>();
+    List<RawClient> unauthenticated = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      RawClient stranger = connect();
-      strangers.add(stranger);
-      stranger.sendBytes(part(500_000, 70_000));
+      RawClient anonymous = connect();
+      unauthenticated.add(anonymous);
+      anonymous.sendBytes(part(500_000, 70_000));
     }
 
-    strangers.get(0).awaitClose();
+    unauthenticated.get(0).awaitClose();
     assertServed(user);
     assertServed(login("bob"));
     await("little is left of it", () -> server().requestBytes() <= STRANGERS_BYTES);
@@ -200,9 +200,10 @@ class StrangersTest {
     start(SystemClock.INSTANCE);
     byte[] password = new byte[400_000];
     for (int i = 0; i < 20; i++) {
-      RawClient stranger = connect();
-      stranger.ask(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
-      stranger.send(
+      RawClient anonymous = connect();
+      anonymous.ask(
+          ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
+      anonymous.send(
           ApiKeys.SASL_AUTHENTICATE, 1, new SaslAuthenticateRequestData().setAuthBytes(password));
     }
 

@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
  * the topic with the most loses its newest one: readers of one topic cannot stop those of others.
  * Thread-safe; does not block.
  */
-final class TopicTurns {
+final class FairTopicQueue {
   private final Executor threads;
 
   /**
@@ -29,7 +29,7 @@ final class TopicTurns {
   /**
    * @param threads rejects a task if too many wait
    */
-  TopicTurns(Executor threads) {
+  FairTopicQueue(Executor threads) {
     this.threads = threads;
   }
 

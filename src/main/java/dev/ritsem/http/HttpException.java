@@ -3,7 +3,7 @@ package dev.ritsem.http;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ShellWords;
 import dev.ritsem.model.WireException;
-import dev.ritsem.registry.RegistryFault;
+import dev.ritsem.registry.RegistryException;
 import dev.ritsem.security.access.RequestAccess;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The rejection of a request, with the status and the text that the client gets. */
-public final class HttpFault extends RuntimeException {
+public final class HttpException extends RuntimeException {
   private static final long serialVersionUID = 1L;
-  private static final Logger log = LoggerFactory.getLogger(HttpFault.class);
+  private static final Logger log = LoggerFactory.getLogger(HttpException.class);
 
   static final int BAD_REQUEST = 400;
   static final int UNAUTHORIZED = 401;
@@ -39,7 +39,7 @@ public final class HttpFault extends RuntimeException {
   private final int code;
   private final Map<String, String> headers;
 
-  public HttpFault(int status, String message) {
+  public HttpException(int status, String message) {
     this(status, status, message, Map.of());
   }
 
@@ -48,11 +48,11 @@ public final class HttpFault extends RuntimeException {
    *
    * @param code the number that their clients know, for example 40403
    */
-  public HttpFault(int status, int code, String message) {
+  public HttpException(int status, int code, String message) {
     this(status, code, message, Map.of());
   }
 
-  private HttpFault(int status, int code, String message, Map<String, String> headers) {
+  private HttpException(int status, int code, String message, Map<String, String> headers) {
     super(message, null, false, false);
     this.status = status;
     this.code = code;
@@ -60,25 +60,26 @@ public final class HttpFault extends RuntimeException {
   }
 
   /** The user is over a quota. */
-  public static HttpFault tooManyRequests(String message, long retryS) {
-    return new HttpFault(TOO_MANY, TOO_MANY, message, Map.of("Retry-After", Long.toString(retryS)));
+  public static HttpException tooManyRequests(String message, long retryS) {
+    return new HttpException(
+        TOO_MANY, TOO_MANY, message, Map.of("Retry-After", Long.toString(retryS)));
   }
 
   /** There is no such thing. */
-  public static HttpFault notFound(String what) {
-    return new HttpFault(NOT_FOUND, what + " does not exist");
+  public static HttpException notFound(String what) {
+    return new HttpException(NOT_FOUND, what + " does not exist");
   }
 
   /** The path serves other methods. */
-  static HttpFault wrongMethod(List<HttpMethod> served) {
+  static HttpException wrongMethod(List<HttpMethod> served) {
     String allowed = served.stream().map(HttpMethod::name).collect(Collectors.joining(", "));
-    return new HttpFault(
+    return new HttpException(
         WRONG_METHOD, WRONG_METHOD, "this path serves " + allowed, Map.of("Allow", allowed));
   }
 
   /** The body of a request is longer than its path accepts. */
-  static HttpFault tooLong(int bytesMax) {
-    return new HttpFault(
+  static HttpException tooLong(int bytesMax) {
+    return new HttpException(
         TOO_LONG,
         bytesMax == 0
             ? "this path takes no body"
@@ -86,8 +87,8 @@ public final class HttpFault extends RuntimeException {
   }
 
   /** A parameter that cannot be used. */
-  public static HttpFault badRequest(String message) {
-    return new HttpFault(BAD_REQUEST, message);
+  public static HttpException badRequest(String message) {
+    return new HttpException(BAD_REQUEST, message);
   }
 
   /**
@@ -95,9 +96,10 @@ public final class HttpFault extends RuntimeException {
    *
    * @param option of {@code ritsem acls allow}, quoted with {@link ShellWords}
    */
-  public static HttpFault missingPermission(RequestAccess access, String needed, String option) {
+  public static HttpException missingPermission(
+      RequestAccess access, String needed, String option) {
     String user = access.request().principal().getName();
-    return new HttpFault(
+    return new HttpException(
         FORBIDDEN,
         "%s may not do this: it needs the %s permission. An administrator gives it with: ritsem acls allow %s %s"
             .formatted(user, needed, ShellWords.option("--user", user), option));
@@ -107,19 +109,19 @@ public final class HttpFault extends RuntimeException {
    * What a failure means for the client; the exceptions of Kafka's clients and the registry are
    * known.
    */
-  public static HttpFault of(Throwable failure) {
+  public static HttpException of(Throwable failure) {
     Throwable cause = CompletionCause.of(failure);
-    if (cause instanceof HttpFault fault) {
+    if (cause instanceof HttpException fault) {
       return fault;
     }
-    if (cause instanceof RegistryFault fault) {
-      return new HttpFault(fault.status(), fault.code(), String.valueOf(fault.getMessage()));
+    if (cause instanceof RegistryException fault) {
+      return new HttpException(fault.status(), fault.code(), String.valueOf(fault.getMessage()));
     }
     if (cause instanceof RejectedExecutionException) {
-      return new HttpFault(UNAVAILABLE, "the node is busy or stopping");
+      return new HttpException(UNAVAILABLE, "the node is busy or stopping");
     }
     if (cause instanceof TimeoutException) {
-      return new HttpFault(
+      return new HttpException(
           UNAVAILABLE,
           "a broker did not respond in time; the request may have been carried out. Try again");
     }
@@ -128,13 +130,13 @@ public final class HttpFault extends RuntimeException {
             ? Errors.forCode(refusal.error().code()).exception(refusal.getMessage())
             : cause instanceof ApiException exception ? exception : null;
     return known == null
-        ? new HttpFault(INTERNAL, "the node failed to answer; its log has the reason")
-        : new HttpFault(status(known), String.valueOf(known.getMessage()));
+        ? new HttpException(INTERNAL, "the node failed to answer; its log has the reason")
+        : new HttpException(status(known), String.valueOf(known.getMessage()));
   }
 
   /** The same where the response has begun; logs the reason if this node has failed. */
-  public static HttpFault logged(Throwable failure) {
-    HttpFault fault = of(failure);
+  public static HttpException logged(Throwable failure) {
+    HttpException fault = of(failure);
     if (fault.status() == INTERNAL) {
       log.warn("an HTTP request failed", CompletionCause.of(failure));
     }

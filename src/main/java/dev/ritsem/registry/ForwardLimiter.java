@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * order. The responses of a connection leave in order, so a user with many large ones would hold up
  * all others. {@link OpenCalls} limits how many wait. Thread-safe.
  */
-final class ForwardTurns {
+final class ForwardLimiter {
   static final int CALLS_MAX = 2;
 
   /** Guarded by this. */

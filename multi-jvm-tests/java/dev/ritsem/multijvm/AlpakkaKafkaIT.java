@@ -23,7 +23,7 @@ class AlpakkaKafkaIT {
             directory, NodeOptions.defaults().with("group.initial.rebalance.delay.ms", "0"));
 
     Verdict verdict =
-        Judge.of("alpakka-kafka-4.0.2")
+        ExternalProgram.of("alpakka-kafka-4.0.2")
             .runSource(
                 Checkout.root().resolve("multi-jvm-tests/judges/AlpakkaKafka.java"),
                 node.bootstrap())

@@ -14,24 +14,24 @@ import java.util.stream.Collectors;
 final class ApacheKafkaLauncher implements NodeLauncher {
   private static final String CLUSTER_ID = "cml0c2VtLWp1ZGdlLTAwMQ";
 
-  private final Judge kafka;
+  private final ExternalProgram kafka;
 
   /** Whether the voters are in the metadata, as since Kafka 3.9. */
   private final boolean storesVoters;
 
   ApacheKafkaLauncher() {
-    this.kafka = Judge.of("kafka-tools-4.4.0");
+    this.kafka = ExternalProgram.of("kafka-tools-4.4.0");
     this.storesVoters = true;
   }
 
-  private ApacheKafkaLauncher(Judge kafka, boolean storesVoters) {
+  private ApacheKafkaLauncher(ExternalProgram kafka, boolean storesVoters) {
     this.kafka = kafka;
     this.storesVoters = storesVoters;
   }
 
   /** The oldest version whose disks can be taken over, for a node that stands alone. */
   static ApacheKafkaLauncher oldest() {
-    return new ApacheKafkaLauncher(Judge.of("kafka-broker-3.7.2"), false);
+    return new ApacheKafkaLauncher(ExternalProgram.of("kafka-broker-3.7.2"), false);
   }
 
   @Override

@@ -69,7 +69,7 @@ class ApplicationsIT {
                   "sasl.jaas.config",
                   SCRAM + " username=\"shop\" password=\"secret\";"));
 
-      Judge.build(
+      ExternalProgram.build(
               APPLICATIONS.resolve("pom.xml"),
               "test",
               "--fail-at-end",
@@ -87,7 +87,7 @@ class ApplicationsIT {
   @Test
   void theClientNeedsFewJarsAndNoLoggingBackend() throws IOException {
     Path classPath = directory.resolve("class-path");
-    Judge.build(
+    ExternalProgram.build(
             ARTIFACTS.resolve("ritsem-client.xml"),
             "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
             "-Dmdep.outputFile=" + classPath)

@@ -31,7 +31,8 @@ public enum ClassArchive {
         String launcher = Checkout.root().resolve("scripts/ritsem").toString();
         // An archive is valid for the JVM that wrote it.
         String java = "JAVA_HOME=" + System.getProperty("java.home");
-        Judge.execute(List.of("env", java, launcher, "warm-up", option), "", LIMIT).mustSucceed();
+        ExternalProgram.execute(List.of("env", java, launcher, "warm-up", option), "", LIMIT)
+            .mustSucceed();
         PREPARED.add(this);
       }
     }

@@ -86,7 +86,7 @@ class ConfluentRegistryClientIT {
     try (RitsemCluster cluster = start(1, port)) {
       assertThat(cluster.runningNodes()).hasSize(1);
       Verdict verdict =
-          Judge.of("confluent-registry-client-7.5")
+          ExternalProgram.of("confluent-registry-client-7.5")
               .runSource(PROGRAM, "api", registries(port, 1).values().iterator().next())
               .mustSucceed();
 
@@ -118,8 +118,8 @@ class ConfluentRegistryClientIT {
       Map<Integer, String> urls = registries(port, 3);
       List<String> arguments = new ArrayList<>(urls.values());
       arguments.add(0, "load");
-      RunningJudge client =
-          Judge.of("confluent-registry-client-7.5")
+      RunningProgram client =
+          ExternalProgram.of("confluent-registry-client-7.5")
               .startSource(PROGRAM, arguments.toArray(String[]::new));
       try {
         awaitMore(client, 30);
@@ -140,7 +140,7 @@ class ConfluentRegistryClientIT {
     }
   }
 
-  private static void awaitMore(RunningJudge client, int count) {
+  private static void awaitMore(RunningProgram client, int count) {
     awaitAsserted(
         () ->
             assertThat(Integer.parseInt(client.ask("count", "registered ", LIMIT)))

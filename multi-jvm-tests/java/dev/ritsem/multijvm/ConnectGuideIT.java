@@ -112,7 +112,7 @@ class ConnectGuideIT {
 
   private Verdict run(String command) {
     Verdict verdict =
-        Judge.command(
+        ExternalProgram.command(
             "",
             "bash",
             "-ec",

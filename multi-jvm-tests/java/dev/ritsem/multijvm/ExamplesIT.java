@@ -36,7 +36,7 @@ class ExamplesIT {
   @Test
   void theExamplesBuildWithTheArtifactAndWork() throws IOException {
 
-    Judge.build(root.resolve("examples/pom.xml"), "test").mustSucceed();
+    ExternalProgram.build(root.resolve("examples/pom.xml"), "test").mustSucceed();
 
     try (Stream<Path> reports = Files.list(root.resolve("examples/target/surefire-reports"))) {
       List<String> names =
@@ -60,7 +60,8 @@ class ExamplesIT {
     assertThat(names).containsExactlyInAnyOrderElementsOf(RESULTS.keySet());
     for (String name : names) {
       Verdict run =
-          Judge.execute(List.of(root.resolve("examples/run").toString(), name), "", LIMIT);
+          ExternalProgram.execute(
+              List.of(root.resolve("examples/run").toString(), name), "", LIMIT);
       assertThat(run.mustSucceed().out()).as(name).contains(RESULTS.get(name));
     }
   }

@@ -83,7 +83,10 @@ class FromKafkaGuideIT {
         echo $! > %4$s.pid
         """
             .formatted(
-                System.getProperty("java.home"), Judge.of(judge).classPath(), mainClass, name));
+                System.getProperty("java.home"),
+                ExternalProgram.of(judge).classPath(),
+                mainClass,
+                name));
   }
 
   private void script(String name, String text) throws IOException {
@@ -93,7 +96,7 @@ class FromKafkaGuideIT {
 
   @AfterEach
   void endAll() {
-    Judge.command(
+    ExternalProgram.command(
         "",
         "bash",
         "-c",
@@ -185,7 +188,8 @@ class FromKafkaGuideIT {
   }
 
   private String said() {
-    return Judge.command("", "bash", "-c", "tail -n 30 '%s'/*.log".formatted(directory)).toString();
+    return ExternalProgram.command("", "bash", "-c", "tail -n 30 '%s'/*.log".formatted(directory))
+        .toString();
   }
 
   /** The commands for a single node, which come first. */
@@ -230,7 +234,7 @@ class FromKafkaGuideIT {
   }
 
   private void run(String command) {
-    Judge.command(
+    ExternalProgram.command(
             "",
             "bash",
             "-ec",

@@ -21,7 +21,7 @@ class GroupRecordsIT {
   @Test
   void kafkasClassesWriteTheExpectedFile() throws IOException {
     Verdict verdict =
-        Judge.of("kafka-tools-4.4.0")
+        ExternalProgram.of("kafka-tools-4.4.0")
             .runSource(Checkout.root().resolve("multi-jvm-tests/judges/GroupRecords.java"))
             .mustSucceed();
 

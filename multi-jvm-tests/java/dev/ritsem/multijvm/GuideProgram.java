@@ -97,9 +97,9 @@ final class GuideProgram {
    * @param packages whose classes the code uses
    * @param jvmOptions besides those that the section names
    */
-  RunningJudge start(Reachable node, List<String> packages, String... jvmOptions)
+  RunningProgram start(Reachable node, List<String> packages, String... jvmOptions)
       throws IOException {
-    Judge jars = Judge.of(pom(), name());
+    ExternalProgram jars = ExternalProgram.of(pom(), name());
     Path classes = Files.createDirectories(directory.resolve("classes"));
     String code = here(block("java"), node);
     boolean isClass = code.contains("public class ");

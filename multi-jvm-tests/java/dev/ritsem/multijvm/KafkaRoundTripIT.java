@@ -122,7 +122,7 @@ class KafkaRoundTripIT {
       more.put(missing.split("=", 2)[0], missing.split("=", 2)[1]);
     }
 
-    RunningJudge kafka = startKafka("4.4.0");
+    RunningProgram kafka = startKafka("4.4.0");
     try {
       Deadline.in(START_LIMIT).await("Apache Kafka answers", this::answers, kafka::said);
       tier(1);
@@ -231,16 +231,17 @@ class KafkaRoundTripIT {
     }
   }
 
-  private RunningJudge startKafka(String version) throws IOException {
+  private RunningProgram startKafka(String version) throws IOException {
     Path properties = data.resolve("server.properties");
     Files.write(
         properties,
         settings().entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList());
-    return Judge.of("kafka-tools-" + version).startProgram("kafka.Kafka", properties.toString());
+    return ExternalProgram.of("kafka-tools-" + version)
+        .startProgram("kafka.Kafka", properties.toString());
   }
 
   private List<String> runKafka(String version) throws Exception {
-    RunningJudge kafka = startKafka(version);
+    RunningProgram kafka = startKafka(version);
     try {
       Deadline.in(START_LIMIT).await("Apache Kafka answers", this::answers, kafka::said);
       return contents();

@@ -59,7 +59,7 @@ public final class KafkaSegmentDump {
   private static long check(Path partitionDirectory, Pattern expected) {
     List<Path> files = filesOf(partitionDirectory);
     assertThat(files).as("files of %s", partitionDirectory).isNotEmpty();
-    Judge tools = Judge.of("kafka-tools-4.4.0");
+    ExternalProgram tools = ExternalProgram.of("kafka-tools-4.4.0");
     String all = files.stream().map(Path::toString).collect(Collectors.joining(","));
     Verdict dump = tools.run(MAIN_CLASS, "--deep-iteration", "--files", all);
     Verdict indexes =

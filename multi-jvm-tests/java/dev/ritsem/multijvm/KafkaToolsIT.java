@@ -58,7 +58,7 @@ class KafkaToolsIT {
   @RegisterExtension static final RealNodes NODES = new RealNodes();
   @TempDir static Path directory;
 
-  private final Judge tools = Judge.of("kafka-tools-4.4.0");
+  private final ExternalProgram tools = ExternalProgram.of("kafka-tools-4.4.0");
 
   @TestFactory
   Stream<DynamicTest> everyToolDoesItsWork() throws IOException {

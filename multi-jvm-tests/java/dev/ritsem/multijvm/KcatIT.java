@@ -76,7 +76,7 @@ class KcatIT {
     all[1] = "-b";
     all[2] = node.bootstrap();
     System.arraycopy(arguments, 0, all, 3, arguments.length);
-    return Judge.command(input, all).mustSucceed();
+    return ExternalProgram.command(input, all).mustSucceed();
   }
 
   private static boolean isInstalled() {

@@ -54,7 +54,7 @@ class NeighboursGuideIT {
   void kafkaStreamsCountsEachWordOnceAlthoughTheNodeIsKilled() throws IOException {
     createTopics("lines", "words");
     write("lines", Stream.generate(() -> "to be or not to be").limit(RIDES));
-    RunningJudge program =
+    RunningProgram program =
         program("Kafka Streams")
             .start(
                 node,
@@ -93,7 +93,7 @@ class NeighboursGuideIT {
   void springRetriesARecordAndPutsItAside() throws IOException {
     createTopics("rides", "invoices");
     write("rides", Stream.of("1", "far", "2", "3"));
-    RunningJudge program =
+    RunningProgram program =
         program("Spring Boot")
             .start(
                 node,
@@ -145,7 +145,7 @@ class NeighboursGuideIT {
   void flinkCopiesEachRecordOnceAlthoughTheNodeIsKilled() throws IOException {
     createTopics("rides", "copies");
     write("rides", rides(0));
-    RunningJudge program =
+    RunningProgram program =
         program("Flink")
             .start(
                 node,
@@ -186,7 +186,7 @@ class NeighboursGuideIT {
   }
 
   private void copyWithSpark() throws IOException {
-    RunningJudge program =
+    RunningProgram program =
         program("Spark")
             .start(
                 node,
@@ -226,7 +226,7 @@ class NeighboursGuideIT {
     }
   }
 
-  private static void await(RunningJudge program, String topic, Runnable assertion) {
+  private static void await(RunningProgram program, String topic, Runnable assertion) {
     Deadline.in(LIMIT)
         .await(
             "the records of " + topic,

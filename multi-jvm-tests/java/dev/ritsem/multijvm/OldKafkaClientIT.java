@@ -21,7 +21,7 @@ class OldKafkaClientIT {
     RealNode node = nodes.start(directory);
 
     Verdict verdict =
-        Judge.of("kafka-clients-2.8")
+        ExternalProgram.of("kafka-clients-2.8")
             .runSource(
                 Checkout.root().resolve("multi-jvm-tests/judges/OldKafkaClient.java"),
                 node.bootstrap())

@@ -58,7 +58,7 @@ class PackageIT {
 
     List<String> start = clean(home, variables);
     start.add(home.resolve("conf/docker/run").toString());
-    RunningJudge node = Judge.start(start.toArray(String[]::new));
+    RunningProgram node = ExternalProgram.start(start.toArray(String[]::new));
     try {
       Deadline.in(START_LIMIT)
           .await(
@@ -146,7 +146,7 @@ class PackageIT {
       List<Path> archives =
           files.filter(file -> file.toString().matches(name + "\\.tar\\.gz")).toList();
       assumeTrue(!archives.isEmpty(), "no such archive: " + remedy);
-      Judge.command(
+      ExternalProgram.command(
               "", "tar", "xzf", archives.get(0).toString(), "-C", directory.toRealPath().toString())
           .mustSucceed();
     }
@@ -168,7 +168,7 @@ class PackageIT {
     List<String> command = clean(home, Map.of());
     command.add(home.resolve("bin/ritsem").toString());
     command.addAll(List.of(arguments));
-    return Judge.command(input, command.toArray(String[]::new)).mustSucceed();
+    return ExternalProgram.command(input, command.toArray(String[]::new)).mustSucceed();
   }
 
   /**

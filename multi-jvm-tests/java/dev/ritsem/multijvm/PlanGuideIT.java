@@ -68,7 +68,7 @@ class PlanGuideIT {
       for (String command : block.group(3).lines().toList()) {
         Matcher expected = EXIT_CODE.matcher(command);
         Verdict verdict =
-            Judge.command(
+            ExternalProgram.command(
                 "",
                 "bash",
                 "-ec",
@@ -104,6 +104,8 @@ class PlanGuideIT {
     all[0] = "--bootstrap-server";
     all[1] = servers;
     System.arraycopy(arguments, 0, all, 2, arguments.length);
-    return Judge.of("kafka-tools-4.4.0").run("org.apache.kafka.tools." + name, all).mustSucceed();
+    return ExternalProgram.of("kafka-tools-4.4.0")
+        .run("org.apache.kafka.tools." + name, all)
+        .mustSucceed();
   }
 }

@@ -20,14 +20,14 @@ final class PostgresServer implements AutoCloseable {
   private final Path programs;
   private final int port = FreePorts.next();
   private final String directory;
-  private final RunningJudge server;
+  private final RunningProgram server;
 
   private PostgresServer(Path programs) {
     this.programs = programs;
     directory = run(List.of("mktemp", "--tmpdir", "-d", "ritsem-postgres-XXXXXX")).strip();
     run(List.of(program("initdb"), "-D", directory, "-U", USER, "-A", "trust", "-E", "UTF8", "-N"));
     server =
-        Judge.start(
+        ExternalProgram.start(
             asUser(
                     List.of(
                         program("postgres"),
@@ -70,7 +70,7 @@ final class PostgresServer implements AutoCloseable {
   }
 
   private Verdict psql(String database, String statement) {
-    return Judge.command(
+    return ExternalProgram.command(
         "",
         program("psql"),
         "-h",
@@ -100,7 +100,7 @@ final class PostgresServer implements AutoCloseable {
   }
 
   private static String run(List<String> command) {
-    return Judge.command("", asUser(command).toArray(String[]::new)).mustSucceed().out();
+    return ExternalProgram.command("", asUser(command).toArray(String[]::new)).mustSucceed().out();
   }
 
   private static Optional<Path> programs() {

@@ -24,11 +24,11 @@ final class PrometheusServer implements AutoCloseable {
 
   private final HttpClient client = HttpClient.newHttpClient();
   private final int port = FreePorts.next();
-  private final RunningJudge server;
+  private final RunningProgram server;
 
   private PrometheusServer(Path directory) {
     server =
-        Judge.start(
+        ExternalProgram.start(
             PROGRAM,
             "--config.file=" + directory.resolve("prometheus.yml"),
             "--storage.tsdb.path=" + directory.resolve("prometheus"),

@@ -73,7 +73,7 @@ public final class RealNode implements Reachable {
    * Apache Kafka. It is stopped.
    */
   public void changeHands(String command) {
-    Judge.command(
+    ExternalProgram.command(
             "",
             Checkout.root().resolve("scripts/ritsem").toString(),
             command,

@@ -66,7 +66,7 @@ enum SchemaClient {
     List<String> line = new ArrayList<>(program());
     line.addAll(List.of(command, registry));
     line.addAll(Arrays.asList(more));
-    return Judge.execute(line, "", RUN_LIMIT).mustSucceed();
+    return ExternalProgram.execute(line, "", RUN_LIMIT).mustSucceed();
   }
 
   /** Writes or reads records in one format. */
@@ -128,7 +128,7 @@ enum SchemaClient {
 
   private static boolean succeeds(String... command) {
     try {
-      return Judge.execute(List.of(command), "", INSTALL_LIMIT).exitCode() == 0;
+      return ExternalProgram.execute(List.of(command), "", INSTALL_LIMIT).exitCode() == 0;
     } catch (UncheckedIOException notInstalled) {
       return false;
     }

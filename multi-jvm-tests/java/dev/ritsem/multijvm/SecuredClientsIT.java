@@ -87,7 +87,7 @@ class SecuredClientsIT {
       delegation = admin.createDelegationToken().delegationToken().get();
     }
     Verdict verdict =
-        Judge.of("kafka-clients-2.8")
+        ExternalProgram.of("kafka-clients-2.8")
             .runSource(
                 Checkout.root().resolve("multi-jvm-tests/judges/OldKafkaSecured.java"),
                 servers(),
@@ -136,7 +136,7 @@ class SecuredClientsIT {
   }
 
   private static Verdict tokens(String servers, Path login, String... options) {
-    return Judge.of("kafka-tools-4.4.0")
+    return ExternalProgram.of("kafka-tools-4.4.0")
         .run(
             "org.apache.kafka.tools.DelegationTokenCommand",
             Stream.concat(

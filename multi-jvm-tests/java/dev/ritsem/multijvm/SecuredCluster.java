@@ -103,7 +103,7 @@ public final class SecuredCluster implements Reachable {
   }
 
   private void secure(Stream<String> arguments) {
-    Judge.command(
+    ExternalProgram.command(
             "",
             Stream.of(
                     Stream.of(Checkout.root().resolve("scripts/ritsem").toString(), "secure"),

@@ -50,7 +50,7 @@ record SecuredLibrdkafka(
   }
 
   private Verdict run(String input, Stream<String> command, Stream<String> arguments) {
-    return Judge.command(
+    return ExternalProgram.command(
             input,
             Stream.of(Stream.of("env"), environment.stream(), command, arguments)
                 .flatMap(part -> part)
@@ -61,7 +61,7 @@ record SecuredLibrdkafka(
   static void assumeInstalled(String... command) {
     boolean installed;
     try {
-      installed = Judge.command("", command).exitCode() == 0;
+      installed = ExternalProgram.command("", command).exitCode() == 0;
     } catch (UncheckedIOException notThere) {
       installed = false;
     }

@@ -91,8 +91,8 @@ class SecuredProgramsIT {
       allow(admin, ResourceType.GROUP, "streams", AclOperation.READ);
       allow(admin, ResourceType.TRANSACTIONAL_ID, "streams", AclOperation.WRITE);
     }
-    RunningJudge streams =
-        Judge.of("kafka-streams-4.3.1")
+    RunningProgram streams =
+        ExternalProgram.of("kafka-streams-4.3.1")
             .startSource(
                 Checkout.root().resolve("multi-jvm-tests/judges/StreamsExactlyOnce.java"),
                 cluster.bootstrap(),
@@ -122,8 +122,8 @@ class SecuredProgramsIT {
     }
     Path from = Files.writeString(directory.resolve("from.txt"), "first\nsecond\n");
     Path to = directory.resolve("to.txt");
-    RunningJudge connect =
-        Judge.of("kafka-connect-4.3.1")
+    RunningProgram connect =
+        ExternalProgram.of("kafka-connect-4.3.1")
             .startProgram(
                 "org.apache.kafka.connect.cli.ConnectStandalone",
                 file(
@@ -184,8 +184,8 @@ class SecuredProgramsIT {
       admin.createAcls(List.of(acl)).all().get();
     }
     write("mirrored", "a record");
-    RunningJudge mirrorMaker =
-        Judge.of("kafka-connect-4.3.1")
+    RunningProgram mirrorMaker =
+        ExternalProgram.of("kafka-connect-4.3.1")
             .startProgram(
                 "org.apache.kafka.connect.mirror.MirrorMaker",
                 file(

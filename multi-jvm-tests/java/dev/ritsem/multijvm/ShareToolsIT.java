@@ -24,11 +24,11 @@ class ShareToolsIT {
 
   @TempDir private static Path directory;
   private static RealNode node;
-  private static Judge tools;
+  private static ExternalProgram tools;
 
   @BeforeAll
   static void start() {
-    tools = Judge.of("kafka-tools-4.4.0");
+    tools = ExternalProgram.of("kafka-tools-4.4.0");
     node =
         NODES.start(
             directory,

@@ -89,7 +89,7 @@ class TicketsAndTokensIT {
   @Test
   void aClientOf2021UsesATicket() throws Exception {
     Verdict verdict =
-        Judge.of("kafka-clients-2.8")
+        ExternalProgram.of("kafka-clients-2.8")
             .runSource(
                 Checkout.root().resolve("multi-jvm-tests/judges/OldKafkaSecured.java"),
                 servers(),

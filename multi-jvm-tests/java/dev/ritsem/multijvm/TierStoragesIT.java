@@ -44,12 +44,12 @@ class TierStoragesIT {
     private static final String ENDPOINT = "http://127.0.0.1:" + PORT;
 
     @SuppressWarnings("NullAway.Init")
-    private static RunningJudge server;
+    private static RunningProgram server;
 
     @BeforeAll
     static void startServer() {
       server =
-          Judge.of("s3mock-4.9.1")
+          ExternalProgram.of("s3mock-4.9.1")
               .startProgram(
                   "com.adobe.testing.s3mock.S3MockApplication",
                   "--server.address=127.0.0.1",
@@ -99,7 +99,7 @@ class TierStoragesIT {
               "remote.log.storage.manager.class.name",
               "io.aiven.kafka.tieredstorage.RemoteStorageManager",
               "remote.log.storage.manager.class.path",
-              Judge.of("aiven-tiered-storage-1.0.0").classPath(),
+              ExternalProgram.of("aiven-tiered-storage-1.0.0").classPath(),
               "rsm.config.storage.backend.class",
               "io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage",
               "rsm.config.storage.root",
@@ -121,7 +121,7 @@ class TierStoragesIT {
               "remote.log.storage.manager.class.name",
               "org.apache.kafka.server.log.remote.storage.LocalTieredStorage",
               "remote.log.storage.manager.class.path",
-              Judge.of("kafka-storage-4.3.1").classPath(),
+              ExternalProgram.of("kafka-storage-4.3.1").classPath(),
               "rsm.config.dir",
               directory.resolve("tier").toString()));
     }

@@ -22,7 +22,7 @@ class TransactionRecordsIT {
   @Test
   void kafkasClassesWriteTheExpectedFile() throws IOException {
     Verdict verdict =
-        Judge.of("kafka-tools-4.4.0")
+        ExternalProgram.of("kafka-tools-4.4.0")
             .runSource(Checkout.root().resolve("multi-jvm-tests/judges/TransactionRecords.java"))
             .mustSucceed();
 

@@ -70,7 +70,7 @@ class UpstreamTestsIT {
             HARNESS.resolve("resources").toString(),
             target.resolve("ritsem.jar").toString(),
             target.resolve("lib") + File.separator + "*",
-            Judge.of("upstream-tests-4.4.0").classPath());
+            ExternalProgram.of("upstream-tests-4.4.0").classPath());
     List<String> compile =
         new ArrayList<>(
             List.of(
@@ -84,9 +84,9 @@ class UpstreamTestsIT {
     try (Stream<Path> files = Files.list(HARNESS)) {
       files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(compile::add);
     }
-    Judge.execute(compile, "", LIMIT).mustSucceed();
+    ExternalProgram.execute(compile, "", LIMIT).mustSucceed();
     Path patched = directory.resolve("patched");
-    Judge.command(
+    ExternalProgram.command(
             "", ChildGuard.javaCommand(), "-cp", classPath, "upstream.Patch", patched.toString())
         .mustSucceed();
     return patched + File.pathSeparator + classPath;
@@ -145,7 +145,7 @@ class UpstreamTestsIT {
             Integer.toString(number));
     Verdict verdict;
     do {
-      verdict = Judge.execute(command, "", LIMIT);
+      verdict = ExternalProgram.execute(command, "", LIMIT);
     } while (verdict.exitCode() == HUNG);
     return verdict;
   }

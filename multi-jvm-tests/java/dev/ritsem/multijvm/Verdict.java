@@ -4,7 +4,7 @@ import java.io.File;
 import java.util.List;
 
 /**
- * The result of a {@link Judge} process.
+ * The result of a {@link ExternalProgram} process.
  *
  * @param command its command line
  * @param exitCode 0 if all checks passed

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.multijvm.Checkout;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.PortRow;
 import dev.ritsem.multijvm.Verdict;
 import java.io.IOException;
@@ -43,7 +43,7 @@ class SecuredConsoleIT {
     Files.createSymbolicLink(directory.resolve("scripts"), Checkout.root().resolve("scripts"));
     ritsem("secure init").mustSucceed();
     // Several JVMs at once take their time on a busy machine.
-    Judge.start(
+    ExternalProgram.start(
             "bash",
             "-c",
             "cd '%s' && scripts/ritsem cluster up --nodes 2 --secure --port %d --cluster-port %d --set ritsem.http.address=localhost:%d --timeout %d && echo %s"
@@ -57,7 +57,7 @@ class SecuredConsoleIT {
   }
 
   private Verdict ritsem(String arguments) {
-    return Judge.command(
+    return ExternalProgram.command(
         "", "bash", "-c", "cd '%s' && scripts/ritsem %s".formatted(directory, arguments));
   }
 
@@ -97,7 +97,7 @@ class SecuredConsoleIT {
       browser.await("performance.getEntriesByName('" + url + "/api/probe.js').length", "1");
 
       String pid = recorded(2, "^\\d+$");
-      Judge.command("", "kill", "-STOP", pid).mustSucceed();
+      ExternalProgram.command("", "kill", "-STOP", pid).mustSucceed();
       try {
         browser.awaitText("Node 2 did not respond, so this page continues here");
         browser.screenshot(SCREENSHOTS.resolve("other-login.png"));
@@ -117,7 +117,7 @@ class SecuredConsoleIT {
               .doesNotContain("HEALTHY");
         }
       } finally {
-        Judge.command("", "kill", "-CONT", pid).mustSucceed();
+        ExternalProgram.command("", "kill", "-CONT", pid).mustSucceed();
       }
     }
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.multijvm.Clients;
 import dev.ritsem.multijvm.Deadline;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.RealCluster;
 import dev.ritsem.multijvm.RealNode;
 import java.io.IOException;
@@ -49,7 +49,7 @@ class ClusterToolsIT {
   /** What each node logged during its start. */
   private static List<String> startLogs = List.of();
 
-  private final Judge tools = Judge.of("kafka-tools-4.4.0");
+  private final ExternalProgram tools = ExternalProgram.of("kafka-tools-4.4.0");
 
   @BeforeAll
   static void startCluster() {

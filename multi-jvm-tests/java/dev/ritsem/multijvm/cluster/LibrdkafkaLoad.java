@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.Clients;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.RealCluster;
-import dev.ritsem.multijvm.RunningJudge;
+import dev.ritsem.multijvm.RunningProgram;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,9 +29,9 @@ final class LibrdkafkaLoad implements AutoCloseable {
 
   private final RealCluster cluster;
   private final List<String> topics;
-  private final RunningJudge producer;
+  private final RunningProgram producer;
 
-  private LibrdkafkaLoad(RealCluster cluster, List<String> topics, RunningJudge producer) {
+  private LibrdkafkaLoad(RealCluster cluster, List<String> topics, RunningProgram producer) {
     this.cluster = cluster;
     this.topics = topics;
     this.producer = producer;
@@ -39,7 +39,7 @@ final class LibrdkafkaLoad implements AutoCloseable {
 
   static boolean isInstalled() {
     try {
-      return Judge.command("", PYTHON, "-c", "import confluent_kafka").exitCode() == 0;
+      return ExternalProgram.command("", PYTHON, "-c", "import confluent_kafka").exitCode() == 0;
     } catch (UncheckedIOException notThere) {
       return false;
     }
@@ -59,7 +59,7 @@ final class LibrdkafkaLoad implements AutoCloseable {
                 Integer.toString(PARTITIONS),
                 Integer.toString(PER_SECOND)));
     command.addAll(List.of(topics));
-    RunningJudge producer = Judge.start(command.toArray(String[]::new));
+    RunningProgram producer = ExternalProgram.start(command.toArray(String[]::new));
     LibrdkafkaLoad load = new LibrdkafkaLoad(cluster, List.of(topics), producer);
     load.awaitFlow();
     return load;

@@ -1,18 +1,18 @@
 package dev.ritsem.multijvm.cluster;
 
 import dev.ritsem.multijvm.Checkout;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.RealCluster;
-import dev.ritsem.multijvm.RunningJudge;
+import dev.ritsem.multijvm.RunningProgram;
 import java.time.Duration;
 
 /** A transactional producer of librdkafka, and a group that must read every committed record. */
 final class LibrdkafkaMixedLoad implements AutoCloseable {
   private static final Duration FLOW_LIMIT = Duration.ofSeconds(60);
 
-  private final RunningJudge clients;
+  private final RunningProgram clients;
 
-  private LibrdkafkaMixedLoad(RunningJudge clients) {
+  private LibrdkafkaMixedLoad(RunningProgram clients) {
     this.clients = clients;
   }
 
@@ -21,7 +21,7 @@ final class LibrdkafkaMixedLoad implements AutoCloseable {
     AuditedTopic.create(cluster, topic, LibrdkafkaLoad.PARTITIONS);
     LibrdkafkaMixedLoad load =
         new LibrdkafkaMixedLoad(
-            Judge.start(
+            ExternalProgram.start(
                 LibrdkafkaLoad.PYTHON,
                 Checkout.root()
                     .resolve("multi-jvm-tests/judges/confluent_mixed_load.py")

@@ -3,7 +3,7 @@ package dev.ritsem.multijvm.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.multijvm.Checkout;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.PortRow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +58,8 @@ class OperationsGuideIT {
             .replace(
                 "cluster up --nodes 3",
                 "cluster up --nodes 3 --port %d --cluster-port %d".formatted(port, port + 10));
-    Judge.command("", "bash", "-ec", "cd '%s'; PATH=$PWD:$PATH; %s".formatted(directory, here))
+    ExternalProgram.command(
+            "", "bash", "-ec", "cd '%s'; PATH=$PWD:$PATH; %s".formatted(directory, here))
         .mustSucceed();
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.Clients;
 import dev.ritsem.multijvm.Deadline;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.NumberedLoad;
 import dev.ritsem.multijvm.PortRow;
 import dev.ritsem.multijvm.Reachable;
@@ -117,7 +117,7 @@ class ReplacedNodesIT {
   private String run(Path directory, String command) {
     commands.add(
         LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + " " + command);
-    return Judge.command(
+    return ExternalProgram.command(
             "",
             "bash",
             "-ec",

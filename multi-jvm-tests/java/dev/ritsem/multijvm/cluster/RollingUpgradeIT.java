@@ -3,7 +3,7 @@ package dev.ritsem.multijvm.cluster;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.multijvm.Checkout;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.RealCluster;
 import dev.ritsem.multijvm.RealNode;
 import java.io.IOException;
@@ -52,9 +52,9 @@ class RollingUpgradeIT {
     Files.createDirectories(home);
     String root = Checkout.root().toString();
     assumeTrue(
-        Judge.command("", "git", "-C", root, "cat-file", "-e", EARLIER).exitCode() == 0,
+        ExternalProgram.command("", "git", "-C", root, "cat-file", "-e", EARLIER).exitCode() == 0,
         "the history of this checkout does not have " + EARLIER);
-    Judge.command(
+    ExternalProgram.command(
             "",
             "sh",
             "-c",
@@ -63,7 +63,7 @@ class RollingUpgradeIT {
             EARLIER,
             home.toString())
         .mustSucceed();
-    Judge.build(
+    ExternalProgram.build(
             home.resolve("pom.xml"),
             "package",
             "-Dmaven.test.skip=true",

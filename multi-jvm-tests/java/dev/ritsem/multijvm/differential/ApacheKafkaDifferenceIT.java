@@ -36,7 +36,7 @@ class ApacheKafkaDifferenceIT {
   /** Settings that both systems know: small limits, short times, and no periodic work. */
   private static final NodeOptions OPTIONS =
       NodeOptions.defaults()
-          // The stories leave more groups than a partition of a node with 256 MB takes.
+          // The scenarios leave more groups than a partition of a node with 256 MB takes.
           .withHeap("1g")
           .with("auto.create.topics.enable", "false")
           .with("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
@@ -67,20 +67,20 @@ class ApacheKafkaDifferenceIT {
 
   private static final Duration START_LIMIT = Duration.ofMinutes(3);
 
-  /** Short, because some requests of the stories are never answered. */
+  /** Short, because some requests of the scenarios are never answered. */
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(4);
 
-  /** Of a story that is played again. */
+  /** Of a scenario that is played again. */
   private static final Duration PATIENT_ANSWER_LIMIT = Duration.ofSeconds(15);
 
-  private static final int CALLS_PER_STORY = 24;
+  private static final int CALLS_PER_SCENARIO = 24;
   private static final int FINDINGS_SHOWN = 40;
   private static final int USERS_OF_SHORT_RUN = 2;
 
-  /** Other than the first digits of all other stories. */
+  /** Other than the first digits of all other scenarios. */
   private static final int FIRST_USER = 900;
 
-  private static final String STORIES = "ritsem.differential.stories";
+  private static final String SCENARIOS = "ritsem.differential.stories";
 
   @RegisterExtension static final RealNodes NODES = new RealNodes();
   @TempDir static Path directory;
@@ -88,7 +88,7 @@ class ApacheKafkaDifferenceIT {
   private static InetSocketAddress kafka;
   private static InetSocketAddress ritsem;
   private static Duel duel;
-  private static List<StoryWriter.Call> calls;
+  private static List<ScenarioWriter.Call> calls;
 
   @BeforeAll
   static void startBoth() throws IOException {
@@ -106,7 +106,7 @@ class ApacheKafkaDifferenceIT {
         .await(
             "both have loaded their coordinators",
             () -> {
-              Story first = StoryWriter.write(0, "s0" + tries.size() + "-", List.of());
+              Scenario first = ScenarioWriter.write(0, "s0" + tries.size() + "-", List.of());
               tries.add(duel.play(first, ANSWER_LIMIT));
               return tries.get(tries.size() - 1).isEqual();
             },
@@ -115,17 +115,17 @@ class ApacheKafkaDifferenceIT {
 
   @Test
   void answersEveryApiAndVersionAsApacheKafkaDoes() throws IOException {
-    List<StoryWriter.Call> all = new ArrayList<>(calls);
+    List<ScenarioWriter.Call> all = new ArrayList<>(calls);
     Collections.shuffle(all, new Random(Seed.chosen()));
     play(all);
   }
 
   @Test
   @Tag("nightly")
-  void answersAsApacheKafkaDoesInManyStories() throws IOException {
+  void answersAsApacheKafkaDoesInManyScenarios() throws IOException {
     play(
         new Random(Seed.chosen())
-            .ints((long) Integer.getInteger(STORIES, 1_000) * CALLS_PER_STORY, 0, calls.size())
+            .ints((long) Integer.getInteger(SCENARIOS, 1_000) * CALLS_PER_SCENARIO, 0, calls.size())
             .mapToObj(calls::get)
             .toList());
   }
@@ -133,7 +133,8 @@ class ApacheKafkaDifferenceIT {
   @ParameterizedTest
   @EnumSource
   void refusesClientsWithoutLoginAsApacheKafkaDoes(Login login) throws IOException {
-    List<Step> requests = StoryWriter.requests(Seed.chosen(), new Names("s3-"), calls, Users.ADMIN);
+    List<Step> requests =
+        ScenarioWriter.requests(Seed.chosen(), new Names("s3-"), calls, Users.ADMIN);
     assertThat(login.servedOnlyByRitsem(kafka, ritsem, requests)).isEmpty();
   }
 
@@ -164,24 +165,24 @@ class ApacheKafkaDifferenceIT {
           play(
               oneOfEachApi(number),
               (seed, prefix, some) ->
-                  StoryWriter.write(seed, "s" + number + prefix.substring(1), some, user)));
+                  ScenarioWriter.write(seed, "s" + number + prefix.substring(1), some, user)));
     }
     assertEqual(findings);
   }
 
-  private static void play(List<StoryWriter.Call> all) throws IOException {
-    assertEqual(play(all, StoryWriter::write));
+  private static void play(List<ScenarioWriter.Call> all) throws IOException {
+    assertEqual(play(all, ScenarioWriter::write));
   }
 
-  private static List<StoryWriter.Call> oneOfEachApi(long seed) {
-    List<StoryWriter.Call> shuffled = new ArrayList<>(calls);
+  private static List<ScenarioWriter.Call> oneOfEachApi(long seed) {
+    List<ScenarioWriter.Call> shuffled = new ArrayList<>(calls);
     Collections.shuffle(shuffled, new Random(Seed.chosen() + seed));
     Set<ApiKeys> seen = EnumSet.noneOf(ApiKeys.class);
     return shuffled.stream().filter(call -> seen.add(call.api())).toList();
   }
 
   private interface Author {
-    Story write(long seed, String prefix, List<StoryWriter.Call> calls);
+    Scenario write(long seed, String prefix, List<ScenarioWriter.Call> calls);
   }
 
   private static void assertEqual(List<String> findings) {
@@ -190,15 +191,17 @@ class ApacheKafkaDifferenceIT {
         .isEmpty();
   }
 
-  /** Plays all these calls, in as many stories as it takes, and returns the differences. */
-  private static List<String> play(List<StoryWriter.Call> all, Author author) throws IOException {
+  /** Plays all these calls, in as many scenarios as it takes, and returns the differences. */
+  private static List<String> play(List<ScenarioWriter.Call> all, Author author)
+      throws IOException {
     List<String> findings = new ArrayList<>();
     int next = 0;
     while (next < all.size() && findings.size() < FINDINGS_SHOWN) {
-      List<StoryWriter.Call> some = all.subList(next, Math.min(all.size(), next + CALLS_PER_STORY));
-      Story story = author.write(Seed.chosen() + next, "s1" + next + "-", some);
-      Duel.Outcome outcome = duel.play(story, ANSWER_LIMIT);
-      int beginning = story.steps().size() - some.size();
+      List<ScenarioWriter.Call> some =
+          all.subList(next, Math.min(all.size(), next + CALLS_PER_SCENARIO));
+      Scenario scenario = author.write(Seed.chosen() + next, "s1" + next + "-", some);
+      Duel.Outcome outcome = duel.play(scenario, ANSWER_LIMIT);
+      int beginning = scenario.steps().size() - some.size();
       if (!outcome.isEqual() || outcome.played() <= beginning) {
         // What differs by chance, because a machine was busy, does not differ again.
         outcome =
@@ -210,8 +213,8 @@ class ApacheKafkaDifferenceIT {
       } else if (outcome.played() <= beginning) {
         findings.add("no call was compared, because the beginning has another outcome" + outcome);
       }
-      // What a story left out is played by the next one.
-      next += Math.max(1, some.size() - (story.steps().size() - outcome.played()));
+      // What a scenario left out is played by the next one.
+      next += Math.max(1, some.size() - (scenario.steps().size() - outcome.played()));
     }
     return findings;
   }

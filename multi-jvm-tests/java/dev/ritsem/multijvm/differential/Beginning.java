@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The first steps of every story, which create the resources of later steps. */
+/** The first steps of every scenario, which create the resources of later steps. */
 final class Beginning {
   private static final JsonMapper MAPPER =
       JsonMapper.builder()

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Plays stories at Apache Kafka and at Ritsem, step by step, and compares the answers. */
+/** Plays scenarios at Apache Kafka and at Ritsem, step by step, and compares the answers. */
 final class Duel {
   private static final int TRIES = 12;
   private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();
@@ -55,12 +55,12 @@ final class Duel {
           ApiKeys.DESCRIBE_CLUSTER);
 
   /**
-   * How far a story went.
+   * How far a scenario went.
    *
    * @param played how many of its steps were played
    * @param differences those of the last step that are not known; empty if there are none
    */
-  record Outcome(Story story, int played, List<Difference> differences) {
+  record Outcome(Scenario scenario, int played, List<Difference> differences) {
     boolean isEqual() {
       return differences.isEmpty();
     }
@@ -69,12 +69,12 @@ final class Duel {
     public String toString() {
       StringBuilder text = new StringBuilder();
       differences.forEach(difference -> text.append(difference).append('\n'));
-      return text.append("  in story ")
-          .append(story.seed())
+      return text.append("  in scenario ")
+          .append(scenario.seed())
           .append(", step ")
           .append(played)
           .append(": ")
-          .append(story.steps().get(played - 1))
+          .append(scenario.steps().get(played - 1))
           .append('\n')
           .toString();
     }
@@ -91,34 +91,34 @@ final class Duel {
   }
 
   /**
-   * Plays the story up to the first step with an unlisted difference, or with different states of
-   * the servers: later differences would follow from it.
+   * Plays the scenario up to the first step with an unlisted difference, or with different states
+   * of the servers: later differences would follow from it.
    *
    * @param answerLimit after which a server counts as one that does not answer
    */
-  Outcome play(Story story, Duration answerLimit) throws IOException {
+  Outcome play(Scenario scenario, Duration answerLimit) throws IOException {
     try (Opponent left = new Opponent(kafka, answerLimit);
         Opponent permission = new Opponent(ritsem, answerLimit)) {
-      Outcome outcome = play(story, left, permission);
-      left.deleteTopics(story.names());
-      permission.deleteTopics(story.names());
+      Outcome outcome = play(scenario, left, permission);
+      left.deleteTopics(scenario.names());
+      permission.deleteTopics(scenario.names());
       return outcome;
     }
   }
 
-  private Outcome play(Story story, Opponent left, Opponent permission) throws IOException {
-    for (int i = 0; i < story.steps().size(); i++) {
-      Step step = story.steps().get(i);
-      List<Difference> all = play(step, story.names(), left, permission);
+  private Outcome play(Scenario scenario, Opponent left, Opponent permission) throws IOException {
+    for (int i = 0; i < scenario.steps().size(); i++) {
+      Step step = scenario.steps().get(i);
+      List<Difference> all = play(step, scenario.names(), left, permission);
       if (CHANGING_TOPICS.contains(step.api())) {
-        settle(story.names(), left, permission);
+        settle(scenario.names(), left, permission);
       }
       List<Difference> unknown = unknown(all);
       if (!unknown.isEmpty() || (!READING.contains(step.api()) && isInState(all))) {
-        return new Outcome(story, i + 1, unknown);
+        return new Outcome(scenario, i + 1, unknown);
       }
     }
-    return new Outcome(story, story.steps().size(), List.of());
+    return new Outcome(scenario, scenario.steps().size(), List.of());
   }
 
   /**

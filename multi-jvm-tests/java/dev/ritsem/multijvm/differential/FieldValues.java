@@ -58,7 +58,7 @@ final class FieldValues {
   private JsonNode bool(String name, Scope scope) {
     return JSON.booleanNode(
         switch (name) {
-          // A change of a broker's config or of a feature would affect all later stories.
+          // A change of a broker's config or of a feature would affect all later scenarios.
           case "validateOnly" ->
               api == ApiKeys.UPDATE_FEATURES
                   || namesBroker(scope.get("resources"))
@@ -363,7 +363,7 @@ final class FieldValues {
       case "replicationFactor" -> chance.number(List.of(1, -1), List.of(0, 2, -2));
       case "brokerIds", "replicas" -> chance.number(List.of(1), List.of(7, -1));
       case "brokerId" -> JSON.numberNode(7);
-      // No existing voter: the voters would change for all later stories.
+      // No existing voter: the voters would change for all later scenarios.
       case "voterId" -> JSON.numberNode(99);
       // Not too many: Kafka would make 10,000 partitions, and fail after that.
       case "count" -> chance.number(List.of(3, 4), List.of(0, -1, 1));
@@ -387,7 +387,7 @@ final class FieldValues {
       case "mechanism" -> chance.number(List.of(1, 2), List.of(0, 3));
       case "iterations" -> chance.number(List.of(4_096, 8_192), List.of(4_095, 16_385, -1));
       case "matchType" -> chance.number(List.of(0, 1, 2), List.of(3));
-      // Too high to throttle a client: default quotas stay set for all later stories.
+      // Too high to throttle a client: default quotas stay set for all later scenarios.
       case "value" -> chance.number(List.of(1L << 40, 1L << 41), List.of(0, -1));
       // The present level: version 0 cannot only validate.
       case "maxVersionLevel" -> chance.number(List.of(2), List.of(-1, 9));

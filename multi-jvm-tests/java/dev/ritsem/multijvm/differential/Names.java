@@ -3,12 +3,13 @@ package dev.ritsem.multijvm.differential;
 import java.util.List;
 
 /**
- * The names that one story uses. No other story has them, so stories do not disturb each other.
+ * The names that one scenario uses. No other scenario has them, so scenarios do not disturb each
+ * other.
  *
  * @param prefix with which each of them begins
  */
 record Names(String prefix) {
-  /** Whether this story has made up the name; odd ones have another sign instead of the dash. */
+  /** Whether this scenario has made up the name; odd ones have another sign instead of the dash. */
   boolean include(String name) {
     int dash = prefix.length() - 1;
     return name.startsWith(prefix.substring(0, dash))

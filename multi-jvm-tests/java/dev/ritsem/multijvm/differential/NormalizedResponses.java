@@ -40,8 +40,8 @@ final class NormalizedResponses {
           "lastFetchTimestamp",
           "lastCaughtUpTimestamp");
 
-  /** How the names of all stories begin, so that one story can tell the others' apart. */
-  private static final Pattern STORY_NAME = Pattern.compile("s[0-9]+[-._].*", Pattern.DOTALL);
+  /** How the names of all scenarios begin, so that one scenario can tell the others' apart. */
+  private static final Pattern SCENARIO_NAME = Pattern.compile("s[0-9]+[-._].*", Pattern.DOTALL);
 
   private static final long CLOCK_RANGE_MS = Duration.ofDays(1).toMillis();
 
@@ -75,17 +75,17 @@ final class NormalizedResponses {
     return isNow(answer) ? new TextNode("now") : answer;
   }
 
-  /** Whether a server has read this number from its clock: records of stories are older. */
+  /** Whether a server has read this number from its clock: records of scenarios are older. */
   private static boolean isNow(JsonNode value) {
     return value.isNumber()
         && Math.abs(value.longValue() - System.currentTimeMillis()) < CLOCK_RANGE_MS;
   }
 
-  /** Whether the element is about a topic, group or transactional id of another story. */
+  /** Whether the element is about a topic, group or transactional id of another scenario. */
   private static boolean isForeign(JsonNode element, Names names) {
     for (JsonNode value : element) {
       if (value.isTextual()
-          && STORY_NAME.matcher(value.textValue()).matches()
+          && SCENARIO_NAME.matcher(value.textValue()).matches()
           && !names.include(value.textValue())) {
         return true;
       }

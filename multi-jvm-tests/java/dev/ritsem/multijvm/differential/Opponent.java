@@ -14,7 +14,7 @@ import java.util.Map;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/** One of the two servers, as one story meets it. */
+/** One of the two servers, as one scenario meets it. */
 final class Opponent implements AutoCloseable {
   private final InetSocketAddress address;
   private final Duration answerLimit;
@@ -64,7 +64,7 @@ final class Opponent implements AutoCloseable {
     }
   }
 
-  /** Deletes what topics a story has left, so that they do not become more and more. */
+  /** Deletes what topics a scenario has left, so that they do not become more and more. */
   void deleteTopics(Names names) throws IOException {
     Step all = Beginning.allTopics();
     send(all);

@@ -17,10 +17,10 @@ final class ServedApis {
   private ServedApis() {}
 
   /** Every API at every version that both serve. */
-  static List<StoryWriter.Call> common(InetSocketAddress one, InetSocketAddress other)
+  static List<ScenarioWriter.Call> common(InetSocketAddress one, InetSocketAddress other)
       throws IOException {
     ApiVersionsResponseData ours = ask(one);
-    List<StoryWriter.Call> common = new ArrayList<>();
+    List<ScenarioWriter.Call> common = new ArrayList<>();
     for (ApiVersion theirs : ask(other).apiKeys()) {
       ApiVersion our = ours.apiKeys().find(theirs.apiKey());
       if (our == null) {
@@ -30,7 +30,7 @@ final class ServedApis {
       int lowest = Math.max(api.oldestVersion(), Math.max(our.minVersion(), theirs.minVersion()));
       int highest = Math.min(our.maxVersion(), theirs.maxVersion());
       for (int version = lowest; version <= highest; version++) {
-        common.add(new StoryWriter.Call(api, (short) version));
+        common.add(new ScenarioWriter.Call(api, (short) version));
       }
     }
     return common;

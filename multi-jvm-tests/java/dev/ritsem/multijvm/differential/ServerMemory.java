@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one server has made up in one story: ids of topics, members and producers, epochs, sessions.
- * Puts them into requests in place of references, and references into answers in place of them.
+ * What one server has made up in one scenario: ids of topics, members and producers, epochs,
+ * sessions. Puts them into requests in place of references, and references into answers in place of
+ * them.
  */
 final class ServerMemory {
   /** Top-level fields of answers that later requests have to repeat. */

@@ -6,7 +6,7 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * One request of a story.
+ * One request of a scenario.
  *
  * @param body the request as JSON, with {@link Reference}s to values that the servers generate
  * @param user who sends it

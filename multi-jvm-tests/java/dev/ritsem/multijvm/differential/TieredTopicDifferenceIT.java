@@ -55,14 +55,14 @@ class TieredTopicDifferenceIT {
     both.forEach(RealNode::awaitReady);
   }
 
-  private static void assertSame(Function<TieredTopicView, Map<String, String>> story) {
+  private static void assertSame(Function<TieredTopicView, Map<String, String>> scenario) {
     List<Map<String, String>> seen =
         both.stream()
             .map(
                 node -> {
                   try (TieredTopicView topic =
                       new TieredTopicView("127.0.0.1:" + node.address().getPort())) {
-                    return story.apply(topic);
+                    return scenario.apply(topic);
                   }
                 })
             .toList();

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.Clients;
 import dev.ritsem.multijvm.Deadline;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
-import dev.ritsem.multijvm.RunningJudge;
+import dev.ritsem.multijvm.RunningProgram;
 import dev.ritsem.multijvm.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ class GroupToolsIT {
   @TempDir static Path directory;
   private static RealNode node;
 
-  private final Judge tools = Judge.of("kafka-tools-4.4.0");
+  private final ExternalProgram tools = ExternalProgram.of("kafka-tools-4.4.0");
 
   @BeforeAll
   static void startNode() {
@@ -167,8 +167,8 @@ class GroupToolsIT {
     for (String topic : List.of("sentences", "counts", "customers", "orders", "enriched")) {
       Clients.createTopic(node, topic, 2, Map.of());
     }
-    RunningJudge program =
-        Judge.of("kafka-streams-4.3.1")
+    RunningProgram program =
+        ExternalProgram.of("kafka-streams-4.3.1")
             .startSource(
                 Checkout.root().resolve("multi-jvm-tests/judges/StreamsExactlyOnce.java"),
                 node.bootstrap(),

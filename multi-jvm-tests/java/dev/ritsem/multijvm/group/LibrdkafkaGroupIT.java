@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.Clients;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
 import java.io.UncheckedIOException;
@@ -48,14 +48,15 @@ class LibrdkafkaGroupIT {
 
     for (int round = 0; round < 2; round++) {
       String lines = lines(round * 100, 100);
-      Judge.command(lines, "kcat", "-b", node.bootstrap(), "-P", "-t", topic).mustSucceed();
+      ExternalProgram.command(lines, "kcat", "-b", node.bootstrap(), "-P", "-t", topic)
+          .mustSucceed();
       assertThat(consumed(topic, strategy)).isEqualTo(lines);
     }
   }
 
   /** What a member of the group reads until nothing is left. */
   private static String consumed(String topic, String strategy) {
-    return Judge.command(
+    return ExternalProgram.command(
             "",
             "kcat",
             "-b",
@@ -82,7 +83,7 @@ class LibrdkafkaGroupIT {
     Clients.createTopic(node, topic, 4, Map.of());
 
     assertThat(
-            Judge.command(
+            ExternalProgram.command(
                     "",
                     PYTHON,
                     Checkout.root().resolve("multi-jvm-tests/judges/confluent_group.py").toString(),
@@ -105,7 +106,7 @@ class LibrdkafkaGroupIT {
       group.awaitEvenSpread();
       group.awaitProgress();
       // It reads its partitions to their ends and leaves; the Java member takes over.
-      Judge.command(
+      ExternalProgram.command(
               "",
               "kcat",
               "-b",
@@ -135,7 +136,7 @@ class LibrdkafkaGroupIT {
 
   private static boolean answers(String... command) {
     try {
-      return Judge.command("", command).exitCode() == 0;
+      return ExternalProgram.command("", command).exitCode() == 0;
     } catch (UncheckedIOException notThere) {
       return false;
     }

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.Clients;
 import dev.ritsem.multijvm.Deadline;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.NodeOptions;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
-import dev.ritsem.multijvm.RunningJudge;
+import dev.ritsem.multijvm.RunningProgram;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ class StreamsApplicationsIT {
   /** The middle of an hour, so that all records are in one window. */
   private final long timeMs = System.currentTimeMillis() / HOUR_MS * HOUR_MS - HOUR_MS / 2;
 
-  private final List<RunningJudge> programs = new ArrayList<>();
+  private final List<RunningProgram> programs = new ArrayList<>();
 
   @BeforeAll
   static void startNode() {
@@ -77,13 +77,13 @@ class StreamsApplicationsIT {
 
   @AfterEach
   void killPrograms() {
-    programs.forEach(RunningJudge::kill);
+    programs.forEach(RunningProgram::kill);
   }
 
   @Test
   void aStandbyTaskTakesOverTheWindowsOfAKilledInstance() {
     createTopics("windows", 4);
-    RunningJudge first = start("windows", "windows");
+    RunningProgram first = start("windows", "windows");
     start("windows", "windows");
     programs.forEach(program -> program.awaitLine("RUNNING", LIMIT));
     produce("windows", "x");
@@ -105,10 +105,10 @@ class StreamsApplicationsIT {
 
   @Test
   void aStaticInstanceReturnsToItsTasksWithoutARebalance() {
-    Judge streams = Judge.of("kafka-streams-4.4.0");
+    ExternalProgram streams = ExternalProgram.of("kafka-streams-4.4.0");
     createTopics("static", 4);
     configure("static", "streams.session.timeout.ms", "600000"); // however long a start takes
-    RunningJudge first = start(streams, "static", "copy", "group.instance.id=one");
+    RunningProgram first = start(streams, "static", "copy", "group.instance.id=one");
     start(streams, "static", "copy", "group.instance.id=two");
     programs.forEach(program -> program.awaitLine("RUNNING", LIMIT));
     await(
@@ -141,7 +141,7 @@ class StreamsApplicationsIT {
   @Test
   void aChangedTopologyNeedsADeletedGroup() {
     createTopics("changed", 2);
-    RunningJudge copy = start("changed", "copy");
+    RunningProgram copy = start("changed", "copy");
     copy.awaitLine("RUNNING", LIMIT);
     produce("changed", "x");
     awaitValues("changed", KEYS, "x");
@@ -158,7 +158,7 @@ class StreamsApplicationsIT {
   @Test
   void anApplicationChangesTheProtocolWhileItIsStopped() {
     createTopics("moved", 2);
-    RunningJudge classic = start("moved", "copy", CLASSIC);
+    RunningProgram classic = start("moved", "copy", CLASSIC);
     classic.awaitLine("RUNNING", LIMIT);
     produce("moved", "classic");
     awaitValues("moved", KEYS, "classic");
@@ -166,7 +166,7 @@ class StreamsApplicationsIT {
     classic.finish();
     awaitNoMembers("moved");
 
-    RunningJudge streams = start("moved", "copy");
+    RunningProgram streams = start("moved", "copy");
     streams.awaitLine("RUNNING", LIMIT);
     produce("moved", "streams");
     awaitValues("moved", KEYS, "streams");
@@ -182,7 +182,7 @@ class StreamsApplicationsIT {
   @Test
   void aSourceTopicThatWasMadeAnewIsReadFromItsBeginning() {
     createTopics("anew", 2);
-    RunningJudge first = start("anew", "copy");
+    RunningProgram first = start("anew", "copy");
     first.awaitLine("RUNNING", LIMIT);
     produce("anew", "old");
     awaitValues("anew", KEYS, "old");
@@ -210,7 +210,7 @@ class StreamsApplicationsIT {
   @Test
   void theToolResetsAndDeletesAnApplicationThatHasStopped() {
     createTopics("reset", 1);
-    RunningJudge program = start("reset", "count");
+    RunningProgram program = start("reset", "count");
     program.awaitLine("RUNNING", LIMIT);
     produce("reset", "x");
     awaitValues("reset", Set.of("x"), Integer.toString(KEYS.size()));
@@ -242,7 +242,7 @@ class StreamsApplicationsIT {
     List<String> all =
         new ArrayList<>(List.of("--bootstrap-server", node.bootstrap(), "--group", group));
     all.addAll(List.of(options));
-    return Judge.of("kafka-tools-4.4.0")
+    return ExternalProgram.of("kafka-tools-4.4.0")
         .run("org.apache.kafka.tools.streams.StreamsGroupCommand", all.toArray(String[]::new))
         .mustSucceed()
         .out();
@@ -269,12 +269,12 @@ class StreamsApplicationsIT {
     Clients.createTopic(node, application + "-out", 1, Map.of());
   }
 
-  private RunningJudge start(String application, String topology, String... options) {
-    return start(Judge.of("kafka-streams-4.3.1"), application, topology, options);
+  private RunningProgram start(String application, String topology, String... options) {
+    return start(ExternalProgram.of("kafka-streams-4.3.1"), application, topology, options);
   }
 
-  private RunningJudge start(
-      Judge streams, String application, String topology, String... options) {
+  private RunningProgram start(
+      ExternalProgram streams, String application, String topology, String... options) {
     List<String> arguments =
         new ArrayList<>(
             List.of(
@@ -283,7 +283,7 @@ class StreamsApplicationsIT {
                 application,
                 topology));
     arguments.addAll(List.of(options));
-    RunningJudge program =
+    RunningProgram program =
         streams.startSource(
             Checkout.root().resolve("multi-jvm-tests/judges/StreamsApplication.java"),
             arguments.toArray(String[]::new));
@@ -292,7 +292,7 @@ class StreamsApplicationsIT {
   }
 
   /** What a program says when it has failed. */
-  private static String failure(RunningJudge program) {
+  private static String failure(RunningProgram program) {
     program.awaitLine("ERROR", LIMIT);
     return program.said();
   }
@@ -337,7 +337,7 @@ class StreamsApplicationsIT {
   private void await(String what, Callable<Boolean> condition) {
     Deadline.in(LIMIT)
         .await(
-            what, condition, () -> programs.stream().map(RunningJudge::said).toList().toString());
+            what, condition, () -> programs.stream().map(RunningProgram::said).toList().toString());
   }
 
   private static StreamsGroupDescription describe(String group) {

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.ClassArchive;
 import dev.ritsem.multijvm.Clients;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
 import dev.ritsem.multijvm.WireConnection;
@@ -62,7 +62,7 @@ class HangingTransactionsIT {
 
   @RegisterExtension final RealNodes nodes = new RealNodes();
 
-  private final Judge tools = Judge.of("kafka-tools-4.4.0");
+  private final ExternalProgram tools = ExternalProgram.of("kafka-tools-4.4.0");
   private RealNode node;
   private TransactionalTopic topic;
 
@@ -182,7 +182,7 @@ class HangingTransactionsIT {
     command.add(Checkout.root().resolve("scripts/ritsem").toString());
     command.addAll(List.of("transactions", "--bootstrap-server", node.bootstrap()));
     command.addAll(List.of(arguments));
-    return rows(Judge.command("", command.toArray(String[]::new)).mustSucceed().out());
+    return rows(ExternalProgram.command("", command.toArray(String[]::new)).mustSucceed().out());
   }
 
   private List<String> kafkaTransactions(String... arguments) {

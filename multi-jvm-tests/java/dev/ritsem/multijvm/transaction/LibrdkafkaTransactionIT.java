@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.ritsem.multijvm.Checkout;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
 import java.io.UncheckedIOException;
@@ -33,7 +33,7 @@ class LibrdkafkaTransactionIT {
     TransactionalTopic.create(node, "python-output", 1);
 
     assertThat(
-            Judge.command(
+            ExternalProgram.command(
                     "",
                     PYTHON,
                     Checkout.root()
@@ -50,7 +50,7 @@ class LibrdkafkaTransactionIT {
 
   private static boolean isInstalled() {
     try {
-      return Judge.command("", PYTHON, "-c", "import confluent_kafka").exitCode() == 0;
+      return ExternalProgram.command("", PYTHON, "-c", "import confluent_kafka").exitCode() == 0;
     } catch (UncheckedIOException notThere) {
       return false;
     }

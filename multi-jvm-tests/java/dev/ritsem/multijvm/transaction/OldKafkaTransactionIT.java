@@ -3,7 +3,7 @@ package dev.ritsem.multijvm.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.multijvm.Checkout;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
 import dev.ritsem.multijvm.Verdict;
@@ -27,7 +27,7 @@ class OldKafkaTransactionIT {
     RealNode node = nodes.start(directory, TransactionalTopic.watchful());
 
     Verdict verdict =
-        Judge.of("kafka-clients-2.8")
+        ExternalProgram.of("kafka-clients-2.8")
             .runSource(
                 Checkout.root().resolve("multi-jvm-tests/judges/OldKafkaTransactions.java"),
                 node.bootstrap())

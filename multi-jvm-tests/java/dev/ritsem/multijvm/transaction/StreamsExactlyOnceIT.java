@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.multijvm.Checkout;
 import dev.ritsem.multijvm.Clients;
 import dev.ritsem.multijvm.Deadline;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.RealCluster;
-import dev.ritsem.multijvm.RunningJudge;
+import dev.ritsem.multijvm.RunningProgram;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,8 +65,8 @@ class StreamsExactlyOnceIT {
     TransactionalTopic orders = topic("orders");
     TransactionalTopic enriched = topic("enriched");
     writeCustomers(customers);
-    RunningJudge first = program(directory, "first", protocol);
-    RunningJudge second = program(directory, "second", protocol);
+    RunningProgram first = program(directory, "first", protocol);
+    RunningProgram second = program(directory, "second", protocol);
     try {
       first.awaitLine("running", START_LIMIT);
       second.awaitLine("running", START_LIMIT);
@@ -107,8 +107,8 @@ class StreamsExactlyOnceIT {
     return TransactionalTopic.createReplicated(cluster, name, PARTITIONS);
   }
 
-  private RunningJudge program(Path directory, String instance, String protocol) {
-    return Judge.of("kafka-streams-4.3.1")
+  private RunningProgram program(Path directory, String instance, String protocol) {
+    return ExternalProgram.of("kafka-streams-4.3.1")
         .startSource(
             Checkout.root().resolve("multi-jvm-tests/judges/StreamsExactlyOnce.java"),
             cluster.bootstrap(),

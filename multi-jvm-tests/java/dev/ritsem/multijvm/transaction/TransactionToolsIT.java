@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.multijvm.Clients;
 import dev.ritsem.multijvm.Deadline;
-import dev.ritsem.multijvm.Judge;
+import dev.ritsem.multijvm.ExternalProgram;
 import dev.ritsem.multijvm.KafkaSegmentDump;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.RealNodes;
@@ -41,7 +41,7 @@ class TransactionToolsIT {
 
   @RegisterExtension final RealNodes nodes = new RealNodes();
 
-  private final Judge tools = Judge.of("kafka-tools-4.4.0");
+  private final ExternalProgram tools = ExternalProgram.of("kafka-tools-4.4.0");
 
   @Test
   void transactionsAreListedDescribedSearchedAndAborted(@TempDir Path directory) {

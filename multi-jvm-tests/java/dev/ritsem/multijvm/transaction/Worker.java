@@ -46,7 +46,7 @@ final class Worker implements AutoCloseable {
   private final AtomicInteger restarts = new AtomicInteger();
   private volatile boolean isEnding;
   private volatile boolean isCrashing;
-  private volatile @Nullable RuntimeException trouble;
+  private volatile @Nullable RuntimeException injected;
 
   /**
    * The work of a worker.
@@ -125,7 +125,7 @@ final class Worker implements AutoCloseable {
       } catch (Crash crash) {
         return;
       } catch (RuntimeException e) {
-        trouble = e;
+        injected = e;
         restarts.incrementAndGet();
         LockSupport.parkNanos(RESTART_PAUSE_NANOS);
       }
@@ -186,7 +186,7 @@ final class Worker implements AutoCloseable {
         committed.incrementAndGet();
       }
     } catch (KafkaException e) {
-      trouble = e;
+      injected = e;
       abort(producer, consumer);
     }
     LockSupport.parkNanos(Duration.ofMillis(plan.pauseMs()).toNanos());
@@ -241,6 +241,6 @@ final class Worker implements AutoCloseable {
             committed.get(),
             aborted.get(),
             restarts.get(),
-            trouble == null ? "" : ", last trouble " + trouble);
+            injected == null ? "" : ", last trouble " + injected);
   }
 }

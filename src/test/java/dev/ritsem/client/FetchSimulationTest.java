@@ -46,12 +46,12 @@ class FetchSimulationTest {
     Seeds.forEach(FetchSimulationTest.class, 100, seed -> run(seed, 0.05, 0.15, 10));
   }
 
-  private static void run(long seed, double loss, double trouble, int leaderMoves) {
+  private static void run(long seed, double loss, double injected, int leaderMoves) {
     Random random = Seeds.random(seed);
     SimulatedCluster cluster = new SimulatedCluster(random, 1 + random.nextInt(3));
     cluster.createTopic("t", 1 + random.nextInt(5));
     cluster.loss = loss;
-    cluster.trouble = trouble;
+    cluster.injected = injected;
     new Run(cluster, random, leaderMoves).go();
   }
 

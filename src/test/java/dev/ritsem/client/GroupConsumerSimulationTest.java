@@ -142,13 +142,13 @@ class GroupConsumerSimulationTest {
     private int announced;
     private int failures;
 
-    Run(long seed, double loss, double trouble, boolean crashes) {
+    Run(long seed, double loss, double injected, boolean crashes) {
       random = Seeds.random(seed);
       cluster = new SimulatedCluster(random, 1 + random.nextInt(3));
       cluster.createTopic(TOPIC, 1 + random.nextInt(7));
       cluster.loss = loss;
-      cluster.trouble = trouble;
-      quiet = loss == 0 && trouble == 0 && !crashes;
+      cluster.injected = injected;
+      quiet = loss == 0 && injected == 0 && !crashes;
       this.crashes = crashes;
       group = new SimulatedGroup(cluster, TOPIC);
       cluster.group = group;

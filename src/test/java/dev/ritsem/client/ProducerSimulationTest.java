@@ -67,12 +67,12 @@ class ProducerSimulationTest {
         });
   }
 
-  private static void run(long seed, double loss, double trouble, int leaderMoves) {
+  private static void run(long seed, double loss, double injected, int leaderMoves) {
     Random random = Seeds.random(seed);
     SimulatedCluster cluster = new SimulatedCluster(random, 3);
     cluster.createTopic("t", 1 + random.nextInt(4));
     cluster.loss = loss;
-    cluster.trouble = trouble;
+    cluster.injected = injected;
     if (random.nextBoolean()) {
       cluster.maxBatchBytes = 300;
     }

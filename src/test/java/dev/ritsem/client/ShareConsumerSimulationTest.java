@@ -49,7 +49,7 @@ class ShareConsumerSimulationTest {
         seed -> {
           Run run = new Run(seed, 3, 100);
           run.cluster.loss = 0.03;
-          run.hasTrouble = true;
+          run.hasFault = true;
           run.until(run::isAccepted);
         });
   }
@@ -166,7 +166,7 @@ class ShareConsumerSimulationTest {
     private final int records;
     private final long startMs;
     private boolean isWorking = true;
-    private boolean hasTrouble;
+    private boolean hasFault;
 
     Run(long seed, int brokers, int records) {
       random = Seeds.random(seed);
@@ -253,8 +253,8 @@ class ShareConsumerSimulationTest {
         if (isWorking) {
           members.forEach(this::work);
         }
-        if (hasTrouble && random.nextInt(300) == 0) {
-          trouble();
+        if (hasFault && random.nextInt(300) == 0) {
+          injected();
         }
         cluster.step(members.stream().map(member -> member.core).toList());
         for (Member member : members) {
@@ -266,7 +266,7 @@ class ShareConsumerSimulationTest {
       assertThat(condition.getAsBoolean()).as("it came to be").isTrue();
     }
 
-    private void trouble() {
+    private void injected() {
       if (random.nextBoolean()) {
         shares.endSessions();
       } else {

@@ -76,7 +76,7 @@ final class SimulatedCluster {
   private long nextProducerId = 7_000;
 
   double loss;
-  double trouble;
+  double injected;
   @Nullable SimulatedGroup group;
   @Nullable SimulatedShareGroup shares;
   boolean rejectUnknownProducers;
@@ -226,7 +226,7 @@ final class SimulatedCluster {
       case METADATA -> metadata((MetadataRequestData) request);
       case INIT_PRODUCER_ID ->
           new InitProducerIdResponseData()
-              .setErrorCode(troubleOr(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS))
+              .setErrorCode(faultOr(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS))
               .setProducerId(nextProducerId++)
               .setProducerEpoch((short) 0);
       case PRODUCE -> produce(broker, (ProduceRequestData) request);
@@ -267,13 +267,13 @@ final class SimulatedCluster {
                   .setNodeId(found.brokerId())
                   .setHost(found.host())
                   .setPort(found.port())
-                  .setErrorCode(troubleOr(ErrorCode.COORDINATOR_NOT_AVAILABLE)));
+                  .setErrorCode(faultOr(ErrorCode.COORDINATOR_NOT_AVAILABLE)));
     }
     return answer;
   }
 
-  private short troubleOr(ErrorCode error) {
-    return random.nextDouble() < trouble ? error.code() : ErrorCode.NONE.code();
+  private short faultOr(ErrorCode error) {
+    return random.nextDouble() < injected ? error.code() : ErrorCode.NONE.code();
   }
 
   private MetadataResponseData metadata(MetadataRequestData request) {
@@ -298,7 +298,7 @@ final class SimulatedCluster {
       return topic.setErrorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
     }
     topic.setTopicId(id);
-    boolean stale = random.nextDouble() < trouble;
+    boolean stale = random.nextDouble() < injected;
     partitions.forEach(
         (partition, state) -> {
           if (partition.topic().equals(name)) {
@@ -361,7 +361,7 @@ final class SimulatedCluster {
     if (partition.leader != broker) {
       return result.setErrorCode(ErrorCode.NOT_LEADER_OR_FOLLOWER.code()).setBaseOffset(-1);
     }
-    if (random.nextDouble() < trouble) {
+    if (random.nextDouble() < injected) {
       ErrorCode[] passing = {
         ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.REQUEST_TIMED_OUT
       };
@@ -419,7 +419,7 @@ final class SimulatedCluster {
     } else if (asked.fetchOffset() < partition.logStartOffset
         || asked.fetchOffset() > partition.endOffset()) {
       error = ErrorCode.OFFSET_OUT_OF_RANGE;
-    } else if (random.nextDouble() < trouble) {
+    } else if (random.nextDouble() < injected) {
       error = ErrorCode.KAFKA_STORAGE_ERROR;
     }
     data.setErrorCode(error.code());
@@ -472,7 +472,7 @@ final class SimulatedCluster {
       offset = offsetAt(partition, timestamp);
     }
     return result
-        .setErrorCode(troubleOr(ErrorCode.LEADER_NOT_AVAILABLE))
+        .setErrorCode(faultOr(ErrorCode.LEADER_NOT_AVAILABLE))
         .setOffset(offset)
         .setTimestamp(timestamp < 0 ? -1 : timestamp);
   }

@@ -193,7 +193,7 @@ class LeaseAndWatchTest {
     }
 
     /** Trouble and quiet take turns. */
-    private void trouble() {
+    private void injected() {
       switch (random.nextInt(4)) {
         case 0 -> toOthers = false;
         case 1 -> fromOthers = false;
@@ -210,7 +210,7 @@ class LeaseAndWatchTest {
       toOthers = true;
       fromOthers = true;
       standing = false;
-      turn(4 * timings.heartbeat().toNanos(), 3 * timings.session().toNanos(), this::trouble);
+      turn(4 * timings.heartbeat().toNanos(), 3 * timings.session().toNanos(), this::injected);
     }
 
     private void turn(long min, long max, Runnable next) {

@@ -42,12 +42,12 @@ import org.junit.jupiter.api.Timeout;
  * logged in before it, or not at all; responses keep the order of the requests.
  */
 class PipelinedRequestsFuzzTest {
-  private static final int STORIES = 300;
-  private static final int LONG_STORIES = 30_000;
+  private static final int SCENARIOS = 300;
+  private static final int LONG_SCENARIOS = 30_000;
   private static final int CLIENTS = 3;
   private static final int FRAMES_MAX = 12;
 
-  /** Requests of an earlier story may be served late, so each connection has ids of its own. */
+  /** Requests of an earlier scenario may be served late, so each connection has ids of its own. */
   private static final int IDS = 100;
 
   private static final List<String> USERS = List.of("alice", "bob");
@@ -87,14 +87,14 @@ class PipelinedRequestsFuzzTest {
   @Test
   @Timeout(120)
   void requestsHaveThePermissionsOfTheirUser() {
-    Seeds.forEach(PipelinedRequestsFuzzTest.class, STORIES, PipelinedRequestsFuzzTest::tell);
+    Seeds.forEach(PipelinedRequestsFuzzTest.class, SCENARIOS, PipelinedRequestsFuzzTest::tell);
   }
 
   @Test
   @Tag("nightly")
   @Timeout(1_800)
-  void requestsHaveThePermissionsOfTheirUserInManyMoreStories() {
-    Seeds.forEach(PipelinedRequestsFuzzTest.class, LONG_STORIES, PipelinedRequestsFuzzTest::tell);
+  void requestsHaveThePermissionsOfTheirUserInManyMoreScenarios() {
+    Seeds.forEach(PipelinedRequestsFuzzTest.class, LONG_SCENARIOS, PipelinedRequestsFuzzTest::tell);
   }
 
   /** Some clients at the same time, whose bytes arrive in pieces. */

@@ -60,7 +60,7 @@ final class BrokerProcess {
                 machine.id(),
                 cluster.voters(),
                 (from, to, path, message) -> sendToQuorum(to, path, message),
-                cluster.sabotage().votersDisk(machine),
+                cluster.mutation().votersDisk(machine),
                 METADATA,
                 machine.clock(),
                 cluster.ids(),
@@ -84,7 +84,7 @@ final class BrokerProcess {
                         Adapter.toClassic(there.system)
                             .actorSelection(path)
                             .tell(
-                                cluster.sabotage().delivered(there, message),
+                                cluster.mutation().delivered(there, message),
                                 akka.actor.ActorRef.noSender())));
   }
 

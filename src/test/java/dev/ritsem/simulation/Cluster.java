@@ -31,7 +31,7 @@ final class Cluster {
   private final Baton baton = new Baton();
   private final ClusterObserver observer;
   private final ClusterScenario scenario;
-  private final ClusterSabotage sabotage;
+  private final ClusterMutation mutation;
   private final IdSource ids;
   private final List<BrokerId> brokers;
   private final Map<BrokerId, Machine> machines = new TreeMap<>();
@@ -42,11 +42,11 @@ final class Cluster {
   Cluster(
       Random random,
       ClusterScenario scenario,
-      ClusterSabotage sabotage,
+      ClusterMutation mutation,
       List<Invariant> invariants) {
     this.random = random;
     this.scenario = scenario;
-    this.sabotage = sabotage;
+    this.mutation = mutation;
     this.network = new SimulatedNetwork(scheduler, random);
     this.ids = IdSource.from(random);
     this.brokers = IntStream.rangeClosed(1, scenario.brokers()).mapToObj(BrokerId::new).toList();
@@ -88,8 +88,8 @@ final class Cluster {
     return scenario;
   }
 
-  ClusterSabotage sabotage() {
-    return sabotage;
+  ClusterMutation mutation() {
+    return mutation;
   }
 
   Random random() {

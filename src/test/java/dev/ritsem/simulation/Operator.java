@@ -84,7 +84,7 @@ final class Operator {
     this.cluster = cluster;
     this.random = cluster.random();
     this.budget = budget;
-    this.topics = cluster.scenario().topics().stream().map(cluster.sabotage()::created).toList();
+    this.topics = cluster.scenario().topics().stream().map(cluster.mutation()::created).toList();
     this.operations = List.copyOf(cluster.scenario().operations());
   }
 
@@ -220,7 +220,7 @@ final class Operator {
       ObservedPartition partition = any(cluster.observer().clientPartitions());
       ElectLeaders election =
           new ElectLeaders(ElectionType.UNCLEAN, List.of(partition.id().topicPartition()));
-      cluster.sabotage().announceLoss(partition);
+      cluster.mutation().announceLoss(partition);
       new AcceptedLoss(cluster, workload, partition, () -> ask(election, () -> {}), () -> over)
           .start();
     }

@@ -195,7 +195,7 @@ final class PeerTraffic implements PeerLinks {
 
     @Override
     public void sendFetch(long fetchId, FollowerFetchRequest fetch) {
-      send(PeerBytes.fetch(fetchId, process.cluster().sabotage().fetchSent(fetch)));
+      send(PeerBytes.fetch(fetchId, process.cluster().mutation().fetchSent(fetch)));
     }
 
     @Override
@@ -260,7 +260,7 @@ final class PeerTraffic implements PeerLinks {
     FollowerFetchSession session =
         new FollowerFetchSession(
             follower,
-            process.cluster().sabotage().fetchTargets(process),
+            process.cluster().mutation().fetchTargets(process),
             outbound,
             ReplicationThrottle.NONE,
             machine.clock());

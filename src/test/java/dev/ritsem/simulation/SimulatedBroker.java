@@ -70,7 +70,7 @@ final class SimulatedBroker {
                 locked.offline(),
                 images,
                 SimulatedThreads.EVENT_LOOPS,
-                cluster.sabotage().lease(control.session()),
+                cluster.mutation().lease(control.session()),
                 peers,
                 controller,
                 control.session()::brokerEpoch,
@@ -93,7 +93,7 @@ final class SimulatedBroker {
   }
 
   private void imageChanged(ClusterImage image) {
-    if (!cluster.sabotage().ignores(image, images.current(), machine.id())) {
+    if (!cluster.mutation().ignores(image, images.current(), machine.id())) {
       images.publish(image);
     }
   }

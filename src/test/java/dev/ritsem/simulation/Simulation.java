@@ -31,7 +31,7 @@ import java.util.function.BooleanSupplier;
  */
 final class Simulation {
   private static final long FORMED_MS = 10_000;
-  private static final long TROUBLED_MS = 12_000;
+  private static final long FAULTS_MS = 12_000;
   private static final long FINISHED_MS = 40_000;
 
   /** The interval at which all disks are compared with the committed logs. */
@@ -53,13 +53,13 @@ final class Simulation {
   private long fingerprint;
 
   Simulation(long seed) {
-    this(seed, ClusterSabotage.NONE, invariants());
+    this(seed, ClusterMutation.NONE, invariants());
   }
 
-  Simulation(long seed, ClusterSabotage sabotage, List<Invariant> invariants) {
+  Simulation(long seed, ClusterMutation mutation, List<Invariant> invariants) {
     Random random = Seeds.random(Seeds.scramble(seed));
     this.cluster =
-        new Cluster(random, sabotage.scenario(ClusterScenario.of(random)), sabotage, invariants);
+        new Cluster(random, mutation.scenario(ClusterScenario.of(random)), mutation, invariants);
     this.observer = cluster.observer();
     this.workload = new Workload(cluster);
   }
@@ -146,7 +146,7 @@ final class Simulation {
     }
     faults.start();
     operator.start();
-    runUntil(TROUBLED_MS, log, () -> false);
+    runUntil(FAULTS_MS, log, () -> false);
     faults.repair();
     operator.stop();
     workload.end();

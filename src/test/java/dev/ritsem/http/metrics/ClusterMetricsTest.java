@@ -2,7 +2,7 @@ package dev.ritsem.http.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.http.console.TroubledCluster;
+import dev.ritsem.http.console.FaultyCluster;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.metrics.PrometheusText;
 import dev.ritsem.model.BrokerId;
@@ -15,7 +15,7 @@ class ClusterMetricsTest {
   private static final String STOPPED =
       "kafka_topic_partitions_stopped_by_restarts{topic=\"orders\"} ";
 
-  private final TroubledCluster cluster = new TroubledCluster();
+  private final FaultyCluster cluster = new FaultyCluster();
 
   @Test
   void nothingIsWrong() {

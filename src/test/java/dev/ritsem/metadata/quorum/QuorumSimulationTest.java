@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * these rules and detect each violation.
  */
 public class QuorumSimulationTest extends SimulationContract<Map<String, Integer>> {
-  private static final int TROUBLED_MS = 30_000;
+  private static final int FAULTS_MS = 30_000;
 
   /** Long enough for each node that waits for the quorum to succeed or to time out. */
   private static final int SETTLING_MS = 27_000;
@@ -133,8 +133,8 @@ public class QuorumSimulationTest extends SimulationContract<Map<String, Integer
     void play() {
       controllers.get(random.nextInt(controllers.size())).recover();
       actSometimes();
-      trouble();
-      simulation.run(TROUBLED_MS);
+      injected();
+      simulation.run(FAULTS_MS);
       simulation.calmDown();
       checkNewestLogs();
       settle();
@@ -243,18 +243,18 @@ public class QuorumSimulationTest extends SimulationContract<Map<String, Integer
           });
     }
 
-    private void trouble() {
+    private void injected() {
       simulation.at(
           100 + random.nextInt(500),
           () -> {
-            if (simulation.nowMs() < TROUBLED_MS) {
-              oneTrouble();
-              trouble();
+            if (simulation.nowMs() < FAULTS_MS) {
+              oneFault();
+              injected();
             }
           });
     }
 
-    private void oneTrouble() {
+    private void oneFault() {
       Node node = simulation.randomNode();
       switch (random.nextInt(21)) {
         case 0, 1, 2 -> {

@@ -22,7 +22,7 @@ class SharePartitionSimulationTest extends SimulationContract<Summary> {
 
   @Override
   protected Summary run(long seed) {
-    return new ShareSimulation(seed, ShareSabotage.NONE).run();
+    return new ShareSimulation(seed, ShareMutation.NONE).run();
   }
 
   @Override
@@ -37,10 +37,10 @@ class SharePartitionSimulationTest extends SimulationContract<Summary> {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void brokenRulesAreNoticed(ShareSabotage sabotage) {
+  void brokenRulesAreNoticed(ShareMutation mutation) {
     Seeds.firstFailure(
         SEEDS_MAX,
         AssertionError.class::isInstance,
-        seed -> new ShareSimulation(seed, sabotage).run());
+        seed -> new ShareSimulation(seed, mutation).run());
   }
 }

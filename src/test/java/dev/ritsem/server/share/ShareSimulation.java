@@ -40,7 +40,7 @@ final class ShareSimulation {
   private static final int LOCK_MS = 1_000;
 
   private final Random random;
-  private final ShareSabotage sabotage;
+  private final ShareMutation mutation;
   private final ShareLimits limits;
   private final List<LogBatch> log = new ArrayList<>();
   private final Set<Long> consumable = new HashSet<>();
@@ -147,7 +147,7 @@ final class ShareSimulation {
       }
       AcknowledgedRange acknowledged = new AcknowledgedRange(first, last, types);
       String member =
-          sabotage == ShareSabotage.IGNORE_MEMBER ? holder(first, holding) : holding.member();
+          mutation == ShareMutation.IGNORE_MEMBER ? holder(first, holding) : holding.member();
       long startBefore = core.startOffset();
       Acknowledged result = core.acknowledge(member, List.of(acknowledged), nowMs);
       if (last < range.lastOffset()
@@ -179,7 +179,7 @@ final class ShareSimulation {
             }
           };
       if (result.write() == SharePartitionCore.NO_WRITE
-          || sabotage == ShareSabotage.ANSWER_BEFORE_WRITE) {
+          || mutation == ShareMutation.ANSWER_BEFORE_WRITE) {
         confirm.run();
       } else {
         waiting.add(new Waiting(result.write(), confirm));
@@ -199,15 +199,15 @@ final class ShareSimulation {
         write = core.takeWrite();
       } else if (write != null) {
         boolean isFenced =
-            epoch < stored.leaderEpoch() && sabotage != ShareSabotage.ACCEPT_OLD_LEADERS;
+            epoch < stored.leaderEpoch() && mutation != ShareMutation.ACCEPT_OLD_LEADERS;
         boolean arrives = !isFenced && (isCalm || random.nextInt(10) > 1);
         boolean isAnswered = arrives && (isCalm || random.nextInt(10) > 0);
         if (arrives) {
           apply(write);
         }
         write = null;
-        long number = core.written(isAnswered || sabotage == ShareSabotage.FORGET_FAILED_WRITES);
-        if (isAnswered || sabotage == ShareSabotage.FORGET_FAILED_WRITES) {
+        long number = core.written(isAnswered || mutation == ShareMutation.FORGET_FAILED_WRITES);
+        if (isAnswered || mutation == ShareMutation.FORGET_FAILED_WRITES) {
           waiting.stream().filter(one -> one.write() <= number).forEach(one -> one.confirm().run());
           waiting.removeIf(one -> one.write() <= number);
         }
@@ -217,7 +217,7 @@ final class ShareSimulation {
     void sendDeadLetters() {
       core.archive(sentLetters);
       sentLetters = core.deadLetters(1 + random.nextInt(20));
-      if (sabotage != ShareSabotage.ARCHIVE_AT_ONCE) {
+      if (mutation != ShareMutation.ARCHIVE_AT_ONCE) {
         sentLetters.forEach(letter -> deadLetters.add(letter.offset()));
       }
     }
@@ -241,9 +241,9 @@ final class ShareSimulation {
    */
   record Summary(int accepted, int deadLetters, int leaders) {}
 
-  ShareSimulation(long seed, ShareSabotage sabotage) {
+  ShareSimulation(long seed, ShareMutation mutation) {
     this.random = Seeds.random(seed);
-    this.sabotage = sabotage;
+    this.mutation = mutation;
     this.limits =
         new ShareLimits(
             LOCK_MS,
@@ -276,7 +276,7 @@ final class ShareSimulation {
     }
 
     private boolean isMissed(long offset) {
-      return sabotage == ShareSabotage.MISS_KEYS && offset % 10 == 0;
+      return mutation == ShareMutation.MISS_KEYS && offset % 10 == 0;
     }
   }
 

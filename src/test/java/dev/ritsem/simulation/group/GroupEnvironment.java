@@ -34,7 +34,7 @@ final class GroupEnvironment {
   final Scheduler scheduler = new Scheduler();
   final Trace trace = new Trace(scheduler);
   final Random random;
-  final GroupSabotage sabotage;
+  final GroupMutation mutation;
   final GroupObserver observer;
   final Clock clock = new SimulatedClock();
   final IdSource ids;
@@ -42,7 +42,7 @@ final class GroupEnvironment {
   final GroupStateMachineFactory machines;
   private final Map<Integer, SimulatedGroupCoordinator> coordinators = new TreeMap<>();
   private final boolean[] down = new boolean[GroupScenario.BROKERS];
-  private Trouble trouble = Trouble.NONE;
+  private FaultRates injected = FaultRates.NONE;
   private int partitions;
   private ClusterImage image;
 
@@ -54,14 +54,15 @@ final class GroupEnvironment {
    * @param refusedAppends of the appends
    * @param slowAppends of the appends, whose result the coordinator gets too late
    */
-  record Trouble(int brokenConnections, int doubledRequests, int refusedAppends, int slowAppends) {
-    static final Trouble NONE = new Trouble(0, 0, 0, 0);
+  record FaultRates(
+      int brokenConnections, int doubledRequests, int refusedAppends, int slowAppends) {
+    static final FaultRates NONE = new FaultRates(0, 0, 0, 0);
   }
 
   GroupEnvironment(
-      Random random, GroupScenario scenario, GroupSabotage sabotage, GroupObserver observer) {
+      Random random, GroupScenario scenario, GroupMutation mutation, GroupObserver observer) {
     this.random = random;
-    this.sabotage = sabotage;
+    this.mutation = mutation;
     this.observer = observer;
     this.ids = IdSource.from(random);
     this.log = new OffsetsLog(this);
@@ -105,12 +106,12 @@ final class GroupEnvironment {
     return partitions;
   }
 
-  Trouble trouble() {
-    return trouble;
+  FaultRates injected() {
+    return injected;
   }
 
-  void trouble(Trouble next) {
-    trouble = next;
+  void injected(FaultRates next) {
+    injected = next;
   }
 
   boolean happens(int perThousand) {

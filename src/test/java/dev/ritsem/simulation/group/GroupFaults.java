@@ -1,6 +1,6 @@
 package dev.ritsem.simulation.group;
 
-import dev.ritsem.simulation.group.GroupEnvironment.Trouble;
+import dev.ritsem.simulation.group.GroupEnvironment.FaultRates;
 import java.util.List;
 
 /** The random faults of the group simulation, which all end before the final checks. */
@@ -30,13 +30,13 @@ final class GroupFaults {
   }
 
   void start() {
-    environment.trouble(new Trouble(30, 15, 15, 15));
+    environment.injected(new FaultRates(30, 15, 15, 15));
     next();
   }
 
   void repair() {
     isRepaired = true;
-    environment.trouble(Trouble.NONE);
+    environment.injected(FaultRates.NONE);
     List.copyOf(population.clients()).forEach(GroupClient::goOn);
     if (population.clients().isEmpty()) {
       population.add();

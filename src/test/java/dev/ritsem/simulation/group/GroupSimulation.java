@@ -10,7 +10,7 @@ import java.util.Random;
  * exactly one owner, which does not change any more. Equal seeds give equal runs.
  */
 final class GroupSimulation {
-  private static final int TROUBLED_MS = 90_000;
+  private static final int FAULTS_MS = 90_000;
 
   /** The session and the rebalance timeout of dead members are over after this time. */
   private static final int MISSED_CLASSIC_MS =
@@ -41,10 +41,10 @@ final class GroupSimulation {
   private long events;
 
   GroupSimulation(long seed) {
-    this(seed, GroupSabotage.NONE);
+    this(seed, GroupMutation.NONE);
   }
 
-  GroupSimulation(long seed, GroupSabotage sabotage) {
+  GroupSimulation(long seed, GroupMutation mutation) {
     this.random = Seeds.random(seed);
     this.scenario = GroupScenario.of(random);
     this.observer =
@@ -53,7 +53,7 @@ final class GroupSimulation {
                 new OneOwnerPerGeneration(),
                 new CommittedOffsetsNeverGoBack(this::nowMs),
                 new EachRequestIsAnsweredOnce()));
-    this.environment = new GroupEnvironment(random, scenario, sabotage, observer);
+    this.environment = new GroupEnvironment(random, scenario, mutation, observer);
     this.population = new Population(environment, scenario);
   }
 
@@ -109,15 +109,15 @@ final class GroupSimulation {
     }
     GroupFaults faults = new GroupFaults(environment, population);
     environment.scheduler.afterMs(random.nextInt(20_000), faults::start);
-    environment.scheduler.afterMs(TROUBLED_MS / 2, population::late);
+    environment.scheduler.afterMs(FAULTS_MS / 2, population::late);
     if (random.nextBoolean() && !(scenario.isStatic() && scenario.changesProtocol())) {
       // A static member that changes a group back to the classic protocol does not learn that it is
       // the leader, so no member would
       // look for new partitions. This is the same in Kafka.
       environment.scheduler.afterMs(
-          random.nextInt(TROUBLED_MS), () -> environment.grow(1 + random.nextInt(3)));
+          random.nextInt(FAULTS_MS), () -> environment.grow(1 + random.nextInt(3)));
     }
-    until(TROUBLED_MS, () -> false);
+    until(FAULTS_MS, () -> false);
     faults.repair();
     int heartbeats = heartbeatsUntilSettled();
     staysSettled();
@@ -142,7 +142,7 @@ final class GroupSimulation {
     int before = population.heartbeats();
     int[] needed = new int[1];
     until(
-        TROUBLED_MS + missed,
+        FAULTS_MS + missed,
         () -> {
           if (!population.isSettled()) {
             needed[0] = population.heartbeats() - before;

@@ -39,7 +39,7 @@ final class OffsetsLog {
   void elect(int broker) {
     int mayKeep = appends.size() - committed;
     int kept =
-        environment.sabotage.keptOf(committed)
+        environment.mutation.keptOf(committed)
             + (mayKeep == 0 ? 0 : environment.random.nextInt(mayKeep + 1));
     appends.subList(Math.min(kept, appends.size()), appends.size()).clear();
     committed = Math.min(committed, appends.size());
@@ -68,11 +68,11 @@ final class OffsetsLog {
   }
 
   private void arrived(SimulatedGroupCoordinator from, List<Append> batch) {
-    if (from.leaderEpoch() != leaderEpoch && !environment.sabotage.takesOldLeaders()) {
+    if (from.leaderEpoch() != leaderEpoch && !environment.mutation.takesOldLeaders()) {
       environment.scheduler.afterUs(delayUs(), from::lostLeadership);
       return;
     }
-    if (environment.happens(environment.trouble().refusedAppends())) {
+    if (environment.happens(environment.injected().refusedAppends())) {
       environment.scheduler.afterUs(
           delayUs(), () -> from.refused(batch, ErrorCode.COORDINATOR_NOT_AVAILABLE));
       return;
@@ -80,7 +80,7 @@ final class OffsetsLog {
     appends.addAll(batch);
     int end = appends.size();
     int epoch = leaderEpoch;
-    if (environment.happens(environment.trouble().slowAppends())) {
+    if (environment.happens(environment.injected().slowAppends())) {
       environment.scheduler.afterUs(
           delayUs(), () -> from.unknown(batch, ErrorCode.COORDINATOR_NOT_AVAILABLE));
       environment.scheduler.afterMs(

@@ -73,7 +73,7 @@ final class SimulatedGroupCoordinator {
       Function<ResponseCallback<R>, GroupRequest> request,
       Consumer<Answer<R>> network) {
     Ticket<R> ticket =
-        new Ticket<>(what, this, environment.sabotage, environment.observer, network);
+        new Ticket<>(what, this, environment.mutation, environment.observer, network);
     GroupRequest asked = request.apply(ticket);
     if (isOver) {
       asked.refuse(ErrorCode.NOT_COORDINATOR, null);
@@ -149,7 +149,7 @@ final class SimulatedGroupCoordinator {
     }
     long next = entity.nextTimerInMs();
     long atMs = next == NEVER ? NEVER : environment.scheduler.nowMs() + next;
-    if (atMs < wakesAtMs && environment.sabotage.hasTimers()) {
+    if (atMs < wakesAtMs && environment.mutation.hasTimers()) {
       wakesAtMs = atMs;
       environment.scheduler.afterMs(next, () -> wake(atMs));
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Ticket<R> implements ResponseCallback<R> {
   private final String what;
   private final SimulatedGroupCoordinator coordinator;
-  private final GroupSabotage sabotage;
+  private final GroupMutation mutation;
   private final GroupObserver observer;
   private final Consumer<Answer<R>> network;
   private int answers;
@@ -27,12 +27,12 @@ final class Ticket<R> implements ResponseCallback<R> {
   Ticket(
       String what,
       SimulatedGroupCoordinator coordinator,
-      GroupSabotage sabotage,
+      GroupMutation mutation,
       GroupObserver observer,
       Consumer<Answer<R>> network) {
     this.what = what;
     this.coordinator = coordinator;
-    this.sabotage = sabotage;
+    this.mutation = mutation;
     this.observer = observer;
     this.network = network;
     observer.arrived(this);
@@ -40,7 +40,7 @@ final class Ticket<R> implements ResponseCallback<R> {
 
   @Override
   public void send(R response) {
-    answer(new Answer<>(sabotage.response(response), ErrorCode.NONE, coordinator.leaderEpoch()));
+    answer(new Answer<>(mutation.response(response), ErrorCode.NONE, coordinator.leaderEpoch()));
   }
 
   @Override
@@ -51,7 +51,7 @@ final class Ticket<R> implements ResponseCallback<R> {
   private void answer(Answer<R> answer) {
     coordinator.note(
         what + ": " + (answer.response() == null ? answer.error() : answer.response()));
-    for (int i = sabotage.answersOf(what); i > 0; i--) {
+    for (int i = mutation.answersOf(what); i > 0; i--) {
       answers++;
       observer.answered(this);
       network.accept(answer);

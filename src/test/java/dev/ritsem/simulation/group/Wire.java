@@ -68,7 +68,7 @@ final class Wire {
         answered(new Answer<>(null, ErrorCode.NOT_COORDINATOR, -1));
       } else {
         coordinator.ask(what, request, this::answered);
-        if (environment.happens(environment.trouble().doubledRequests())) {
+        if (environment.happens(environment.injected().doubledRequests())) {
           coordinator.ask(what + " (again)", request, answer -> {});
         }
       }
@@ -102,7 +102,7 @@ final class Wire {
     arrivesThereUs = Math.max(arrivesThereUs + 1, environment.scheduler.nowUs() + delayUs());
     environment.scheduler.afterUs(arrivesThereUs - environment.scheduler.nowUs(), call::arrive);
     int sentOver = connection;
-    if (environment.happens(environment.trouble().brokenConnections())) {
+    if (environment.happens(environment.injected().brokenConnections())) {
       environment.scheduler.afterMs(
           environment.random.nextInt(BREAKS_WITHIN_MS),
           () -> {

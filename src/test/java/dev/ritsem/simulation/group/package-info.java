@@ -6,7 +6,7 @@
  * <p>A {@code SimulatedGroupCoordinator} is one broker's hosting of the group; more than one can be
  * at work, as when a broker does not know yet that another took over. May use the coordinator's
  * cores and what simulations share; no Akka. Start reading at {@code GroupSimulation}; {@code
- * GroupSabotage} is how the simulation itself is tested.
+ * GroupMutation} is how the simulation itself is tested.
  */
 @NullMarked
 package dev.ritsem.simulation.group;

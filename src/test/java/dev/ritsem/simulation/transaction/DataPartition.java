@@ -75,7 +75,7 @@ final class DataPartition {
             .with(TopicSettings.INDEX_INTERVAL_BYTES, 200)
             .with(TopicSettings.RETENTION_MS, -1L)
             .withProducerIdExpirationMs(Long.MAX_VALUE)
-            .withTransactionVerification(environment.sabotage.verifies());
+            .withTransactionVerification(environment.mutation.verifies());
     this.log = Log.open(disk, DIRECTORY, id, config, environment.clock, OpenState.UNKNOWN);
   }
 
@@ -144,7 +144,7 @@ final class DataPartition {
     if (environment.random.nextBoolean()) {
       restart(view.highWatermark());
     }
-    log.truncateTo(environment.sabotage.keptUpTo(kept, view.highWatermark()));
+    log.truncateTo(environment.mutation.keptUpTo(kept, view.highWatermark()));
     environment.trace.note(this + " loses its leader");
     environment.scheduler.afterMs(environment.random.nextInt(ELECTED_WITHIN_MS), this::lead);
   }
@@ -255,7 +255,7 @@ final class DataPartition {
     LeaderReplica led = leading;
     if (led == null) {
       answer.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    } else if (!environment.sabotage.writesMarkers(number())) {
+    } else if (!environment.mutation.writesMarkers(number())) {
       answer.accept(ErrorCode.NONE);
     } else {
       append(

@@ -51,7 +51,7 @@ final class SimulatedCommittedReader {
 
   private void read() {
     LogView view = partition.view();
-    long upTo = environment.sabotage.readableUpTo(view.lastStableOffset(), view.highWatermark());
+    long upTo = environment.mutation.readableUpTo(view.lastStableOffset(), view.highWatermark());
     if (position >= upTo) {
       return;
     }
@@ -64,7 +64,7 @@ final class SimulatedCommittedReader {
     PriorityQueue<AbortedTransaction> ahead =
         new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
     ahead.addAll(
-        environment.sabotage.aborted(
+        environment.mutation.aborted(
             view.abortedTransactions(read.fetchOffset(), read.upToOffset())));
     Set<Long> aborting = new HashSet<>();
     ByteBuffer bytes = bytes(read);

@@ -86,7 +86,7 @@ final class SimulatedMarkerDelivery implements MarkerSender {
 
   private void deliver(Work what, TopicPartition partition) {
     PendingMarkers markers = what.markers;
-    TransactionEnd end = environment.sabotage.told(partition.partition(), markers.end());
+    TransactionEnd end = environment.mutation.told(partition.partition(), markers.end());
     environment.carry(
         () -> {
           if (mayArriveLate(markers) || (isCurrent(what) && what.left.contains(partition))) {

@@ -132,7 +132,7 @@ final class SimulatedTransactionCoordinator {
     }
     long next = entityId.nextTimerInMs();
     long atMs = next == NEVER ? NEVER : environment.scheduler.nowMs() + next;
-    if (atMs < wakesAtMs && environment.sabotage.hasTimers()) {
+    if (atMs < wakesAtMs && environment.mutation.hasTimers()) {
       wakesAtMs = atMs;
       environment.scheduler.afterMs(next, () -> wake(atMs));
     }

@@ -80,7 +80,7 @@ final class StateLog {
   void elect() {
     int mayKeep = appends.size() - committed;
     int kept =
-        environment.sabotage.keptOf(committed)
+        environment.mutation.keptOf(committed)
             + (mayKeep == 0 ? 0 : environment.random.nextInt(mayKeep + 1));
     appends.subList(Math.min(kept, appends.size()), appends.size()).clear();
     committed = Math.min(committed, appends.size());
@@ -113,7 +113,7 @@ final class StateLog {
       environment.scheduler.afterUs(delayUs(), from::resign);
       return;
     }
-    if (environment.happens(environment.trouble().refusedAppends())) {
+    if (environment.happens(environment.injected().refusedAppends())) {
       environment.scheduler.afterUs(
           delayUs(), () -> from.refused(batch, ErrorCode.COORDINATOR_NOT_AVAILABLE));
       return;
@@ -121,7 +121,7 @@ final class StateLog {
     appends.addAll(batch);
     int end = appends.size();
     int epoch = leaderEpoch;
-    if (environment.happens(environment.trouble().slowAppends())) {
+    if (environment.happens(environment.injected().slowAppends())) {
       environment.scheduler.afterUs(
           delayUs(), () -> from.unknown(batch, ErrorCode.COORDINATOR_NOT_AVAILABLE));
       environment.scheduler.afterMs(

@@ -34,7 +34,7 @@ final class TransactionEnvironment {
   final Scheduler scheduler = new Scheduler();
   final Trace trace = new Trace(scheduler);
   final Random random;
-  final TransactionSabotage sabotage;
+  final TransactionMutation mutation;
   final TransactionObserver observer;
   final Clock clock = new SimulatedClock();
   final TransactionSettings settings = TransactionSettings.of(Settings.defaults());
@@ -42,7 +42,7 @@ final class TransactionEnvironment {
   private final List<StateLog> stateLogs = new ArrayList<>();
   private final List<DataPartition> partitions = new ArrayList<>();
   private final GroupPartition group;
-  private Trouble trouble = Trouble.NONE;
+  private FaultRates injected = FaultRates.NONE;
   private long lastProducerId = 1_000;
 
   /**
@@ -54,17 +54,17 @@ final class TransactionEnvironment {
    * @param refusedAppends of a coordinator
    * @param slowAppends whose result the coordinator gets too late
    */
-  record Trouble(int lost, int late, int doubled, int refusedAppends, int slowAppends) {
-    static final Trouble NONE = new Trouble(0, 0, 0, 0, 0);
+  record FaultRates(int lost, int late, int doubled, int refusedAppends, int slowAppends) {
+    static final FaultRates NONE = new FaultRates(0, 0, 0, 0, 0);
   }
 
   TransactionEnvironment(
       Random random,
       TransactionScenario scenario,
-      TransactionSabotage sabotage,
+      TransactionMutation mutation,
       TransactionObserver observer) {
     this.random = random;
-    this.sabotage = sabotage;
+    this.mutation = mutation;
     this.observer = observer;
     for (int i = 0; i < scenario.ids(); i++) {
       stateLogs.add(new StateLog(this, "id-" + i, scenario.epochsLeft()));
@@ -123,12 +123,12 @@ final class TransactionEnvironment {
     return lastProducerId++;
   }
 
-  void trouble(Trouble next) {
-    trouble = next;
+  void injected(FaultRates next) {
+    injected = next;
   }
 
-  Trouble trouble() {
-    return trouble;
+  FaultRates injected() {
+    return injected;
   }
 
   boolean happens(int perThousand) {
@@ -137,11 +137,11 @@ final class TransactionEnvironment {
 
   /** A message in flight: it arrives in time, late, twice or never. */
   void carry(Runnable arrival) {
-    if (happens(trouble.lost())) {
+    if (happens(injected.lost())) {
       return;
     }
-    scheduler.afterUs(happens(trouble.late()) ? lateUs() : delayUs(), arrival);
-    if (happens(trouble.doubled())) {
+    scheduler.afterUs(happens(injected.late()) ? lateUs() : delayUs(), arrival);
+    if (happens(injected.doubled())) {
       scheduler.afterUs(lateUs(), arrival);
     }
   }

@@ -1,6 +1,6 @@
 package dev.ritsem.simulation.transaction;
 
-import dev.ritsem.simulation.transaction.TransactionEnvironment.Trouble;
+import dev.ritsem.simulation.transaction.TransactionEnvironment.FaultRates;
 import dev.ritsem.simulation.transaction.TransactionScenario.Protocol;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +45,7 @@ final class TransactionFaults {
     environment.scheduler.afterMs(
         environment.random.nextInt(3_000),
         () -> {
-          environment.trouble(new Trouble(25, 10, 10, 10, 10));
+          environment.injected(new FaultRates(25, 10, 10, 10, 10));
           next();
         });
   }
@@ -53,7 +53,7 @@ final class TransactionFaults {
   /** No more faults happen, and no new transactions begin. */
   void repair() {
     isRepaired = true;
-    environment.trouble(Trouble.NONE);
+    environment.injected(FaultRates.NONE);
     producers.forEach(SimulatedTransactionalProducer::stop);
     environment.trace.note("mended");
   }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * given each transaction whole or not at all. Equal seeds give equal runs.
  */
 final class TransactionSimulation {
-  private static final int TROUBLED_MS = 30_000;
+  private static final int FAULTS_MS = 30_000;
 
   /** Paused processes continue, and abandoned transactions reach their timeout. */
   private static final int QUIET_WITHIN_MS = 40_000;
@@ -31,10 +31,10 @@ final class TransactionSimulation {
   private long events;
 
   TransactionSimulation(long seed) {
-    this(seed, TransactionSabotage.NONE);
+    this(seed, TransactionMutation.NONE);
   }
 
-  TransactionSimulation(long seed, TransactionSabotage sabotage) {
+  TransactionSimulation(long seed, TransactionMutation mutation) {
     Random random = Seeds.random(seed);
     this.scenario = TransactionScenario.of(random);
     this.observer =
@@ -44,7 +44,7 @@ final class TransactionSimulation {
                 new NothingUndecidedIsDelivered(),
                 new EpochsOnlyRise(),
                 new OffsetsGoWithRecords()));
-    this.environment = new TransactionEnvironment(random, scenario, sabotage, observer);
+    this.environment = new TransactionEnvironment(random, scenario, mutation, observer);
     this.faults = new TransactionFaults(environment, scenario);
     this.readers =
         environment.partitions().stream()
@@ -98,9 +98,9 @@ final class TransactionSimulation {
   private Summary runToTheEnd() {
     faults.start();
     readers.forEach(SimulatedCommittedReader::start);
-    until(TROUBLED_MS, () -> false);
+    until(FAULTS_MS, () -> false);
     faults.repair();
-    if (!until(TROUBLED_MS + QUIET_WITHIN_MS, this::isQuiet)) {
+    if (!until(FAULTS_MS + QUIET_WITHIN_MS, this::isQuiet)) {
       throw new AssertionError("it does not become quiet");
     }
     until(environment.scheduler.nowMs() + CALM_MS, () -> false);

@@ -9,7 +9,7 @@
  * {@code DataPartition} a partition that is written to, a {@code SimulatedCommittedReader} who must
  * see each transaction whole or not at all. May use the cores of coordinator, replication and log,
  * and what simulations share; no Akka. Start reading at {@code TransactionSimulation}; {@code
- * TransactionSabotage} is how the simulation itself is tested.
+ * TransactionMutation} is how the simulation itself is tested.
  */
 @NullMarked
 package dev.ritsem.simulation.transaction;

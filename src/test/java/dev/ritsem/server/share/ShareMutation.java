@@ -1,7 +1,7 @@
 package dev.ritsem.server.share;
 
 /** A rule that a simulation breaks on purpose, to show that its checks notice it. */
-enum ShareSabotage {
+enum ShareMutation {
   NONE,
   /** A leader sends the response to an acknowledgement before it is stored. */
   ANSWER_BEFORE_WRITE,

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Each invariant notices when its rule is broken. */
 @ExtendWith(QuietLogs.class)
-class GroupSabotageTest {
+class GroupMutationTest {
   private static final int SEEDS_MAX = 100;
 
   @Test
@@ -35,7 +35,7 @@ class GroupSabotageTest {
     assertThat(
             firstFailure(
                 () ->
-                    new GroupSabotage() {
+                    new GroupMutation() {
                       @Override
                       boolean takesOldLeaders() {
                         return true;
@@ -59,7 +59,7 @@ class GroupSabotageTest {
     assertThat(
             firstFailure(
                 () ->
-                    new GroupSabotage() {
+                    new GroupMutation() {
                       @Override
                       boolean hasTimers() {
                         return false;
@@ -69,23 +69,23 @@ class GroupSabotageTest {
   }
 
   private static void assertCaught(
-      Supplier<GroupSabotage> sabotage, Class<? extends GroupInvariant> by) {
+      Supplier<GroupMutation> mutation, Class<? extends GroupInvariant> by) {
     firstFailure(
-        sabotage, failure -> failure instanceof Violation caught && caught.invariant().equals(by));
+        mutation, failure -> failure instanceof Violation caught && caught.invariant().equals(by));
   }
 
-  private static Throwable firstFailure(Supplier<GroupSabotage> sabotage) {
-    return firstFailure(sabotage, failure -> true);
+  private static Throwable firstFailure(Supplier<GroupMutation> mutation) {
+    return firstFailure(mutation, failure -> true);
   }
 
   private static Throwable firstFailure(
-      Supplier<GroupSabotage> sabotage, Predicate<Throwable> expected) {
+      Supplier<GroupMutation> mutation, Predicate<Throwable> expected) {
     return Seeds.firstFailure(
-        SEEDS_MAX, expected, seed -> new GroupSimulation(seed, sabotage.get()).run());
+        SEEDS_MAX, expected, seed -> new GroupSimulation(seed, mutation.get()).run());
   }
 
   /** Everybody gets partition 0. */
-  private static final class PartitionForEverybody extends GroupSabotage {
+  private static final class PartitionForEverybody extends GroupMutation {
     @Override
     @SuppressWarnings("unchecked") // an answer of the same type
     <R> R response(R response) {
@@ -109,7 +109,7 @@ class GroupSabotageTest {
     }
   }
 
-  private static final class ForgetfulFailover extends GroupSabotage {
+  private static final class ForgetfulFailover extends GroupMutation {
     @Override
     int keptOf(int committed) {
       return committed / 2;
@@ -117,7 +117,7 @@ class GroupSabotageTest {
   }
 
   /** Commits have another number of answers than one. */
-  private static final class AnswersOften extends GroupSabotage {
+  private static final class AnswersOften extends GroupMutation {
     private final int answers;
 
     AnswersOften(int answers) {

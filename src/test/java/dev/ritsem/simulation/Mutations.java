@@ -35,11 +35,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Rules of the cluster, each broken. */
-final class Sabotages {
-  private Sabotages() {}
+final class Mutations {
+  private Mutations() {}
 
   /** Has all seeds move leaderships often, which is when the protocols can go wrong. */
-  private abstract static class WithoutDiskFaults extends ClusterSabotage {
+  private abstract static class WithoutDiskFaults extends ClusterMutation {
     @Override
     ClusterScenario scenario(ClusterScenario drawn) {
       return drawn.with(
@@ -168,7 +168,7 @@ final class Sabotages {
   }
 
   /** A leader confirms DeleteRecords, and keeps some of the records. */
-  static final class DeletionIncomplete extends ClusterSabotage {
+  static final class DeletionIncomplete extends ClusterMutation {
     @Override
     ClusterScenario scenario(ClusterScenario drawn) {
       return drawn.with(Set.of(), EnumSet.of(Operator.Operation.DELETE_RECORDS));
@@ -194,7 +194,7 @@ final class Sabotages {
   }
 
   /** The brokers do not flush before they acknowledge, although they are told to. */
-  static final class FlushSkipped extends ClusterSabotage {
+  static final class FlushSkipped extends ClusterMutation {
     @Override
     ClusterScenario scenario(ClusterScenario drawn) {
       return new ClusterScenario(
@@ -212,7 +212,7 @@ final class Sabotages {
           Set.of(),
           drawn
               .settings()
-              .overriddenBy(Map.of(ReplicationSettings.FLUSH_BEFORE_ACK, "false"), "the sabotage"));
+              .overriddenBy(Map.of(ReplicationSettings.FLUSH_BEFORE_ACK, "false"), "the mutation"));
     }
   }
 
@@ -270,7 +270,7 @@ final class Sabotages {
   }
 
   /** All voters return to the same old copy of their files, so none has evidence of the loss. */
-  static final class VoterForgets extends ClusterSabotage {
+  static final class VoterForgets extends ClusterMutation {
 
     private final Map<BrokerId, SimulatedDisk> copies = new HashMap<>();
 
@@ -299,7 +299,7 @@ final class Sabotages {
   }
 
   /** The controller elects a replica that is not in sync, and nobody has accepted the loss. */
-  static final class UncleanElection extends ClusterSabotage {
+  static final class UncleanElection extends ClusterMutation {
     @Override
     ClusterScenario scenario(ClusterScenario drawn) {
       return Focus.UNCLEAN_ELECTION.narrow(drawn, Seeds.random(1));

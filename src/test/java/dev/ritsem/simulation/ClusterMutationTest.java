@@ -2,20 +2,20 @@ package dev.ritsem.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.simulation.Sabotages.AcknowledgedBeforeHighWatermark;
-import dev.ritsem.simulation.Sabotages.BatchesTakenForRepeated;
-import dev.ritsem.simulation.Sabotages.CoordinatorsUnreplicated;
-import dev.ritsem.simulation.Sabotages.DeletionIncomplete;
-import dev.ritsem.simulation.Sabotages.FlushSkipped;
-import dev.ritsem.simulation.Sabotages.LeaderEpochIgnored;
-import dev.ritsem.simulation.Sabotages.LeaseIgnored;
-import dev.ritsem.simulation.Sabotages.NonMemberCounted;
-import dev.ritsem.simulation.Sabotages.OlderWriterAppends;
-import dev.ritsem.simulation.Sabotages.ReadBeyondHighWatermark;
-import dev.ritsem.simulation.Sabotages.RetentionShortened;
-import dev.ritsem.simulation.Sabotages.TruncationSkipped;
-import dev.ritsem.simulation.Sabotages.UncleanElection;
-import dev.ritsem.simulation.Sabotages.VoterForgets;
+import dev.ritsem.simulation.Mutations.AcknowledgedBeforeHighWatermark;
+import dev.ritsem.simulation.Mutations.BatchesTakenForRepeated;
+import dev.ritsem.simulation.Mutations.CoordinatorsUnreplicated;
+import dev.ritsem.simulation.Mutations.DeletionIncomplete;
+import dev.ritsem.simulation.Mutations.FlushSkipped;
+import dev.ritsem.simulation.Mutations.LeaderEpochIgnored;
+import dev.ritsem.simulation.Mutations.LeaseIgnored;
+import dev.ritsem.simulation.Mutations.NonMemberCounted;
+import dev.ritsem.simulation.Mutations.OlderWriterAppends;
+import dev.ritsem.simulation.Mutations.ReadBeyondHighWatermark;
+import dev.ritsem.simulation.Mutations.RetentionShortened;
+import dev.ritsem.simulation.Mutations.TruncationSkipped;
+import dev.ritsem.simulation.Mutations.UncleanElection;
+import dev.ritsem.simulation.Mutations.VoterForgets;
 import dev.ritsem.simulation.invariant.AcknowledgedRecordsStay;
 import dev.ritsem.simulation.invariant.CommittedMetadataStays;
 import dev.ritsem.simulation.invariant.CommittedOffsetsStay;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * that is named here, watching alone.
  */
 @ExtendWith(QuietLogs.class)
-class ClusterSabotageTest {
+class ClusterMutationTest {
   private static final int SEEDS_MAX = 200;
 
   @Test
@@ -128,21 +128,21 @@ class ClusterSabotageTest {
 
   /** The known seed is tried first. */
   private static void assertCaught(
-      int known, Supplier<ClusterSabotage> sabotage, Supplier<Invariant> alone) {
-    assertThat(firstFailure(known, sabotage, alone, Violation.class::isInstance))
+      int known, Supplier<ClusterMutation> mutation, Supplier<Invariant> alone) {
+    assertThat(firstFailure(known, mutation, alone, Violation.class::isInstance))
         .extracting(caught -> ((Violation) caught).invariant())
         .isEqualTo(alone.get().getClass());
   }
 
   private static Throwable firstFailure(
       int known,
-      Supplier<ClusterSabotage> sabotage,
+      Supplier<ClusterMutation> mutation,
       Supplier<Invariant> alone,
       Predicate<Throwable> expected) {
     return Seeds.firstFailure(
         known,
         SEEDS_MAX,
         expected,
-        seed -> new Simulation(seed, sabotage.get(), List.of(alone.get())).run());
+        seed -> new Simulation(seed, mutation.get(), List.of(alone.get())).run());
   }
 }

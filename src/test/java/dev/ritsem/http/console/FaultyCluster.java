@@ -73,7 +73,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * The responses of three nodes in which something is wrong. They have the topic orders with 100
  * records in each of its three partitions, and the group billing, which has read all of them.
  */
-public final class TroubledCluster implements BrokerClient {
+public final class FaultyCluster implements BrokerClient {
   static final String TOPIC = "orders";
   static final String GROUP = "billing";
 

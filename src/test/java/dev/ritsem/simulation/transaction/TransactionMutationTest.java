@@ -14,14 +14,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Each invariant notices when its rule is broken. */
 @ExtendWith(QuietLogs.class)
-class TransactionSabotageTest {
+class TransactionMutationTest {
   private static final int SEEDS_MAX = 1_000;
 
   @Test
   void aPartitionGetsTheOppositeMarker() {
     assertThat(
             firstFailure(
-                new TransactionSabotage() {
+                new TransactionMutation() {
                   @Override
                   TransactionEnd told(int partition, TransactionEnd end) {
                     return partition > 0 ? end : opposite(end);
@@ -33,7 +33,7 @@ class TransactionSabotageTest {
   @Test
   void aGroupGetsTheOppositeMarker() {
     assertCaught(
-        new TransactionSabotage() {
+        new TransactionMutation() {
           @Override
           TransactionEnd told(int partition, TransactionEnd end) {
             return partition == GroupPartition.NUMBER ? opposite(end) : end;
@@ -55,7 +55,7 @@ class TransactionSabotageTest {
   void aMarkerIsLost() {
     assertThat(
             firstFailure(
-                new TransactionSabotage() {
+                new TransactionMutation() {
                   @Override
                   boolean writesMarkers(int partition) {
                     return partition > 0;
@@ -68,7 +68,7 @@ class TransactionSabotageTest {
   void aCoordinatorForgetsACommit() {
     assertThat(
             firstFailure(
-                new TransactionSabotage() {
+                new TransactionMutation() {
                   @Override
                   int keptOf(int committed) {
                     return committed / 2;
@@ -79,8 +79,8 @@ class TransactionSabotageTest {
 
   @Test
   void aPartitionAcceptsRecordsOutsideOfATransaction() {
-    TransactionSabotage sabotage =
-        new TransactionSabotage() {
+    TransactionMutation mutation =
+        new TransactionMutation() {
           @Override
           boolean verifies() {
             return false;
@@ -93,7 +93,7 @@ class TransactionSabotageTest {
                 knownSeed,
                 SEEDS_MAX,
                 failure -> true,
-                seed -> new TransactionSimulation(seed, sabotage).run()))
+                seed -> new TransactionSimulation(seed, mutation).run()))
         .isInstanceOf(AssertionError.class);
   }
 
@@ -101,7 +101,7 @@ class TransactionSabotageTest {
   void transactionsNeverTimeOut() {
     assertThat(
             firstFailure(
-                new TransactionSabotage() {
+                new TransactionMutation() {
                   @Override
                   boolean hasTimers() {
                     return false;
@@ -113,7 +113,7 @@ class TransactionSabotageTest {
   @Test
   void aReaderDoesNotGetAbortedTransactions() {
     assertCaught(
-        new TransactionSabotage() {
+        new TransactionMutation() {
           @Override
           List<AbortedTransaction> aborted(List<AbortedTransaction> aborted) {
             return List.of();
@@ -125,7 +125,7 @@ class TransactionSabotageTest {
   @Test
   void aReaderReadsOpenTransactions() {
     assertCaught(
-        new TransactionSabotage() {
+        new TransactionMutation() {
           @Override
           long readableUpTo(long lastStableOffset, long highWatermark) {
             return highWatermark;
@@ -138,7 +138,7 @@ class TransactionSabotageTest {
   void aNewLeaderLacksCommittedRecords() {
     assertThat(
             firstFailure(
-                new TransactionSabotage() {
+                new TransactionMutation() {
                   @Override
                   long keptUpTo(long offset, long highWatermark) {
                     return highWatermark / 2;
@@ -148,18 +148,18 @@ class TransactionSabotageTest {
   }
 
   private static void assertCaught(
-      TransactionSabotage sabotage, Class<? extends TransactionInvariant> by) {
+      TransactionMutation mutation, Class<? extends TransactionInvariant> by) {
     firstFailure(
-        sabotage, failure -> failure instanceof Violation caught && caught.invariant().equals(by));
+        mutation, failure -> failure instanceof Violation caught && caught.invariant().equals(by));
   }
 
-  private static Throwable firstFailure(TransactionSabotage sabotage) {
-    return firstFailure(sabotage, failure -> true);
+  private static Throwable firstFailure(TransactionMutation mutation) {
+    return firstFailure(mutation, failure -> true);
   }
 
   private static Throwable firstFailure(
-      TransactionSabotage sabotage, Predicate<Throwable> expected) {
+      TransactionMutation mutation, Predicate<Throwable> expected) {
     return Seeds.firstFailure(
-        SEEDS_MAX, expected, seed -> new TransactionSimulation(seed, sabotage).run());
+        SEEDS_MAX, expected, seed -> new TransactionSimulation(seed, mutation).run());
   }
 }

@@ -2,7 +2,7 @@ package dev.ritsem.multijvm.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.multijvm.differential.StoryWriter.Call;
+import dev.ritsem.multijvm.differential.ScenarioWriter.Call;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class StoryWriterTest {
+class ScenarioWriterTest {
   private static final int TIMES = 20;
 
   static Stream<ApiKeys> apis() {
@@ -27,7 +27,7 @@ class StoryWriterTest {
             .map(version -> new Call(api, version.shortValue()))
             .toList();
     ServerMemory memory = new ServerMemory();
-    assertThat(StoryWriter.write(api.id, "s0-", calls).steps())
+    assertThat(ScenarioWriter.write(api.id, "s0-", calls).steps())
         .allSatisfy(
             step ->
                 assertThat(

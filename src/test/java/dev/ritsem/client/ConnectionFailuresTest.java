@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** What streams do when connections break, hang or cannot be made. */
 @Tag("pre-merge")
-class ConnectionTroubleTest {
+class ConnectionFailuresTest {
   private static final long WAIT_SECONDS = 60;
 
   private ActorSystem system;
@@ -185,7 +185,7 @@ class ConnectionTroubleTest {
     CompletableFuture<Done> ended = new CompletableFuture<>();
     Control control =
         Consumer.plainPartitionedSource(
-                ConsumerSettings.create(new StringDeserializer(), ConnectionTroubleTest::good)
+                ConsumerSettings.create(new StringDeserializer(), ConnectionFailuresTest::good)
                     .withBootstrapServers(broker.servers())
                     .with(ConsumerKeys.MAX_PARTITION_FETCH_BYTES, 1),
                 Subscriptions.assignmentWithOffset(new TopicPartition("t", 1), 0))

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * multi-jvm-tests/judges/NAME.xml}, a small Maven project. They are resolved once; {@code
  * target/judges} has the result until that file changes.
  */
-public final class Judge {
+public final class ExternalProgram {
   private static final Duration RUN_LIMIT = Duration.ofMinutes(2);
   private static final Duration RESOLVE_LIMIT = Duration.ofMinutes(10);
   private static final List<String> SMALL_JVM =
@@ -34,34 +34,34 @@ public final class Judge {
   private final String classPath;
   private final List<String> jvmOptions;
 
-  private Judge(String classPath, List<String> jvmOptions) {
+  private ExternalProgram(String classPath, List<String> jvmOptions) {
     this.classPath = classPath;
     this.jvmOptions = List.copyOf(jvmOptions);
   }
 
   /** The judge of that name, its jars resolved. */
-  public static Judge of(String name) {
+  public static ExternalProgram of(String name) {
     return of(Checkout.root().resolve("multi-jvm-tests/judges/" + name + ".xml"), name);
   }
 
   /** The judge with the jars of that Maven project. */
-  static synchronized Judge of(Path pom, String name) {
+  static synchronized ExternalProgram of(Path pom, String name) {
     Path resolved = Checkout.root().resolve("target/judges/" + name + ".classpath");
     try {
       if (!isCurrent(pom, resolved)) {
         resolve(pom, resolved);
       }
-      return new Judge(Files.readString(resolved).strip(), SMALL_JVM);
+      return new ExternalProgram(Files.readString(resolved).strip(), SMALL_JVM);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot resolve the jars of " + pom, e);
     }
   }
 
   /** The same judge with compiled classes of the test, and further options for its JVMs. */
-  Judge with(Path classes, List<String> moreJvmOptions) {
+  ExternalProgram with(Path classes, List<String> moreJvmOptions) {
     List<String> options = new ArrayList<>(jvmOptions);
     options.addAll(moreJvmOptions);
-    return new Judge(classes + File.pathSeparator + classPath, options);
+    return new ExternalProgram(classes + File.pathSeparator + classPath, options);
   }
 
   public String classPath() {
@@ -143,8 +143,8 @@ public final class Judge {
   }
 
   /** Starts one source file, as {@link #runSource} runs it, and returns at once. */
-  public RunningJudge startSource(Path source, String... arguments) {
-    return RunningJudge.start(java(source.toString(), arguments));
+  public RunningProgram startSource(Path source, String... arguments) {
+    return RunningProgram.start(java(source.toString(), arguments));
   }
 
   /** Runs any command to its end, for judges that are no Java programs. */
@@ -153,13 +153,13 @@ public final class Judge {
   }
 
   /** Starts a program from the judge's jars, and returns at once. */
-  RunningJudge startProgram(String mainClass, String... arguments) {
-    return RunningJudge.start(java(mainClass, arguments));
+  RunningProgram startProgram(String mainClass, String... arguments) {
+    return RunningProgram.start(java(mainClass, arguments));
   }
 
   /** Starts any command, and returns at once. */
-  public static RunningJudge start(String... command) {
-    return RunningJudge.start(List.of(command));
+  public static RunningProgram start(String... command) {
+    return RunningProgram.start(List.of(command));
   }
 
   /** Runs the Maven of this build on another project, to its end. */

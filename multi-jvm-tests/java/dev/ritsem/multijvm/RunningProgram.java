@@ -11,28 +11,28 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A {@link Judge} program that runs until the end of its standard input, or {@code kill -9}. Not
- * thread-safe: used by the test's thread.
+ * A {@link ExternalProgram} program that runs until the end of its standard input, or {@code kill
+ * -9}. Not thread-safe: used by the test's thread.
  */
-public final class RunningJudge {
+public final class RunningProgram {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(90);
 
   private final List<String> command;
   private final Path out;
   private final Process process;
 
-  private RunningJudge(List<String> command, Path out, Process process) {
+  private RunningProgram(List<String> command, Path out, Process process) {
     this.command = List.copyOf(command);
     this.out = out;
     this.process = process;
   }
 
-  static RunningJudge start(List<String> command) {
+  static RunningProgram start(List<String> command) {
     try {
       Path out = Files.createTempFile("judge", ".out");
       ProcessBuilder builder = new ProcessBuilder(command);
       builder.redirectErrorStream(true).redirectOutput(out.toFile());
-      return new RunningJudge(command, out, ChildGuard.start(builder));
+      return new RunningProgram(command, out, ChildGuard.start(builder));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot run " + command, e);
     }

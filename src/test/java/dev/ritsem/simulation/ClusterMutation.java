@@ -14,8 +14,8 @@ import dev.ritsem.replication.peer.FollowerFetchTargets;
  * The hooks for breaking a rule of the cluster on purpose, to test that an invariant detects it.
  * Each subclass breaks one rule.
  */
-class ClusterSabotage {
-  static final ClusterSabotage NONE = new ClusterSabotage();
+class ClusterMutation {
+  static final ClusterMutation NONE = new ClusterMutation();
 
   /** The seed has chosen this scenario. */
   ClusterScenario scenario(ClusterScenario drawn) {

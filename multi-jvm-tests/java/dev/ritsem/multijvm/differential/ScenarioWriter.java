@@ -13,10 +13,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes stories: a fixed beginning (topics, records, a group of each kind, a producer), then
+ * Makes scenarios: a fixed beginning (topics, records, a group of each kind, a producer), then
  * requests of given APIs and versions with values from a seed.
  */
-final class StoryWriter {
+final class ScenarioWriter {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   /**
@@ -35,22 +35,22 @@ final class StoryWriter {
     }
   }
 
-  private StoryWriter() {}
+  private ScenarioWriter() {}
 
-  static Story write(long seed, String prefix, List<Call> calls) {
+  static Scenario write(long seed, String prefix, List<Call> calls) {
     Names names = new Names(prefix);
     List<Step> steps = new ArrayList<>(Beginning.of(names));
     steps.addAll(requests(seed, names, calls, Users.ADMIN));
-    return new Story(seed, names, steps);
+    return new Scenario(seed, names, steps);
   }
 
-  /** A story whose calls are those of a user without some permission. */
-  static Story write(long seed, String prefix, List<Call> calls, Users.Limited user) {
+  /** A scenario whose calls are those of a user without some permission. */
+  static Scenario write(long seed, String prefix, List<Call> calls, Users.Limited user) {
     Names names = new Names(prefix);
     List<Step> steps = new ArrayList<>(Beginning.of(names));
     steps.add(user.permissions());
     steps.addAll(requests(seed, names, calls, user.name()));
-    return new Story(seed, names, steps);
+    return new Scenario(seed, names, steps);
   }
 
   static List<Step> requests(long seed, Names names, List<Call> calls, String user) {

@@ -8,8 +8,8 @@ import java.util.List;
  * The hooks for breaking a rule on purpose, to test that an invariant detects it. Each subclass
  * breaks one rule.
  */
-class TransactionSabotage {
-  static final TransactionSabotage NONE = new TransactionSabotage();
+class TransactionMutation {
+  static final TransactionMutation NONE = new TransactionMutation();
 
   /** The marker that a partition receives. */
   TransactionEnd told(int partition, TransactionEnd end) {

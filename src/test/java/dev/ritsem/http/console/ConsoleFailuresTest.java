@@ -49,27 +49,27 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("pre-merge")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ConsoleInTroubleTest {
+class ConsoleFailuresTest {
   private static final Path SCREENSHOTS = Path.of("target", "screenshots", "trouble");
 
   private static final String HEALTH = "/";
   private static final String TOPICS = "/topics";
-  private static final String TOPIC = "/topics/" + TroubledCluster.TOPIC;
+  private static final String TOPIC = "/topics/" + FaultyCluster.TOPIC;
   private static final String GROUPS = "/groups";
-  private static final String GROUP = "/groups/" + TroubledCluster.GROUP;
+  private static final String GROUP = "/groups/" + FaultyCluster.GROUP;
   private static final String CLIENTS = "/clients";
   private static final String PARTITIONS = "/partitions";
   private static final String CHANGES = "/changes";
 
   private static final String NO_PERMISSIONS = "the user has no permissions";
 
-  private static final List<Trouble> TROUBLES =
+  private static final List<Failure> FAILURES =
       List.of(
-          new Trouble("nothing is wrong", cluster -> {})
+          new Failure("nothing is wrong", cluster -> {})
               .shows(HEALTH, "All 3 nodes run, and all replicas are in sync", "3 of 3")
               .shows(TOPICS, "\t9 KB\t3")
               .shows(PARTITIONS, "None: all replicas are in sync"),
-          new Trouble("another node is dead", cluster -> cluster.down.add(3))
+          new Failure("another node is dead", cluster -> cluster.down.add(3))
               .shows(HEALTH, "Node 3 is down", "2 of 3", "They recover by themselves once node 3")
               .shows(TOPICS, "orders\t", "\t≥ 6 KB\t3")
               .shows(TOPIC, "node 1\t1 2 3")
@@ -78,7 +78,7 @@ class ConsoleInTroubleTest {
               .shows(PARTITIONS, "2 of 3 replicas are in sync: node 3 is down")
               .shows(CLIENTS, "The clients of node 3 are missing")
               .shows(CHANGES, "No changes"),
-          new Trouble("another node is paused", cluster -> cluster.paused.add(3))
+          new Failure("another node is paused", cluster -> cluster.paused.add(3))
               .shows(HEALTH, "Its state is not known: it does not respond", "2 of 3")
               .shows(TOPICS, "orders\t–\t–\t≥ 6 KB")
               .shows(
@@ -89,31 +89,31 @@ class ConsoleInTroubleTest {
               .shows(GROUPS, "\tnot known\t–", "Without the groups of node 3")
               .shows(GROUP, "Its lag is not known: node 3, which leads orders-2, does not respond")
               .shows(CLIENTS, "The clients of node 3 are missing: it does not respond"),
-          new Trouble("the majority of the voters is lost", cluster -> cluster.lacksMajority = true)
+          new Failure("the majority of the voters is lost", cluster -> cluster.lacksMajority = true)
               .shows(HEALTH, "No controller responds", "Do not restart")
               .shows(TOPICS, "No controller responds, so what is shown")
               .shows(TOPIC, "No controller responds, so what is shown")
               .shows(GROUPS, "No controller responds, so what is shown")
               .shows(PARTITIONS, "It is not known whether replicas are missing")
               .shows(CHANGES, "No controller responds, so what is shown"),
-          new Trouble("a disk is full", cluster -> cluster.withFullDisk.add(2))
+          new Failure("a disk is full", cluster -> cluster.withFullDisk.add(2))
               .shows(HEALTH, "1 disk is nearly full", "node 2:/data/2", "0 B free"),
-          new Trouble("a log directory is offline", cluster -> cluster.withFailedDisk.add(2))
+          new Failure("a log directory is offline", cluster -> cluster.withFailedDisk.add(2))
               .shows(HEALTH, "1 log directory cannot be used", "Disk failed: /data/2"),
-          new Trouble("a certificate has expired", cluster -> cluster.expired.add(3))
+          new Failure("a certificate has expired", cluster -> cluster.expired.add(3))
               .shows(HEALTH, "Its state is not known: the certificate of node 3 has expired")
               .shows(GROUPS, "the certificate of node 3 has expired")
               .shows(CLIENTS, "The clients of node 3 are missing: the certificate"),
-          new Trouble("a transaction is open", cluster -> cluster.hasOpenTransaction = true)
+          new Failure("a transaction is open", cluster -> cluster.hasOpenTransaction = true)
               .shows(HEALTH, "1 group is held by the open transaction forgetful-1 for 8 min")
               .shows(TOPIC, "billing\tStable\t8 min")
               .shows(GROUPS, "held by the open transaction forgetful-1 for 8 min")
               .shows(GROUP, "ritsem transactions terminate --transactional-id forgetful-1"),
-          new Trouble("a share group is stuck", cluster -> cluster.hasStuckQueue = true)
+          new Failure("a share group is stuck", cluster -> cluster.hasStuckQueue = true)
               .shows(HEALTH, "1 group is behind by more than 5 min", "workers")
               .shows(TOPIC, "workers\tStable\t2 h")
               .shows(GROUPS, "300 records to finish, the oldest written 2 h", "up to date"),
-          new Trouble(NO_PERMISSIONS, cluster -> {})
+          new Failure(NO_PERMISSIONS, cluster -> {})
               .shows(TOPICS, "There is no such topic, or you may not see it")
               .shows(TOPIC, "topic orders")
               .shows(GROUPS, "There is no such group, or you may not see it")
@@ -123,13 +123,12 @@ class ConsoleInTroubleTest {
               .shows(CHANGES, "DescribeConfigs on the cluster"));
 
   /** Something that is wrong, and what pages say about it. */
-  private record Trouble(
-      String name, Consumer<TroubledCluster> cause, Map<String, String[]> pages) {
-    Trouble(String name, Consumer<TroubledCluster> cause) {
+  private record Failure(String name, Consumer<FaultyCluster> cause, Map<String, String[]> pages) {
+    Failure(String name, Consumer<FaultyCluster> cause) {
       this(name, cause, new LinkedHashMap<>());
     }
 
-    Trouble shows(String page, String... texts) {
+    Failure shows(String page, String... texts) {
       pages.put(page, texts);
       return this;
     }
@@ -162,7 +161,7 @@ class ConsoleInTroubleTest {
   }
 
   /** Serves the console of a node, and returns its URL. */
-  private String serve(int node, TroubledCluster cluster, @Nullable Authorizer authorizer) {
+  private String serve(int node, FaultyCluster cluster, @Nullable Authorizer authorizer) {
     List<HttpPath> paths =
         new ArrayList<>(
             ConsolePaths.of(
@@ -210,13 +209,13 @@ class ConsoleInTroubleTest {
 
   @Test
   void eachPageSaysWhatIsWrong() throws Exception {
-    for (Trouble trouble : TROUBLES) {
-      TroubledCluster cluster = new TroubledCluster();
-      trouble.cause().accept(cluster);
+    for (Failure failure : FAILURES) {
+      FaultyCluster cluster = new FaultyCluster();
+      failure.cause().accept(cluster);
       browser.forgetErrors();
-      boolean refuses = trouble.name().equals(NO_PERMISSIONS);
+      boolean refuses = failure.name().equals(NO_PERMISSIONS);
       String url = serve(1, cluster, refuses ? refusing() : null);
-      for (var page : trouble.pages().entrySet()) {
+      for (var page : failure.pages().entrySet()) {
         browser.open(url + page.getKey());
         for (String text : page.getValue()) {
           browser.awaitText(text);
@@ -224,7 +223,7 @@ class ConsoleInTroubleTest {
         assertThat(browser.errors()).allMatch(error -> refuses && error.contains("Failed to load"));
         browser.screenshot(
             SCREENSHOTS.resolve(
-                (trouble.name() + page.getKey()).replaceAll("[^a-z]+", "-") + ".png"));
+                (failure.name() + page.getKey()).replaceAll("[^a-z]+", "-") + ".png"));
       }
       stopServers();
     }
@@ -232,7 +231,7 @@ class ConsoleInTroubleTest {
 
   @Test
   void aPageTurnsGreyWhenItsNodeStandsStillAndComesBack() {
-    URI behind = URI.create(serve(1, new TroubledCluster(), null));
+    URI behind = URI.create(serve(1, new FaultyCluster(), null));
     ProxyDirection responses = new ProxyDirection();
     try (TcpProxy proxy =
         new TcpProxy(
@@ -260,7 +259,7 @@ class ConsoleInTroubleTest {
 
   @Test
   void everyPageOfADeadNodeIsGrey() {
-    URI behind = URI.create(serve(1, new TroubledCluster(), null));
+    URI behind = URI.create(serve(1, new FaultyCluster(), null));
     InetSocketAddress target =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), behind.getPort());
     TcpProxy.DirectionChoice open =
@@ -284,7 +283,7 @@ class ConsoleInTroubleTest {
 
   @Test
   void aPageContinuesWithAnotherNode() {
-    TroubledCluster cluster = new TroubledCluster();
+    FaultyCluster cluster = new FaultyCluster();
     String first = serve(1, cluster, null);
     String second = serve(2, cluster, null);
     cluster.consoles.put(2, second);

@@ -4,8 +4,8 @@ package dev.ritsem.simulation.group;
  * The hooks for breaking a rule on purpose, to test that an invariant detects it. Each subclass
  * breaks one rule.
  */
-class GroupSabotage {
-  static final GroupSabotage NONE = new GroupSabotage();
+class GroupMutation {
+  static final GroupMutation NONE = new GroupMutation();
 
   /** A coordinator answers. */
   <R> R response(R response) {

@@ -132,7 +132,7 @@ public final class StandIn {
     CLUSTERS.values().forEach(TestCluster::settle);
   }
 
-  /** The tests of tiered storage listen to the plug-in that a broker has loaded. */
+  /** The tests of tiered storage listen to the plugin that a broker has loaded. */
   public static void configured(Object storage, Map<String, ?> configs) {
     if (configs.containsKey("broker.id")) {
       STORAGES.put(Integer.valueOf(configs.get("broker.id").toString()), storage);

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a stranger may send must not crash, hang or fatten a node, must not get a bad batch into its
- * log, and must not keep it from serving an honest client.
+ * What an unauthenticated client may send must not crash, hang or fatten a node, must not get a bad
+ * batch into its log, and must not keep it from serving an honest client.
  *
  * <p>{@code -Dritsem.hostile.inputs=N} sends N inputs; {@code -Dritsem.hostile.only=N} sends input
  * N alone.

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/** Storages of other projects do for segments what the node's own storages do. */
+/** Storage backends of other projects do for segments what the node's own storage backends do. */
 @Tag("nightly")
 class TierStoragesIT {
   private static final Duration START_LIMIT = Duration.ofMinutes(2);
@@ -87,7 +87,7 @@ class TierStoragesIT {
     }
   }
 
-  /** Aiven's plug-in, with its objects in a directory. */
+  /** Aiven's plugin, with its objects in a directory. */
   @Nested
   class AivenTest extends StorageContract {
     @Override

@@ -44,7 +44,10 @@ import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 
-/** What strangers, and a user without permissions, do to a node. One step is one connection. */
+/**
+ * What unauthenticated clients, and a user without permissions, do to a node. One step is one
+ * connection.
+ */
 enum Attack {
   /** Connections that say nothing, or only begin a TLS handshake, at any port. */
   SILENCE {

@@ -50,9 +50,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A secured cluster under load while strangers and a user without permissions attack it, in an
- * order chosen by a seed: does every node stay, and every acknowledged record, and is an honest
- * user served as before?
+ * A secured cluster under load while unauthenticated clients and a user without permissions attack
+ * it, in an order chosen by a seed: does every node stay, and every acknowledged record, and is an
+ * honest user served as before?
  *
  * <p>{@code -Dritsem.attack.seconds=N} makes it shorter than an hour.
  */
@@ -70,7 +70,7 @@ class AttackedClusterIT {
 
   /**
    * Between two connections of an attacker, at most. His own work takes processor time that the
-   * nodes of this machine need, and a stranger elsewhere could not take it.
+   * nodes of this machine need, and an unauthenticated client elsewhere could not take it.
    */
   private static final Duration PAUSE = Duration.ofMillis(250);
 

@@ -251,7 +251,7 @@ final class Ritsem extends RitsemCommand {
             OptionSpec.builder("-h", "--help")
                 .type(boolean.class)
                 .usageHelp(true)
-                .description("Show this help and leave.")
+                .description("Show this help and exit.")
                 .build());
     command
         .getCommandSpec()

@@ -39,7 +39,7 @@ import org.apache.kafka.common.config.ConfigResource;
  * A client that manages topics, configurations, groups and transactions. Thread-safe.
  *
  * <p>Each returned stage completes with the result, or fails with the exception of {@link
- * org.apache.kafka.common.errors} that Kafka's admin client would throw. Errors that can pass (no
+ * org.apache.kafka.common.errors} that Kafka's admin client would throw. Retriable errors (no
  * leader, no controller, no connection) are retried until {@code default.api.timeout.ms} is over.
  * After a change another broker can return the earlier state for a moment.
  */

@@ -34,10 +34,10 @@ public final class KafkaOnlyKeys {
 
   private static final Handling SATISFIED = new Handling(Effect.SATISFIED, "");
 
-  /** Plug-ins that the settings loader has asked for values. */
+  /** Plugins that the settings loader has asked for values. */
   private static final String PROVIDERS = "config.providers";
 
-  /** Beginnings of keys that only plug-ins read. */
+  /** Beginnings of keys that only plugins read. */
   private static final List<String> OF_PLUGINS =
       List.of(PROVIDERS + ".", "rsm.config.", "rlmm.config.");
 

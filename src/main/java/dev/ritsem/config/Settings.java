@@ -55,7 +55,7 @@ public final class Settings {
     return new Settings(entries, texts);
   }
 
-  /** These settings with others, which are not declared: plug-ins may know them. */
+  /** These settings with others, which are not declared: plugins may know them. */
   Settings with(Map<String, String> undeclared) {
     Map<String, String> all = new LinkedHashMap<>(undeclared);
     all.putAll(texts);
@@ -78,7 +78,7 @@ public final class Settings {
     return new Settings(entries, all);
   }
 
-  /** The texts of all settings that have one, for plug-ins. May contain secrets. */
+  /** The texts of all settings that have one, for plugins. May contain secrets. */
   public Map<String, String> originals() {
     return texts;
   }

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 /**
  * Reads settings from files and the command line and checks them against their declarations; later
  * values replace earlier ones. Files are HOCON, or Java properties if their name ends in {@code
- * .properties}. The environment is a source only for the plug-ins of {@code config.providers}.
+ * .properties}. The environment is a source only for the plugins of {@code config.providers}.
  *
  * <p>Names that start with {@code akka.} are passed to Akka unchecked.
  */
@@ -238,7 +238,7 @@ public final class SettingsLoader {
     }
   }
 
-  /** Kafka's files hold keys of plug-ins and other programs, so not every unknown key is a slip. */
+  /** Kafka's files hold keys of plugins and other programs, so not every unknown key is a slip. */
   private void evaluateUnknown(String key, Settings.Given value, Findings findings) {
     Set<String> names = new LinkedHashSet<>(KafkaOnlyKeys.names());
     catalogue.settings().forEach(setting -> names.add(setting.name()));
@@ -263,7 +263,7 @@ public final class SettingsLoader {
     }
   }
 
-  /** Plug-ins have settings of their own, often with names like those of Kafka. */
+  /** Plugins have settings of their own, often with names like those of Kafka. */
   private boolean hasPlugin() {
     return PLUGINS.stream()
         .map(given::get)

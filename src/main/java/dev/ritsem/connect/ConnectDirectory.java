@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The directory of a worker, with all that it needs to run: the libraries of Kafka Connect and the
- * installed plug-ins. A copy of it works on a machine without a network.
+ * installed plugins. A copy of it works on a machine without a network.
  */
 public final class ConnectDirectory {
   /** The newest version of which MirrorMaker is on Maven Central too. */
@@ -58,7 +58,7 @@ public final class ConnectDirectory {
   private static final int REVISION = 2;
 
   /**
-   * What the worker brings. A plug-in with its own copies does not work with it: Jackson, for
+   * What the worker brings. A plugin with its own copies does not work with it: Jackson, for
    * example, would find the worker's modules, which are those of another Jackson then.
    */
   private static final Set<String> PROVIDED =
@@ -88,7 +88,7 @@ public final class ConnectDirectory {
     return root.resolve("runtime-" + VERSION + "-" + REVISION);
   }
 
-  /** A directory for each plug-in. */
+  /** A directory for each plugin. */
   public Path plugins() {
     return root.resolve("plugins");
   }
@@ -147,9 +147,7 @@ public final class ConnectDirectory {
     return found.name();
   }
 
-  /**
-   * The installed plug-ins, and when each was installed: a worker has loaded those of its start.
-   */
+  /** The installed plugins, and when each was installed: a worker has loaded those of its start. */
   public Set<String> installed() throws IOException {
     if (!Files.isDirectory(plugins())) {
       return Set.of();
@@ -165,7 +163,7 @@ public final class ConnectDirectory {
   /** Installs libraries so that a worker finds all of them or none, whenever this ends. */
   private void install(List<Path> jars, Path target) throws IOException {
     Files.createDirectories(target.getParent());
-    // Not beside the plug-ins: a worker that starts now would load a part of it.
+    // Not beside the plugins: a worker that starts now would load a part of it.
     Path work = Files.createTempDirectory(root, ".installing-");
     try {
       Path complete = Files.createDirectory(work.resolve("complete"));

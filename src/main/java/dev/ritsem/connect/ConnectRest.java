@@ -50,7 +50,7 @@ public final class ConnectRest {
 
   private static final String CLASS = "connector.class";
 
-  /** Begins a message that lists all plug-ins with their files. */
+  /** Begins a message that lists all plugins with their files. */
   private static final String NO_CLASS = "Failed to find any class";
 
   private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -128,7 +128,7 @@ public final class ConnectRest {
     } catch (ConnectRestException e) {
       if (String.valueOf(e.getMessage()).contains(NO_CLASS)) {
         return List.of(
-            "%s: no installed plug-in has the class %s; 'ritsem connect install' adds plug-ins"
+            "%s: no installed plugin has the class %s; 'ritsem connect install' adds plugins"
                 .formatted(CLASS, plugin));
       }
       throw e;

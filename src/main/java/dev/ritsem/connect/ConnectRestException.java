@@ -19,7 +19,7 @@ public final class ConnectRestException extends RuntimeException {
     return status == ConnectRest.UNAUTHORIZED;
   }
 
-  /** Whether there is no such connector or plug-in. */
+  /** Whether there is no such connector or plugin. */
   public boolean isNotFound() {
     return status == ConnectRest.NOT_FOUND;
   }

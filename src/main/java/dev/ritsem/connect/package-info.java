@@ -1,5 +1,5 @@
 /**
- * Kafka Connect beside a cluster: its libraries and plug-ins from Maven repositories, the settings
+ * Kafka Connect beside a cluster: its libraries and plugins from Maven repositories, the settings
  * of a worker, and the REST API of a running one. Connect itself is Apache Kafka's, unchanged, in a
  * process of its own.
  *

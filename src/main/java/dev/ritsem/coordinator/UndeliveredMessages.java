@@ -12,8 +12,8 @@ import akka.actor.typed.javadsl.Behaviors;
 
 /**
  * Fails requests that reached a coordinator's mailbox after its actor stopped. Akka reports them as
- * dead letters; without a reply their senders would wait for ever. One instance per actor system,
- * so that each dead letter is handled once.
+ * dead letters; without a reply their senders would wait forever. One instance per actor system, so
+ * that each dead letter is handled once.
  */
 final class UndeliveredMessages implements Extension {
   private static final Id ID = new Id();

@@ -78,7 +78,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Closes the connection if the next step takes too long; null before the start. */
   private @Nullable ScheduledFuture<?> limit;
 
-  /** The last check of a stranger's password; null if there was none. */
+  /** The last check of an unauthenticated client's password; null if there was none. */
   private FairExecutor.@Nullable Place check;
 
   /** Whether a request is being answered. */

@@ -187,7 +187,9 @@ public final class HttpLogin implements AutoCloseable {
     };
   }
 
-  /** Whether this header was right before. Strangers cannot have such a one checked. */
+  /**
+   * Whether this header was right before. Unauthenticated clients cannot have such a one checked.
+   */
   boolean remembers(String authorization) {
     synchronized (checked) {
       return checked.containsKey(digest(authorization));

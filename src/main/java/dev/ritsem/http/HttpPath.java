@@ -98,7 +98,8 @@ public record HttpPath(
       Body body) {
     public Plan {
       if (!login && (permission != null || body.bytesMax() > 0)) {
-        throw new IllegalArgumentException("strangers have no permission to " + template);
+        throw new IllegalArgumentException(
+            "unauthenticated clients have no permission to " + template);
       }
     }
 

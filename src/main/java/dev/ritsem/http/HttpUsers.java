@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Finds out who sends a request: by a password, a session of the console or a certificate.
  * Thread-safe.
  *
- * @param checks checks the passwords of strangers, so that they do not keep the workers busy
+ * @param checks checks the passwords of unauthenticated clients, so that they do not keep the
+ *     workers busy
  * @param failureDelayMs before a wrong password is answered
  */
 record HttpUsers(
@@ -37,7 +38,7 @@ record HttpUsers(
   private static final String PAGE = "Session realm=\"Ritsem\"";
 
   /**
-   * Where the passwords of a client are checked if it is a stranger.
+   * Where the passwords of a client are checked if it is an unauthenticated client.
    *
    * @return null if the client needs no such place
    */

@@ -6,8 +6,9 @@ import java.net.InetSocketAddress;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * The connections of a server. Strangers and users have limits of their own, so that strangers
- * close no connection of a user, and each address and user closes its own ones first.
+ * The connections of a server. Unauthenticated clients and users have limits of their own, so that
+ * unauthenticated clients close no connection of a user, and each address and user closes its own
+ * ones first.
  */
 final class OpenConnections {
   private static final int MAX = 256;

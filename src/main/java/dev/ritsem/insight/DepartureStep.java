@@ -27,7 +27,7 @@ public sealed interface DepartureStep {
   /**
    * Wait until this many replicas are copied.
    *
-   * @param blocked a partition that may wait for ever, because it has no leader or another of its
+   * @param blocked a partition that may wait forever, because it has no leader or another of its
    *     replicas is offline; null if there is none
    */
   record AwaitCopies(int replicas, @Nullable TopicPartition blocked) implements DepartureStep {}

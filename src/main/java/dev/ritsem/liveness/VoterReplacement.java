@@ -34,7 +34,7 @@ final class VoterReplacement {
           .rule("0, or at least 10000", ms -> ms == 0 || ms >= LOST_AFTER_MIN.toMillis())
           .documentation(
               "How long a voter may be down before another node with the role controller keeps the"
-                  + " cluster's metadata in its place. 0: for ever. The same on all nodes.")
+                  + " cluster's metadata in its place. 0: forever. The same on all nodes.")
           .build();
 
   /** How often the status of the quorum is judged. */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a metric is called in Prometheus. The names are those that the rules of Strimzi's JMX
- * exporter make of Kafka's beans, so that the usual boards and alerts find them.
+ * exporter make of Kafka's beans, so that the usual dashboards and alerts find them.
  *
  * @param family the name without labels
  * @param type counter, gauge or summary

@@ -65,7 +65,7 @@ public final class NodeSettings {
   }
 
   /**
-   * A loader for the settings of a node. Values may refer to the plug-ins of {@code
+   * A loader for the settings of a node. Values may refer to the plugins of {@code
    * config.providers} (KIP-297), for example to a file with passwords.
    */
   public static SettingsLoader loader() {

@@ -106,7 +106,7 @@ public final class RitsemNode {
         : startAlone(settings, akka, resources, nodeId, observer);
   }
 
-  // Every failure has to complete the stage, or the caller would wait for ever.
+  // Every failure has to complete the stage, or the caller would wait forever.
   @SuppressWarnings("IllegalCatch")
   private static CompletionStage<RitsemNode> startAlone(
       Settings settings,

@@ -97,7 +97,7 @@ final class SchemaWrites {
             .option(PERMANENT, PERMANENT_OPTION));
   }
 
-  /** Contexts are for the whole cluster, and their ids are kept for ever. */
+  /** Contexts are for the whole cluster, and their ids are kept forever. */
   private static void requireContext(RegistrySession session, SubjectName context) {
     if (!context.isInDefaultContext()
         && session.state().contexts().get(context.context()) == null) {

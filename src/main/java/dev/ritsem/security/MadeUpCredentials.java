@@ -11,7 +11,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
  * SCRAM credentials of users that do not exist. The salt of a name stays the same, on all nodes, so
- * a stranger cannot tell these users from others. No password fits them.
+ * an unauthenticated client cannot tell these users from others. No password fits them.
  */
 final class MadeUpCredentials {
   private static final String HMAC = "HmacSHA512";
@@ -22,7 +22,7 @@ final class MadeUpCredentials {
   private final Mac mac;
 
   /**
-   * @param secret which all nodes have, and strangers do not
+   * @param secret which all nodes have, and unauthenticated clients do not
    */
   MadeUpCredentials(String secret) {
     try {

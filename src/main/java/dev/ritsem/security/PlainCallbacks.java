@@ -42,8 +42,8 @@ final class PlainCallbacks extends PlainServerCallbackHandler {
   }
 
   /**
-   * HMAC would use the hash of a longer key, too, but compute it anew for each iteration: a
-   * stranger could keep a processor busy for seconds with one password.
+   * HMAC would use the hash of a longer key, too, but compute it anew for each iteration: an
+   * unauthenticated client could keep a processor busy for seconds with one password.
    */
   private static byte[] shortened(
       byte[] password, ScramFormatter formatter, ScramMechanism mechanism) {

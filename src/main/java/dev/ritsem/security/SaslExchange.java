@@ -186,7 +186,7 @@ public final class SaslExchange {
     } catch (SaslAuthenticationException e) {
       return failed(ErrorCode.SASL_AUTHENTICATION_FAILED, e.getMessage());
     } catch (SaslException | RuntimeException e) {
-      // What failed may tell a stranger too much.
+      // What failed may tell an unauthenticated client too much.
       log.debug("Authentication of {} by {} failed", client, chosen.name(), e);
       KerberosError kerberos = KerberosError.fromException(e);
       return kerberos != null && kerberos.retriable()

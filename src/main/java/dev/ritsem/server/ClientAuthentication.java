@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Who the client of a connection is, and which frames it may send before that is known. Changed on
- * the connection's event loop only, so a frame meets either a stranger or a client with principal
- * and quotas.
+ * the connection's event loop only, so a frame meets either an unauthenticated client or a client
+ * with principal and quotas.
  */
 final class ClientAuthentication {
   /** Null until it is known. Other threads read it to describe the connection. */

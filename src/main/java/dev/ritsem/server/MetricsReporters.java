@@ -58,7 +58,7 @@ public final class MetricsReporters implements MetricsObserver {
    *
    * @throws SettingsException if a class is missing or no reporter
    */
-  // A plug-in may fail in any way; its name helps to find out why.
+  // A plugin may fail in any way; its name helps to find out why.
   @SuppressWarnings("IllegalCatch")
   public MetricsReporters(Settings settings) {
     for (String name : settings.get(CLASSES)) {

@@ -96,7 +96,7 @@ final class ReporterThread {
   }
 
   /** A reporter that does not begin gets nothing more. */
-  // A plug-in may fail in any way, for example by a class that is missing.
+  // A plugin may fail in any way, for example by a class that is missing.
   @SuppressWarnings("IllegalCatch")
   private void begin(Runnable step) {
     if (ended) {

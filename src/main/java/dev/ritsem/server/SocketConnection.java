@@ -165,7 +165,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
    *
    * @param principals names a client by its address
    */
-  // A principal builder is a plug-in, and may fail in any way.
+  // A principal builder is a plugin, and may fail in any way.
   @SuppressWarnings("IllegalCatch")
   void openPlaintext(Function<InetAddress, KafkaPrincipal> principals) {
     connection.attach(channel, null);

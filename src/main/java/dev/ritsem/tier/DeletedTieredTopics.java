@@ -135,7 +135,7 @@ final class DeletedTieredTopics {
     }
   }
 
-  // A plug-in may throw anything; the next attempt follows.
+  // A plugin may throw anything; the next attempt follows.
   @SuppressWarnings("IllegalCatch")
   private void run(int partition, LogView log, Search search) {
     try {

@@ -182,7 +182,7 @@ final class PartitionWork {
   }
 
   /** Deletes what has expired, and sets the time for that again. Copies follow without a pause. */
-  // A plug-in may throw anything; the next attempt follows.
+  // A plugin may throw anything; the next attempt follows.
   @SuppressWarnings("IllegalCatch")
   private long expireNow() {
     long pauseMs = NOT_LOADED_MS;
@@ -281,7 +281,7 @@ final class PartitionWork {
     }
   }
 
-  // A plug-in may throw anything; the next attempt follows.
+  // A plugin may throw anything; the next attempt follows.
   @SuppressWarnings("IllegalCatch")
   private long attempt(Task task) {
     try {

@@ -218,7 +218,7 @@ final class RemoteReader {
     return begun;
   }
 
-  // A plug-in may throw anything, and the request needs a response.
+  // A plugin may throw anything, and the request needs a response.
   @SuppressWarnings("IllegalCatch")
   private void run(Wanted wanted, CompletableFuture<Void> download, String topic, Load load) {
     metrics.count(topic, Event.FETCH_REQUESTS, 1);

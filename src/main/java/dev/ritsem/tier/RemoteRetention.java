@@ -11,7 +11,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  * The total retention of a tiered log: which offsets have expired, whether their segments are
  * remote, local or both. Overlapping segments count once. Like Kafka's RLMExpirationTask, except
  * that local segments expire although they were not uploaded: a storage that fails does not fill
- * the disk for ever.
+ * the disk forever.
  */
 final class RemoteRetention {
   private final LogConfig config;

@@ -88,7 +88,7 @@ final class RemoteTimeSearches {
         .orElse(Uuid.ZERO_UUID);
   }
 
-  // A plug-in may throw anything, and the request needs a response.
+  // A plugin may throw anything, and the request needs a response.
   @SuppressWarnings("IllegalCatch")
   private void run(
       CompletableFuture<Optional<TimestampAndOffset>> search,

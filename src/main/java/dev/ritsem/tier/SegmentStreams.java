@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads parts of remote segments. For a reader that goes on, the plug-in's stream stays open
- * between two parts: many plug-ins fetch chunks, decrypt and decompress them as a whole, so two
- * requests that meet within a chunk do that twice. Thread-safe; blocks.
+ * Reads parts of remote segments. For a reader that goes on, the plugin's stream stays open between
+ * two parts: many plugins fetch chunks, decrypt and decompress them as a whole, so two requests
+ * that meet within a chunk do that twice. Thread-safe; blocks.
  */
 final class SegmentStreams implements Closeable {
   private static final Logger logger = LoggerFactory.getLogger(SegmentStreams.class);
@@ -40,7 +40,7 @@ final class SegmentStreams implements Closeable {
   private final Clock clock;
   private final int openMax;
 
-  /** A plug-in may block when it closes a stream. */
+  /** A plugin may block when it closes a stream. */
   private final Executor closer = IdleThreads.of("ritsem-tier-streams", 1, CLOSING_MAX, 0);
 
   /** Streams between two parts, by where they go on; least recently used first. */
@@ -57,7 +57,7 @@ final class SegmentStreams implements Closeable {
   private record Stream(InputStream records, ByteBuffer begun, long sinceNanos) {}
 
   /**
-   * @param openMax how many streams stay open; a plug-in may hold a chunk in memory for each
+   * @param openMax how many streams stay open; a plugin may hold a chunk in memory for each
    */
   SegmentStreams(RemoteStorageManager storage, Clock clock, int openMax) {
     this.storage = storage;
@@ -106,7 +106,7 @@ final class SegmentStreams implements Closeable {
       ByteBuffer to, InputStream records, RemoteLogSegmentMetadata segment, int position)
       throws IOException {
     byte[] buffer = new byte[Math.min(to.remaining(), BUFFER_BYTES)];
-    // Some plug-ins ignore the end, so no more is read than was requested.
+    // Some plugins ignore the end, so no more is read than was requested.
     while (to.hasRemaining()) {
       int read = records.read(buffer, 0, Math.min(buffer.length, to.remaining()));
       if (read < 0) {

@@ -76,7 +76,7 @@ final class SegmentTransfer {
     this.waits = waits;
   }
 
-  /** The plug-in's metadata of a segment is larger than allowed, and so would be that of others. */
+  /** The plugin's metadata of a segment is larger than allowed, and so would be that of others. */
   static final class CustomMetadataException extends RemoteStorageException {
     private static final long serialVersionUID = 1L;
 
@@ -284,7 +284,7 @@ final class SegmentTransfer {
 
   /**
    * Whether a copy has not ended, and its leader may still be at it, although it is deposed. What
-   * it stores after the deletion would stay for ever.
+   * it stores after the deletion would stay forever.
    */
   boolean mayBeCopied(RemoteLogSegmentMetadata segment) {
     // The upload and its verification each have a time limit.

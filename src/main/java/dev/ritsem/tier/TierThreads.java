@@ -17,8 +17,8 @@ import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * The threads of tiered storage. Plug-ins block them, so nothing else uses them. They begin with
- * the first task and end when they have none.
+ * The threads of tiered storage. Plugins block them, so nothing else uses them. They begin with the
+ * first task and end when they have none.
  */
 final class TierThreads {
   private static final long IDLE_S = 30;

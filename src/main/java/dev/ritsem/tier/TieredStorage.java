@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Tiered storage of a node, like Kafka's RemoteLogManager: finds the replicas of tiered topics,
  * gives their readers the remote records, and has the segments of leaders copied and expired. All
- * work with the storage runs on threads of its own, because plug-ins block.
+ * work with the storage runs on threads of its own, because plugins block.
  */
 public final class TieredStorage {
   private static final Logger logger = LoggerFactory.getLogger(TieredStorage.class);
@@ -48,7 +48,7 @@ public final class TieredStorage {
 
   private static final int INDEX_PART = 4;
 
-  /** For the chunks that plug-ins hold for open streams, on the heap. */
+  /** For the chunks that plugins hold for open streams, on the heap. */
   private static final int STREAMS_PART = 4;
 
   /** Ten minutes by default. */

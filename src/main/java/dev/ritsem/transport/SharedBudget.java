@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * A limited amount, such as bytes or connections, that many owners share: addresses of strangers,
- * or users. When it is used up, the owner that holds the most loses its largest claim; of those of
- * similar size, the oldest. So one owner may use all that no other needs, and others still get
- * their part.
+ * A limited amount, such as bytes or connections, that many owners share: addresses of
+ * unauthenticated clients, or users. When it is used up, the owner that holds the most loses its
+ * largest claim; of those of similar size, the oldest. So one owner may use all that no other
+ * needs, and others still get their part.
  *
  * <p>Thread-safe.
  *

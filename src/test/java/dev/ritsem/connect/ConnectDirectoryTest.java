@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Installs plug-ins from a small repository that the user's settings.xml names as a mirror. */
+/** Installs plugins from a small repository that the user's settings.xml names as a mirror. */
 class ConnectDirectoryTest {
   @TempDir private Path temporary;
   private Path home = Path.of("");

@@ -159,7 +159,7 @@ class HttpLoginTest {
     assertThat(send(HttpRequest.newBuilder(url.resolve("/open"))).body()).isEqualTo("\"open\"");
   }
 
-  /** So strangers cannot fill the memory with bodies. */
+  /** So unauthenticated clients cannot fill the memory with bodies. */
   @Test
   void aBodyIsReceivedOnlyFromAUser() throws Exception {
     try (Socket anonymous = trusting.getSocketFactory().createSocket("localhost", url.getPort())) {

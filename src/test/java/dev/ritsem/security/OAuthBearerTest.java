@@ -96,13 +96,14 @@ class OAuthBearerTest {
         "without expiry",
         "of another issuer",
         "for another audience",
-        "signed by a stranger",
+        "signed by an unauthenticated client",
         "unsigned"
       })
   void anyOtherTokenIsRefusedAndNotLogged(String flaw) throws Exception {
     String token =
         switch (flaw) {
-          case "signed by a stranger" -> new TokenIssuer(directory).sign(claims(flaw));
+          case "signed by an unauthenticated client" ->
+              new TokenIssuer(directory).sign(claims(flaw));
           case "unsigned" -> unsigned(claims(flaw));
           default -> issuer.sign(claims(flaw));
         };

@@ -63,7 +63,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Kafka's clients, and strangers, at listeners that want to know who comes. */
+/** Kafka's clients, and unauthenticated clients, at listeners that want to know who comes. */
 @Tag("pre-merge")
 @Timeout(180)
 class SaslListenersTest {
@@ -323,7 +323,7 @@ class SaslListenersTest {
     }
   }
 
-  /** The responses to a stranger who tries a name with a wrong password. */
+  /** The responses to an unauthenticated client who tries a name with a wrong password. */
   private static List<String> guess(String user, String extension) throws Exception {
     try (RawClient client = new RawClient(broker.port("CLEAR"))) {
       SaslHandshakeRequestData choice =

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A security plug-in works as in Kafka, or stops the start with the reason. */
+/** A security plugin works as in Kafka, or stops the start with the reason. */
 @Timeout(120)
 class SecurityPluginsTest {
   /** Names each client after its listener. */

@@ -155,7 +155,9 @@ class TlsListenersTest {
     }
   }
 
-  /** Strangers get only a few lines a second, so the attempt is made until it has one. */
+  /**
+   * Unauthenticated clients get only a few lines a second, so the attempt is made until it has one.
+   */
   private static void assertLogged(ThrowingRunnable attempt, Consumer<String> line) {
     try (CapturedLog log = new CapturedLog(SERVER_LOG)) {
       awaitAsserted(

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Timeout;
 class UnauthenticatedClientsTest {
   private static final Duration STOP = Duration.ofSeconds(5);
 
-  /** Connections of strangers fill their part of it without a rest. */
+  /** Connections of unauthenticated clients fill their part of it without a rest. */
   private static final int MEMORY_BYTES = 8 << 20;
 
   private static final int STRANGERS_BYTES = MEMORY_BYTES / 8;
@@ -190,7 +190,7 @@ class UnauthenticatedClientsTest {
     first.awaitClose();
     assertServed(user);
     assertServed(login("bob"));
-    await("64 strangers and two users", () -> server().connectionCount() <= 66);
+    await("64 unauthenticated clients and two users", () -> server().connectionCount() <= 66);
   }
 
   @Test

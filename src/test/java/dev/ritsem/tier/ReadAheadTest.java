@@ -110,7 +110,7 @@ class ReadAheadTest extends TieredPartitionInMemory {
     assertThat(mostAtOnce(directory, 100_000_000, 1)).isLessThanOrEqualTo(2);
   }
 
-  /** Plug-ins fetch whole chunks, and would fetch those twice in which two requests meet. */
+  /** Plugins fetch whole chunks, and would fetch those twice in which two requests meet. */
   @Test
   void aFastStorageIsReadInOneRequestForManyParts(@TempDir Path directory) throws Exception {
     int unused =

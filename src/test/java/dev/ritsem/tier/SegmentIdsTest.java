@@ -31,7 +31,7 @@ class SegmentIdsTest {
     return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()).toString();
   }
 
-  /** The ids are in storages, so this form must not change. */
+  /** The ids are in storage backends, so this form must not change. */
   @Test
   void idsBeginWithTheEpochUnlessItIsTheFirst() {
     assertThat(text(SegmentIds.of(RANDOM, 0))).isEqualTo(RANDOM.toString());

@@ -70,8 +70,8 @@ class SharedBudgetTest {
     SharedBudget<String>.Claim known = claim("address", 30, "known");
     claim("address", 30, "stranger");
     known.moveTo("user");
-    claim("address", 20, "another stranger");
-    claim("address", 25, "a third stranger");
+    claim("address", 20, "another unauthenticated client");
+    claim("address", 25, "a third unauthenticated client");
 
     assertThat(lost).containsExactly("stranger");
     known.release();

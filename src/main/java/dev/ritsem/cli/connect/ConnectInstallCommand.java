@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Installs plug-ins of Kafka Connect. */
+/** Installs plugins of Kafka Connect. */
 @Command(
     name = "install",
     description = {

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Runs a worker of Kafka Connect until this process ends. It starts the worker again when plug-ins
+ * Runs a worker of Kafka Connect until this process ends. It starts the worker again when plugins
  * were installed, and failed connectors and tasks after a pause.
  */
 final class ConnectWorker {
@@ -72,7 +72,7 @@ final class ConnectWorker {
     while (worker.watch(READING_INTERVAL)) {
       Set<String> installed = directory.installed();
       if (!installed.equals(loaded)) {
-        say("The plug-ins have changed: the worker starts again");
+        say("The plugins have changed: the worker starts again");
         loaded = installed;
         worker.restart();
       } else if (rest.isReady()) {

@@ -9,7 +9,7 @@ final class DirectoryOption {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "The worker's directory, with its libraries and plug-ins (default: ./connect).")
+      description = "The worker's directory, with its libraries and plugins (default: ./connect).")
   private Path directory = Path.of("connect");
 
   ConnectDirectory directory() {

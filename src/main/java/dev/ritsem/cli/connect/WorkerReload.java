@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Waits for a worker that starts again: it loads plug-ins, or has ended. */
+/** Waits for a worker that starts again: it loads plugins, or has ended. */
 final class WorkerReload {
   private static final Duration POLL = Duration.ofMillis(300);
   private static final int POLLS_MAX = 300;
@@ -22,7 +22,7 @@ final class WorkerReload {
   private WorkerReload() {}
 
   /**
-   * Waits until the worker responds with its new plug-ins; returns at once if none runs.
+   * Waits until the worker responds with its new plugins; returns at once if none runs.
    *
    * @param before the worker's file before they were installed
    */

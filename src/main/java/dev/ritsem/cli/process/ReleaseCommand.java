@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Gives the disks of a node to Apache Kafka, the way back from {@link TakeoverCommand}. */
+/** Gives the disks of a node to Apache Kafka, the rollback from {@link TakeoverCommand}. */
 @Command(
     name = "release-to-kafka",
     description = "Give the data of a stopped node to Apache Kafka, without copying a record.",

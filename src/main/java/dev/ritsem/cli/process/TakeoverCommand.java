@@ -105,7 +105,7 @@ public final class TakeoverCommand extends RitsemCommand {
     }
     show(takeover, kafka);
     if (!kafka.possible()) {
-      out().println("\nNothing was changed. Mend what prevents the takeover, and try again.");
+      out().println("\nNothing was changed. Fix what prevents the takeover, and try again.");
       return ExitCode.FAILED;
     }
     if (checkOnly) {

@@ -39,8 +39,8 @@ public final class LogOutput {
   private static final List<String> QUIET = List.of("akka", "io.netty", "org.apache.kafka");
 
   /**
-   * These log every failed attempt to reach a node, and every connection of a stranger to the port
-   * between nodes; both are logged elsewhere, and less often.
+   * These log every failed attempt to reach a node, and every connection of an unauthenticated
+   * client to the port between nodes; both are logged elsewhere, and less often.
    */
   private static final List<String> REPETITIVE =
       List.of(

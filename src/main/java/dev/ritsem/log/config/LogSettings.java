@@ -56,7 +56,7 @@ public final class LogSettings {
           .atLeast(-1L)
           .documentation(
               "How long files are kept of partitions that the cluster's metadata do not have on"
-                  + " this node, since they were set aside; -1 for ever. Files that Apache Kafka"
+                  + " this node, since they were set aside; -1 forever. Files that Apache Kafka"
                   + " has written are never removed.")
           .addTo(DECLARED);
 
@@ -166,7 +166,7 @@ public final class LogSettings {
       Setting.ofLong("log.retention.ms")
           .dynamic()
           .documentation(
-              "How long closed segments are kept after their newest record; -1 for ever. If not"
+              "How long closed segments are kept after their newest record; -1 forever. If not"
                   + " set, log.retention.minutes is used.")
           .rule("-1 or more than 0", value -> value != 0)
           .addTo(DECLARED);

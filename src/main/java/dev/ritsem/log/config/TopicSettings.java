@@ -68,8 +68,7 @@ public final class TopicSettings {
           .synonym(
               LogSettings.RETENTION_HOURS,
               hours -> noLimitIfNegative(TimeUnit.HOURS.toMillis(hours)))
-          .documentation(
-              "How long closed segments are kept after their newest record; -1 for ever.")
+          .documentation("How long closed segments are kept after their newest record; -1 forever.")
           .build();
 
   public static final TopicSetting<Boolean> REMOTE_STORAGE_ENABLE =

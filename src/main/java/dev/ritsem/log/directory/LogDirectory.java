@@ -389,7 +389,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   /**
    * Removes the partitions that were set aside long enough ago.
    *
-   * @param retentionMs for how long they are kept; -1 for ever
+   * @param retentionMs for how long they are kept; -1 forever
    * @throws LogIoException if one cannot be removed; it is tried again the next time
    */
   public void removeStrays(long retentionMs) {

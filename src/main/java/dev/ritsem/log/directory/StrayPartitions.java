@@ -97,7 +97,7 @@ public final class StrayPartitions {
   /**
    * Removes the strays that were set aside long enough ago.
    *
-   * @param retentionMs for how long they are kept; -1 for ever
+   * @param retentionMs for how long they are kept; -1 forever
    * @throws LogIoException if one cannot be removed; it is tried again the next time
    */
   void removeExpired(long retentionMs) {

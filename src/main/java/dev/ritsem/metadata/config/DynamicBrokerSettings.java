@@ -50,13 +50,13 @@ public final class DynamicBrokerSettings {
         .forEach(setting -> byName.put(setting.name(), setting));
   }
 
-  /** Adds settings that only plug-ins know. They may be secrets. */
+  /** Adds settings that only plugins know. They may be secrets. */
   void addForPlugins(Collection<String> names) {
     for (String name : names) {
       byName.computeIfAbsent(
           name,
           unknown ->
-              Setting.ofPassword(name).dynamic().documentation("A setting of a plug-in.").build());
+              Setting.ofPassword(name).dynamic().documentation("A setting of a plugin.").build());
     }
   }
 

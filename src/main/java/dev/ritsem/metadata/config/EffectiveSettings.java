@@ -85,7 +85,7 @@ public final class EffectiveSettings implements Supplier<Settings> {
     return dynamic;
   }
 
-  /** Lets the metadata override settings that only plug-ins know. */
+  /** Lets the metadata override settings that only plugins know. */
   public void addForPlugins(Collection<String> names) {
     dynamic.addForPlugins(names);
     published.renew(configs());

@@ -288,7 +288,7 @@ public final class ImageChanges {
     }
   }
 
-  /** Also those that only the plug-ins of another node know. */
+  /** Also those that only the plugins of another node know. */
   private boolean isSecret(String name) {
     Setting<?> setting = settings.find(name);
     return setting == null || setting.type() == Setting.Type.PASSWORD;

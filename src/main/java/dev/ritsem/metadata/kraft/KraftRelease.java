@@ -46,7 +46,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way back: a snapshot with which Apache Kafka continues the cluster, with the same topics,
+ * The rollback: a snapshot with which Apache Kafka continues the cluster, with the same topics,
  * configs, users, ACLs, quotas, tokens and producer ids. Kafka's controllers take the newest one
  * that a majority of them has, like any snapshot.
  *

@@ -43,7 +43,7 @@ public record KraftTakeover(
   /**
    * What an operator must know before a takeover.
    *
-   * @param prevents whether the cluster cannot be taken over before it is mended
+   * @param prevents whether the cluster cannot be taken over before it is fixed
    * @param subject for example {@code topic orders}
    */
   public record Finding(boolean prevents, String subject, String text) {}

@@ -135,7 +135,7 @@ public final class HttpFeature implements Feature {
     } catch (RuntimeException e) {
       log.error(
           "The start of HTTP at {}:{} (ritsem.http.address) has failed. Kafka clients are served;"
-              + " mend the cause and restart the node",
+              + " fix the cause and restart the node",
           address.host(),
           address.port(),
           e);

@@ -55,7 +55,7 @@ public record NodeContext(
    *
    * @param effective the settings as they are now
    * @param catalogue all settings that the node declares
-   * @param plugins the plug-ins that follow changed settings
+   * @param plugins the plugins that follow changed settings
    */
   public record Configuration(
       EffectiveSettings effective, SettingsCatalogue catalogue, ReconfigurablePlugins plugins) {}

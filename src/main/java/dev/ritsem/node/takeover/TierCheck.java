@@ -46,7 +46,7 @@ final class TierCheck {
           + " Kafka's remote.log.storage.manager.* and rsm.config.*";
     }
     if (kafkas && !settings.get(TierSettings.TIER).isEmpty()) {
-      return "where only Kafka's plug-in finds them: remove %s, and keep Kafka's %s"
+      return "where only Kafka's plugin finds them: remove %s, and keep Kafka's %s"
           .formatted(TierSettings.TIER, TierSettings.STORAGE_CLASS_NAME);
     }
     return ClusterSettings.isBroker(settings) ? failure(settings, sources) : null;

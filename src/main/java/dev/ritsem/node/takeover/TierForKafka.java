@@ -16,7 +16,7 @@ final class TierForKafka {
 
   private TierForKafka() {}
 
-  /** What Kafka needs besides the node's settings: the storage, as a plug-in. */
+  /** What Kafka needs besides the node's settings: the storage, as a plugin. */
   static List<String> missingSettings(Settings settings) {
     List<String> missing = new ArrayList<>();
     if (!TierSettings.isEnabled(settings)) {

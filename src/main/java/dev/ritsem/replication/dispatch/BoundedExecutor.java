@@ -5,7 +5,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Limits the concurrent tasks on another executor; the others wait in order. Thus the recovery of
- * one disk, or the logins of strangers, do not occupy all threads of the blocking-I/O dispatcher.
+ * one disk, or the logins of unauthenticated clients, do not occupy all threads of the blocking-I/O
+ * dispatcher.
  */
 public final class BoundedExecutor implements Executor {
   private final Executor target;

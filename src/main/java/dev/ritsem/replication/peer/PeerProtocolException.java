@@ -2,7 +2,7 @@ package dev.ritsem.replication.peer;
 
 /**
  * The other side sent what the protocol does not allow. The connection is closed. It carries no
- * stack trace, because a stranger decides how often it is thrown.
+ * stack trace, because an unauthenticated client decides how often it is thrown.
  */
 public final class PeerProtocolException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -90,7 +90,7 @@ public final class AccessSettings {
     return users;
   }
 
-  // A plug-in may fail in any way; its name helps to find out why.
+  // A plugin may fail in any way; its name helps to find out why.
   @SuppressWarnings("IllegalCatch")
   private static Authorizer plugin(
       String name, Settings settings, ImagePublisher images, AclChanges changes) {

@@ -94,7 +94,7 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
         : new PolicyPlugins(newTopics, configs, LIMIT);
   }
 
-  // A plug-in may fail in any way; its name helps to find out why.
+  // A plugin may fail in any way; its name helps to find out why.
   @SuppressWarnings("IllegalCatch")
   private static <T extends Configurable> @Nullable T plugin(
       Settings settings, Setting<String> setting, Class<T> type) {

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The plug-ins of a node that take changed settings while it runs, because they implement Kafka's
+ * The plugins of a node that take changed settings while it runs, because they implement Kafka's
  * {@link Reconfigurable} (KIP-226). Their own settings become dynamic broker settings. Thread-safe.
  */
 public final class ReconfigurablePlugins {
@@ -29,12 +29,12 @@ public final class ReconfigurablePlugins {
   private final SettingsCatalogue catalogue;
   private final List<Reconfigurable> plugins = new CopyOnWriteArrayList<>();
 
-  /** The settings that each plug-in has, unless they are those of the start. Guarded by this. */
+  /** The settings that each plugin has, unless they are those of the start. Guarded by this. */
   private final IdentityHashMap<Reconfigurable, Settings> known = new IdentityHashMap<>();
 
   /**
    * @param catalogue the settings that the node itself declares
-   * @param blocking calls the plug-ins after a change
+   * @param blocking calls the plugins after a change
    */
   public ReconfigurablePlugins(
       EffectiveSettings settings, SettingsCatalogue catalogue, Executor blocking) {
@@ -44,7 +44,7 @@ public final class ReconfigurablePlugins {
   }
 
   /**
-   * Adds a plug-in that was configured with the settings of the node's start. Has no effect if it
+   * Adds a plugin that was configured with the settings of the node's start. Has no effect if it
    * does not take changes.
    *
    * @throws SettingsException if it asks for a setting that cannot change while the node runs
@@ -69,12 +69,12 @@ public final class ReconfigurablePlugins {
   }
 
   /**
-   * Asks the plug-ins whether they accept a change.
+   * Asks the plugins whether they accept a change.
    *
    * @throws WireException with the reason if one of them does not, or if the controller would
    *     refuse the change
    */
-  // A plug-in may refuse with any exception.
+  // A plugin may refuse with any exception.
   @SuppressWarnings("IllegalCatch")
   public void check(BrokerConfigAlteration change) {
     if (plugins.isEmpty()) {
@@ -93,7 +93,7 @@ public final class ReconfigurablePlugins {
     }
   }
 
-  // A failure in a plug-in must not keep the change from the others.
+  // A failure in a plugin must not keep the change from the others.
   @SuppressWarnings("IllegalCatch")
   private synchronized void update() {
     Settings now = settings.get();

@@ -80,7 +80,7 @@ public final class ClientQuotas implements MetricsSource {
     return plugin != null;
   }
 
-  /** Passes an image to the plug-in, if there is one. May block; called by one thread at a time. */
+  /** Passes an image to the plugin, if there is one. May block; called by one thread at a time. */
   public void updatePlugin(ClusterImage image) {
     if (plugin != null) {
       plugin.update(image).forEach((type, limits) -> of(type).limit(limits));

@@ -65,7 +65,7 @@ public final class QuotaPlugin implements AutoCloseable {
    *
    * @throws SettingsException if it cannot be used
    */
-  // A plug-in may fail in any way; its name helps to find out why.
+  // A plugin may fail in any way; its name helps to find out why.
   @SuppressWarnings("IllegalCatch")
   public static @Nullable QuotaPlugin of(Settings settings) {
     String name = settings.get(CALLBACK_CLASS).strip();

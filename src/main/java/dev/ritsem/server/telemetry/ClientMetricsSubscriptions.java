@@ -63,7 +63,7 @@ public final class ClientMetricsSubscriptions {
     private long lastPushMs = Long.MIN_VALUE;
     private boolean terminating;
 
-    /** Whether the last push was refused for a reason that a new subscription mends. */
+    /** Whether the last push was refused for a reason that a new subscription fixes. */
     private boolean mayAskAgain;
   }
 

@@ -40,7 +40,7 @@ public final class TierSettings {
       Setting.ofString("remote.log.storage.manager.class.name")
           .rule(NOT_EMPTY, name -> !name.isEmpty())
           .documentation(
-              "A plug-in for Kafka that stores segments, instead of the storages of ritsem.tier:"
+              "A plugin for Kafka that stores segments, instead of the storage backends of ritsem.tier:"
                   + " the name of a class that implements RemoteStorageManager.")
           .addTo(DECLARED);
 
@@ -56,7 +56,7 @@ public final class TierSettings {
       Setting.ofString("remote.log.storage.manager.impl.prefix", "rsm.config.")
           .rule(NOT_EMPTY, prefix -> !prefix.isEmpty())
           .documentation(
-              "Settings with this prefix are passed to the plug-in that stores segments, without"
+              "Settings with this prefix are passed to the plugin that stores segments, without"
                   + " the prefix.")
           .addTo(DECLARED);
 

@@ -12,7 +12,7 @@ import org.apache.kafka.common.Configurable;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
 /**
- * A plug-in for Kafka's tiered storage, with classes of its own. Its calls see its class loader as
+ * A plugin for Kafka's tiered storage, with classes of its own. Its calls see its class loader as
  * that of their thread, and whatever fails in them is a {@link RemoteStorageException}.
  *
  * @param <T> the interface of Kafka that it implements
@@ -22,7 +22,7 @@ public final class KafkaPlugin<T extends Configurable & Closeable> {
   private final ClassLoader loader;
 
   /**
-   * @param loader of the plug-in's classes
+   * @param loader of the plugin's classes
    */
   public KafkaPlugin(T plugin, ClassLoader loader) {
     this.plugin = plugin;
@@ -34,17 +34,17 @@ public final class KafkaPlugin<T extends Configurable & Closeable> {
     return plugin.getClass().getName();
   }
 
-  /** A call of a plug-in. */
+  /** A call of a plugin. */
   public interface Call<T, R> {
     R of(T plugin) throws Exception;
   }
 
   /**
-   * Makes the plug-in that a setting names.
+   * Makes the plugin that a setting names.
    *
    * @param classPath the setting with the place of its classes; without a value they are in the
    *     node's class path
-   * @param configs for the plug-in
+   * @param configs for the plugin
    * @throws SettingsException if it cannot be used
    */
   public static <T extends Configurable & Closeable> KafkaPlugin<T> load(
@@ -88,7 +88,7 @@ public final class KafkaPlugin<T extends Configurable & Closeable> {
   }
 
   /**
-   * The settings for a plug-in, as Kafka passes them: those with its prefix, without it, and the id
+   * The settings for a plugin, as Kafka passes them: those with its prefix, without it, and the id
    * of this node.
    */
   public static Map<String, Object> configs(Settings settings, String prefix, BrokerId self) {
@@ -106,11 +106,11 @@ public final class KafkaPlugin<T extends Configurable & Closeable> {
   }
 
   /**
-   * Calls the plug-in.
+   * Calls the plugin.
    *
-   * @throws RemoteStorageException of the plug-in, or for any other failure of it
+   * @throws RemoteStorageException of the plugin, or for any other failure of it
    */
-  // A plug-in may fail in any way, which must not harm the node.
+  // A plugin may fail in any way, which must not harm the node.
   @SuppressWarnings("IllegalCatch")
   public <R> R call(Call<T, R> call) throws RemoteStorageException {
     try {

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The classes of a plug-in, which come before those of the node, like Kafka's
- * ChildFirstClassLoader. So both can have the same library in different versions.
+ * The classes of a plugin, which come before those of the node, like Kafka's ChildFirstClassLoader.
+ * So both can have the same library in different versions.
  */
 final class PluginClassLoader extends URLClassLoader {
   static {
@@ -28,8 +28,8 @@ final class PluginClassLoader extends URLClassLoader {
   private static final String EACH_JAR = "*";
 
   /**
-   * What the node and the plug-in exchange, and the log. The node's classes count, also if the
-   * class path of the plug-in has them too.
+   * What the node and the plugin exchange, and the log. The node's classes count, also if the class
+   * path of the plugin has them too.
    */
   private static final Pattern SHARED =
       Pattern.compile(

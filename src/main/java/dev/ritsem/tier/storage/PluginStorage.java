@@ -30,7 +30,7 @@ final class PluginStorage implements RemoteStorageManager {
     this.plugin = plugin;
   }
 
-  /** Without effect: the plug-in has its settings. */
+  /** Without effect: the plugin has its settings. */
   @Override
   public void configure(Map<String, ?> settings) {}
 
@@ -47,7 +47,7 @@ final class PluginStorage implements RemoteStorageManager {
         plugin.call(storage -> storage.fetchLogSegment(segment, start)), Long.MAX_VALUE);
   }
 
-  /** Not all plug-ins end where the range does, or accept a range that ends after the segment. */
+  /** Not all plugins end where the range does, or accept a range that ends after the segment. */
   @Override
   public InputStream fetchLogSegment(RemoteLogSegmentMetadata segment, int start, int end)
       throws RemoteStorageException {
@@ -94,7 +94,7 @@ final class PluginStorage implements RemoteStorageManager {
     }
   }
 
-  /** What the plug-in returns may call it, too. */
+  /** What the plugin returns may call it, too. */
   private final class Reading extends InputStream {
     private final InputStream stream;
     private long remaining;
@@ -118,7 +118,7 @@ final class PluginStorage implements RemoteStorageManager {
       }
       int read = call(() -> stream.read(target, offset, (int) Math.min(count, remaining)));
       if (read == 0 && count > 0) {
-        throw new IOException("the plug-in returned no byte, and no end");
+        throw new IOException("the plugin returned no byte, and no end");
       }
       remaining -= Math.max(0, read);
       return read;

@@ -64,7 +64,7 @@ record SegmentLayout(
     ByteBuffer in = ByteBuffer.wrap(bytes);
     if (bytes.length != BYTES || in.get() != VERSION) {
       throw new RemoteStorageException(
-          "the segment has another format: it was stored by a newer version, or by a plug-in"
+          "the segment has another format: it was stored by a newer version, or by a plugin"
               + " (remote.log.storage.manager.class.name)");
     }
     try {

@@ -31,7 +31,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
  * A storage that keeps each segment with its indexes in one object: one request stores it, and each
  * read is a range of it. Object stores charge for requests.
  *
- * <p>It is a plug-in, too: so Apache Kafka has all records after a cluster was released to it.
+ * <p>It is a plugin, too: so Apache Kafka has all records after a cluster was released to it.
  */
 public final class SegmentStorage implements RemoteStorageManager {
   @SuppressWarnings("NullAway.Init")
@@ -51,7 +51,7 @@ public final class SegmentStorage implements RemoteStorageManager {
   }
 
   /**
-   * Opens the storage of a plug-in.
+   * Opens the storage of a plugin.
    *
    * @param configs {@code ritsem.tier} and its settings for S3, as on the nodes of Ritsem
    * @throws SettingsException if they select no storage
@@ -64,7 +64,7 @@ public final class SegmentStorage implements RemoteStorageManager {
     for (Setting<?> setting : declared) {
       Object value = configs.get(setting.name());
       if (value != null) {
-        given.put(setting.name(), new Settings.Given(value.toString(), "the plug-in's settings"));
+        given.put(setting.name(), new Settings.Given(value.toString(), "the plugin's settings"));
       }
     }
     objects =

@@ -45,7 +45,7 @@ public final class TierStorages {
     if (plugin != tier.isEmpty()) {
       throw new SettingsException(
           plugin
-              ? "%s and %s name two storages: set only one"
+              ? "%s and %s name two storage backends: set only one"
                   .formatted(TierSettings.TIER, TierSettings.STORAGE_CLASS_NAME)
               : "%s is true, but no storage is set: set %s to s3://BUCKET/PREFIX or to a directory"
                   .formatted(TierSettings.SYSTEM_ENABLE, TierSettings.TIER));

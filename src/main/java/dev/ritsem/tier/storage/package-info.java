@@ -1,7 +1,7 @@
 /**
- * The storages of tiered storage, behind Kafka's {@code RemoteStorageManager}: a shared directory,
- * S3, and plug-ins for Kafka. A segment and its indexes are one object, with the same name and
- * content in a directory and in a bucket.
+ * The storage backends of tiered storage, behind Kafka's {@code RemoteStorageManager}: a shared
+ * directory, S3, and plugins for Kafka. A segment and its indexes are one object, with the same
+ * name and content in a directory and in a bucket.
  *
  * <p>All calls block; {@code dev.ritsem.tier} has the threads for them. Start reading at {@link
  * dev.ritsem.tier.storage.TierStorages}.

@@ -39,7 +39,7 @@ class OffsetExpiryTest {
     assertThat(group.driver.isIdle()).isTrue();
   }
 
-  /** Clients up to OffsetCommit version 4 name the time; the largest number means for ever. */
+  /** Clients up to OffsetCommit version 4 name the time; the largest number means forever. */
   @ParameterizedTest
   @ValueSource(longs = {Long.MAX_VALUE, Long.MAX_VALUE - 1, Long.MIN_VALUE})
   void aRetentionOutOfRangeDoesNotExpireAtOnce(long retentionMs) {

@@ -184,7 +184,7 @@ class HistoryRecorderTest {
     }
   }
 
-  /** What only a plug-in knows may be a secret, whatever its name is. */
+  /** What only a plugin knows may be a secret, whatever its name is. */
   @Test
   void onlyValuesThatAreNoSecretsAreShown() {
     cluster.apply(

@@ -98,7 +98,7 @@ class RemotingTlsTest {
         assertThat(Patterns.ask(other, new Identify("it"), LIMIT).toCompletableFuture().get())
             .isInstanceOf(ActorIdentity.class);
         await(
-            "few strangers are left",
+            "few unauthenticated clients are left",
             () ->
                 unauthenticated.stream().filter(RemotingTlsTest::isOpen).count()
                     <= UnfinishedHandshakes.CONNECTIONS_MAX);

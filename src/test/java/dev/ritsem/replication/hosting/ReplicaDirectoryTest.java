@@ -107,7 +107,7 @@ class ReplicaDirectoryTest {
     disk.killProcess();
     ReplicaDirectory later = home();
     later.removeDeleted(List.of(), -1);
-    assertThat(stray()).as("kept for ever").isEqualTo(stray);
+    assertThat(stray()).as("kept forever").isEqualTo(stray);
     later.removeDeleted(List.of(), DAY_MS);
     assertThat(disk.exists(stray)).isFalse();
   }

@@ -217,7 +217,7 @@ class LeaderReplicaTransactionsTest {
   void anotherEpochOfTheSameProducerIsAnotherMatter() {
     LeaderReplica leading = leading(EPOCH, SELF);
     VerificationGuard guard = verified(leading, 3, 0);
-    assertThat(guard(leading, 9, 0)).as("a stranger's").isNotSameAs(guard);
+    assertThat(guard(leading, 9, 0)).as("an unauthenticated client's").isNotSameAs(guard);
     append(leading, 3, 0, guard);
     assertThat(answers.next().isStored()).isTrue();
   }

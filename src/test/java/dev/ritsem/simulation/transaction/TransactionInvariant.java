@@ -18,7 +18,7 @@ interface TransactionInvariant {
   default void logged(String transactionalId, long producerId, short epoch) {}
 
   /**
-   * The end: everything was mended, and nothing happens any more.
+   * The end: everything was fixed, and nothing happens any more.
    *
    * @param committed by input, what the group has committed
    */

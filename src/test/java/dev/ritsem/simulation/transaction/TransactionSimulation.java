@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * One run: producers work while things go wrong, then all is mended, and within a bounded time no
+ * One run: producers work while things go wrong, then all is fixed, and within a bounded time no
  * transaction is open any more, committed readers are at the end of every partition, and have been
  * given each transaction whole or not at all. Equal seeds give equal runs.
  */

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a node expects of each storage for segments (KIP-405). */
 public abstract class StorageContract {
-  /** More than the storages read at once. */
+  /** More than the storage backends read at once. */
   private static final int LOG_BYTES = 1_500_000;
 
   /** Kafka's default limit. */

@@ -11,7 +11,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.Custo
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 
-/** A plug-in that responds with its settings, and fails in several ways. */
+/** A plugin that responds with its settings, and fails in several ways. */
 public final class TestedPlugin implements RemoteStorageManager {
   private final Map<String, Object> configs = new HashMap<>();
 

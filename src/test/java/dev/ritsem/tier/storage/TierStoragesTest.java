@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 
-/** Which storage the settings select, and how plug-ins run. */
+/** Which storage the settings select, and how plugins run. */
 class TierStoragesTest {
   private static final String CLASS_NAME = "remote.log.storage.manager.class.name";
 
@@ -122,7 +122,7 @@ class TierStoragesTest {
         .doesNotContain("other");
   }
 
-  /** As a plug-in it has only the node's own classes, and the libraries of Apache Kafka. */
+  /** As a plugin it has only the node's own classes, and the libraries of Apache Kafka. */
   @ParameterizedTest
   @ValueSource(strings = {"s3://bucket/prefix", "/tier"})
   void apacheKafkaCanLoadTheStorage(String tier) throws Exception {

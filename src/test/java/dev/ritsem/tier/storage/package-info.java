@@ -1,4 +1,4 @@
-/** Tests of the storages; {@code StorageContract} has what all of them must do. */
+/** Tests of the storage backends; {@code StorageContract} has what all of them must do. */
 @NullMarked
 package dev.ritsem.tier.storage;
 

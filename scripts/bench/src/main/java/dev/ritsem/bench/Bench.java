@@ -171,7 +171,7 @@ public final class Bench {
   /**
    * Lets the broker's compiler see the hot paths before anything is recorded. Measured in the
    * broker's CPU time, because on a busy machine the wall clock says little about how warm it is;
-   * bounded by the clock, because a broker that needs little CPU would be warmed for ever.
+   * bounded by the clock, because a broker that needs little CPU would be warmed forever.
    */
   private static void warm(Parameters parameters) throws Exception {
     int cpu = parameters.number("cpu_s", WARM_CPU_S);

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles StreamsGroupDescribe (KIP-1071). Versions 0 and 1; from 1 on with the name of the
- * assignor. No topology description is stored, because that needs a plug-in (KIP-1331).
+ * assignor. No topology description is stored, because that needs a plugin (KIP-1331).
  */
 public final class StreamsGroupDescribeHandler
     implements RequestHandler<StreamsGroupDescribeRequestData> {

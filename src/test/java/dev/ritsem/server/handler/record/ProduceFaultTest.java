@@ -83,7 +83,7 @@ class ProduceFaultTest {
             (proxy, method, arguments) -> {
               Action action = (Action) ((List<?>) arguments[1]).get(0);
               if (action.resourcePattern().name().equals(topic)) {
-                throw new IllegalStateException("the plug-in failed");
+                throw new IllegalStateException("the plugin failed");
               }
               return List.of(AuthorizationResult.ALLOWED);
             });

@@ -49,6 +49,7 @@ class ArchitectureTest {
   private static final Map<String, List<String>> MAY_USE =
       Map.ofEntries(
           Map.entry("model", List.of()),
+          Map.entry("calls", List.of("model", "metadata", "replication")),
           Map.entry("config", List.of("model")),
           Map.entry("akkainternal", List.of("model")),
           Map.entry("metrics", List.of("model")),
@@ -84,6 +85,7 @@ class ArchitectureTest {
               "server",
               List.of(
                   "model",
+                  "calls",
                   "config",
                   "metrics",
                   "record",
@@ -114,6 +116,7 @@ class ArchitectureTest {
               "insight",
               List.of(
                   "model",
+                  "calls",
                   "config",
                   "metrics",
                   "record",
@@ -134,6 +137,7 @@ class ArchitectureTest {
               "http",
               List.of(
                   "model",
+                  "calls",
                   "config",
                   "metrics",
                   "record",
@@ -158,6 +162,7 @@ class ArchitectureTest {
               "node",
               List.of(
                   "model",
+                  "calls",
                   "akkainternal",
                   "config",
                   "metrics",
@@ -183,6 +188,7 @@ class ArchitectureTest {
               "cli",
               List.of(
                   "model",
+                  "calls",
                   "config",
                   "metrics",
                   "record",
@@ -282,6 +288,7 @@ class ArchitectureTest {
               inside("protocol"),
               inside("transport"),
               inside("routing"),
+              inside("calls"),
               inside("security"),
               inside("server"),
               inside("registry"),

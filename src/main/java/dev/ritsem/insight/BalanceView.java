@@ -1,10 +1,10 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.metadata.balance.BalancePlan.BrokerLoad;
 import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.BalancerStatus.Phase;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.server.BalanceReport;
 import java.util.ArrayList;
 import java.util.List;
 

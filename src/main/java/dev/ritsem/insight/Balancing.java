@@ -1,5 +1,8 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.BalanceReport;
+import dev.ritsem.calls.RitsemCalls;
+import dev.ritsem.calls.RitsemCalls.TrafficReport;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.metadata.balance.BalancerStatus;
@@ -7,10 +10,6 @@ import dev.ritsem.metadata.balance.MeasuredLoads;
 import dev.ritsem.metadata.balance.MeasuredLoads.Traffic;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicPartition;
-import dev.ritsem.server.BalanceReport;
-import dev.ritsem.server.BalancerCommand;
-import dev.ritsem.server.PartitionTraffic;
-import dev.ritsem.server.ProcessorUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,10 +18,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.message.AlterClientQuotasResponseData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the loads of brokers for the balancer, and reaches the balancer. Thread-safe. */
@@ -36,17 +33,8 @@ public final class Balancing {
   /** What the balancer does, and a plan; see {@link BalanceReport#request}. */
   public CompletionStage<BalanceReport> report(
       ClusterState state, @Nullable ControlBalancer command) {
-    return cluster
-        .ask(
-            state.controller(),
-            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-            BalanceReport.request(command),
-            DescribeClientQuotasResponseData.class)
-        .thenApply(
-            response -> {
-              ClusterReader.throwIfFailed(response.errorCode(), response.errorMessage());
-              return BalanceReport.of(response.entries());
-            });
+    return cluster.call(
+        state.controller(), RitsemCalls.PLAN_BALANCE, new RitsemCalls.PlanRequest(command));
   }
 
   /** What the balancer does, and the hot partitions; off if its node does not say so soon. */
@@ -55,16 +43,7 @@ public final class Balancing {
       return CompletableFuture.completedFuture(unknown("there is no controller now"));
     }
     return cluster
-        .askOne(
-            state.controller(),
-            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-            BalanceReport.statusRequest(),
-            DescribeClientQuotasResponseData.class)
-        .thenApply(
-            response -> {
-              ClusterReader.throwIfFailed(response.errorCode(), response.errorMessage());
-              return BalanceReport.of(response.entries());
-            })
+        .callOne(state.controller(), RitsemCalls.BALANCE_STATUS, new RitsemCalls.Empty())
         .exceptionally(failure -> unknown("not known"));
   }
 
@@ -74,17 +53,7 @@ public final class Balancing {
 
   /** Has the balancer do something. */
   public CompletionStage<Void> control(ControlBalancer command) {
-    return cluster
-        .askAny(
-            ApiKeys.ALTER_CLIENT_QUOTAS,
-            BalancerCommand.request(command),
-            AlterClientQuotasResponseData.class)
-        .thenAccept(
-            response ->
-                response
-                    .entries()
-                    .forEach(
-                        one -> ClusterReader.throwIfFailed(one.errorCode(), one.errorMessage())));
+    return cluster.callAny(RitsemCalls.CONTROL_BALANCER, command).thenAccept(empty -> {});
   }
 
   /**
@@ -98,18 +67,8 @@ public final class Balancing {
             .map(
                 broker ->
                     cluster
-                        .askOne(
-                            broker.id(),
-                            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-                            ProcessorUse.request(),
-                            DescribeClientQuotasResponseData.class)
-                        .thenApply(
-                            response -> {
-                              ClusterReader.throwIfFailed(
-                                  response.errorCode(), response.errorMessage());
-                              return Map.of(
-                                  new BrokerId(broker.id()), ProcessorUse.of(response.entries()));
-                            }))
+                        .callOne(broker.id(), RitsemCalls.DESCRIBE_CPU, new RitsemCalls.Empty())
+                        .thenApply(cpu -> Map.of(new BrokerId(broker.id()), cpu.percent())))
             .toList());
   }
 
@@ -154,16 +113,13 @@ public final class Balancing {
 
   private CompletionStage<Map<TopicPartition, Traffic>> traffic(BrokerId broker) {
     return cluster
-        .askOne(
-            broker.value(),
-            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-            PartitionTraffic.request(),
-            DescribeClientQuotasResponseData.class)
+        .callOne(broker.value(), RitsemCalls.DESCRIBE_TRAFFIC, new RitsemCalls.Empty())
         .thenApply(
-            response -> {
-              ClusterReader.throwIfFailed(response.errorCode(), response.errorMessage());
-              return PartitionTraffic.of(response.entries());
-            });
+            report ->
+                report.partitions().stream()
+                    .collect(
+                        Collectors.toMap(
+                            TrafficReport.Entry::partition, TrafficReport.Entry::traffic)));
   }
 
   private static MeasuredLoads loads(

@@ -1,8 +1,8 @@
 package dev.ritsem.insight;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.ritsem.calls.ClientUsage;
 import dev.ritsem.model.Clock;
-import dev.ritsem.server.ClientUsage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

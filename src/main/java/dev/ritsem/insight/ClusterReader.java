@@ -1,5 +1,8 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.ConsoleReport;
+import dev.ritsem.calls.RitsemCall;
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.insight.ClientTraffic.BrokerClients;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.insight.ClusterState.Topic;
@@ -12,8 +15,6 @@ import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.routing.ClusterClient;
 import dev.ritsem.routing.Responses;
 import dev.ritsem.routing.TimeLimitedBrokers;
-import dev.ritsem.server.ClientUsage;
-import dev.ritsem.server.ConsoleReport;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -34,12 +35,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -300,18 +301,27 @@ public final class ClusterReader {
             .toList());
   }
 
+  /** Like {@link #ask}, for a call of Ritsem's own API. */
+  <Q, R> CompletionStage<R> call(int broker, RitsemCall<Q, R> call, Q request) {
+    return ask(broker, ApiKeys.ENVELOPE, call.request(request), EnvelopeResponseData.class)
+        .thenApply(call::result);
+  }
+
+  /** The same for one broker of many, whose failure leaves a partial result. */
+  <Q, R> CompletionStage<R> callOne(int broker, RitsemCall<Q, R> call, Q request) {
+    return askOne(broker, ApiKeys.ENVELOPE, call.request(request), EnvelopeResponseData.class)
+        .thenApply(call::result);
+  }
+
+  /** Like {@link #askAny}, for a call of Ritsem's own API. */
+  <Q, R> CompletionStage<R> callAny(RitsemCall<Q, R> call, Q request) {
+    return askAny(ApiKeys.ENVELOPE, call.request(request), EnvelopeResponseData.class)
+        .thenApply(call::result);
+  }
+
   private CompletionStage<BrokerClients> clients(int broker) {
-    return askOne(
-            broker,
-            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-            ClientUsage.request(),
-            DescribeClientQuotasResponseData.class)
-        .thenApply(
-            response -> {
-              throwIfFailed(response.errorCode(), response.errorMessage());
-              return new BrokerClients(
-                  response.entries().stream().map(ClientUsage::of).toList(), null);
-            })
+    return callOne(broker, RitsemCalls.DESCRIBE_CLIENTS, new RitsemCalls.Empty())
+        .thenApply(report -> new BrokerClients(report.clients(), null))
         .exceptionally(failure -> new BrokerClients(List.of(), reason(failure)));
   }
 
@@ -329,16 +339,8 @@ public final class ClusterReader {
   }
 
   private CompletionStage<Map<Integer, ConsoleReport>> console(int broker, String series) {
-    return ask(
-            broker,
-            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-            ConsoleReport.request(series),
-            DescribeClientQuotasResponseData.class)
-        .thenApply(
-            response -> {
-              throwIfFailed(response.errorCode(), response.errorMessage());
-              return Map.of(broker, ConsoleReport.of(response.entries().get(0)));
-            })
+    return call(broker, RitsemCalls.DESCRIBE_CONSOLE, new RitsemCalls.ConsoleRequest(series))
+        .thenApply(report -> Map.of(broker, report))
         .toCompletableFuture()
         .orTimeout(CONSOLE_MS_MAX, TimeUnit.MILLISECONDS);
   }

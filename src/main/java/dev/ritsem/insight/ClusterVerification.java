@@ -1,11 +1,12 @@
 package dev.ritsem.insight;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.ritsem.calls.RitsemCalls;
+import dev.ritsem.calls.RitsemCalls.VerifyRequest;
 import dev.ritsem.insight.ClusterState.Located;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.replication.VerificationStatus;
 import dev.ritsem.replication.VerificationStatus.Finding;
-import dev.ritsem.server.VerifyRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,8 +20,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.message.AlterClientQuotasResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,17 +112,8 @@ public final class ClusterVerification {
     VerifyRequest request = new VerifyRequest(topic, !statuses.containsKey(broker));
     var unused =
         reader
-            .ask(
-                broker,
-                ApiKeys.ALTER_CLIENT_QUOTAS,
-                request.data(),
-                AlterClientQuotasResponseData.class)
-            .thenAccept(
-                response -> {
-                  var entry = response.entries().get(0);
-                  ClusterReader.throwIfFailed(entry.errorCode(), entry.errorMessage());
-                  update(broker, VerifyRequest.status(entry));
-                })
+            .call(broker, RitsemCalls.VERIFY_REPLICAS, request)
+            .thenAccept(status -> update(broker, status))
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {

@@ -1,5 +1,10 @@
 package dev.ritsem.server;
 
+import dev.ritsem.calls.ClientUsage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,4 +21,23 @@ public record ClientConnection(
     String software,
     long requests,
     long bytesIn,
-    long bytesOut) {}
+    long bytesOut) {
+
+  /** Sums the connections of each client. */
+  public static List<ClientUsage> usageOf(List<ClientConnection> connections) {
+    Map<ClientUsage.Client, ClientUsage> clients = new HashMap<>();
+    for (ClientConnection one : connections) {
+      ClientUsage.Client client =
+          new ClientUsage.Client(
+              one.user(),
+              Objects.requireNonNullElse(one.clientId(), ""),
+              one.address(),
+              one.software());
+      clients.merge(
+          client,
+          new ClientUsage(client, 1, one.requests(), one.bytesIn(), one.bytesOut()),
+          ClientUsage::plus);
+    }
+    return List.copyOf(clients.values());
+  }
+}

@@ -1,6 +1,7 @@
 package dev.ritsem.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.ritsem.calls.WireJson;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

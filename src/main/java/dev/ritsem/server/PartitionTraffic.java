@@ -1,5 +1,6 @@
 package dev.ritsem.server;
 
+import dev.ritsem.calls.RitsemCalls.TrafficReport;
 import dev.ritsem.log.LogView;
 import dev.ritsem.metadata.balance.MeasuredLoads.Traffic;
 import dev.ritsem.model.TopicPartition;
@@ -7,27 +8,20 @@ import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.Role;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The traffic of the partitions that this broker leads, for the balancer: means over about five
- * minutes. Requested like {@link ClientUsage}, with another private entity type. Thread-safe.
+ * minutes. Thread-safe.
  *
  * <p>Logs have no counter of written bytes, so it is the number of new records times their mean
  * size.
  */
 public final class PartitionTraffic {
-  private static final String ENTITY_TYPE = "ritsem-traffic";
-  private static final String OUT = "out";
+
   private static final double MEAN_MS = TimeUnit.MINUTES.toMillis(5);
   private static final double MS_PER_SECOND = 1_000;
 
@@ -86,53 +80,15 @@ public final class PartitionTraffic {
     return before + weight * (rate - before);
   }
 
-  /** Asks a broker for the traffic of its partitions. */
-  public static DescribeClientQuotasRequestData request() {
-    return ClientUsage.request(ENTITY_TYPE, null);
-  }
-
-  /** Whether a request asks for the traffic. */
-  public static boolean isWanted(DescribeClientQuotasRequestData request) {
-    return request.equals(request());
-  }
-
-  /** The traffic as entries of the response, one for each topic. */
-  public synchronized List<EntryData> entries() {
-    Map<String, EntryData> entries = new HashMap<>();
-    samples.forEach(
-        (id, sample) -> {
-          if (sample.in() + sample.out() >= BYTES_PER_SECOND_MIN) {
-            List<ValueData> values =
-                entries.computeIfAbsent(id.topic(), PartitionTraffic::entry).values();
-            values.add(
-                new ValueData().setKey(String.valueOf(id.partition())).setValue(sample.in()));
-            values.add(new ValueData().setKey(OUT + id.partition()).setValue(sample.out()));
-          }
-        });
-    return new ArrayList<>(entries.values());
-  }
-
-  private static EntryData entry(String topic) {
-    return new EntryData()
-        .setEntity(List.of(new EntityData().setEntityType(ENTITY_TYPE).setEntityName(topic)));
-  }
-
-  /** Reads the entries of the response. */
-  public static Map<TopicPartition, Traffic> of(List<EntryData> entries) {
-    Map<TopicPartition, Traffic> traffic = new HashMap<>();
-    for (EntryData entry : entries) {
-      String topic = entry.entity().get(0).entityName();
-      Map<String, Double> values = new HashMap<>();
-      entry.values().forEach(value -> values.put(value.key(), value.value()));
-      values.forEach(
-          (key, in) -> {
-            if (!key.startsWith(OUT)) {
-              traffic.put(
-                  new TopicPartition(topic, Integer.parseInt(key)),
-                  new Traffic(in, values.getOrDefault(OUT + key, 0.0)));
-            }
-          });
-    }
-    return traffic;
+  /** The traffic of the last samples. */
+  public synchronized TrafficReport report() {
+    return new TrafficReport(
+        samples.entrySet().stream()
+            .filter(one -> one.getValue().in() + one.getValue().out() >= BYTES_PER_SECOND_MIN)
+            .map(
+                one ->
+                    new TrafficReport.Entry(
+                        one.getKey(), new Traffic(one.getValue().in(), one.getValue().out())))
+            .toList());
   }
 }

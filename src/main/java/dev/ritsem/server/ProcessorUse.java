@@ -3,19 +3,14 @@ package dev.ritsem.server;
 import com.sun.management.OperatingSystemMXBean;
 import dev.ritsem.model.Clock;
 import java.lang.management.ManagementFactory;
-import java.util.List;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
 
 /**
  * How much of its machine's processors this process uses: the mean of the last one to two minutes.
- * Requested like {@link ClientUsage}, with another private entity type. Thread-safe.
+ * Thread-safe.
  */
 public final class ProcessorUse {
-  private static final String ENTITY_TYPE = "ritsem-processor";
+
   private static final double ALL_PERCENT = 100;
 
   private final LongSupplier usedNanos;
@@ -57,36 +52,12 @@ public final class ProcessorUse {
     last = now();
   }
 
-  synchronized double percent() {
+  /** The use since the sample before the last. */
+  public synchronized double percent() {
     Sample now = now();
     long passed = now.timeNanos() - before.timeNanos();
     return passed <= 0
         ? 0
         : ALL_PERCENT * (now.usedNanos() - before.usedNanos()) / passed / processors;
-  }
-
-  /** Asks a broker for its use. */
-  public static DescribeClientQuotasRequestData request() {
-    return ClientUsage.request(ENTITY_TYPE, null);
-  }
-
-  /** Whether a request asks for the use. */
-  public static boolean isWanted(DescribeClientQuotasRequestData request) {
-    return request.equals(request());
-  }
-
-  /** The use as an entry of the response. */
-  public EntryData entry() {
-    return new EntryData()
-        .setEntity(List.of(new EntityData().setEntityType(ENTITY_TYPE).setEntityName("")))
-        .setValues(List.of(new ValueData().setKey(ENTITY_TYPE).setValue(percent())));
-  }
-
-  /** Reads the percentage from a response; 0 if the broker has an earlier version. */
-  public static double of(List<EntryData> entries) {
-    return entries.stream()
-        .flatMap(entry -> entry.values().stream())
-        .mapToDouble(ValueData::value)
-        .sum();
   }
 }

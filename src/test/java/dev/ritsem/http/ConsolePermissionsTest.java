@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.calls.RitsemCall;
 import dev.ritsem.http.console.ConsolePaths;
 import dev.ritsem.http.metrics.MetricsPaths;
 import dev.ritsem.insight.ClusterReader;
@@ -11,6 +12,7 @@ import dev.ritsem.metadata.history.RecordedChange;
 import dev.ritsem.metrics.MetricName;
 import dev.ritsem.metrics.Metrics;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.testing.ManualClock;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -30,7 +32,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
@@ -156,8 +157,7 @@ class ConsolePermissionsTest {
                                               new ListOffsetsPartitionResponse().setOffset(10))))
                           .toList());
           case DESCRIBE_LOG_DIRS -> new DescribeLogDirsResponseData();
-          case DESCRIBE_CLIENT_QUOTAS ->
-              new DescribeClientQuotasResponseData().setEntries(List.of());
+          case ENVELOPE -> RitsemCall.error(ErrorCode.UNSUPPORTED_VERSION, null);
           case CONSUMER_GROUP_DESCRIBE -> new ConsumerGroupDescribeResponseData();
           default -> throw new IllegalArgumentException("not expected: " + api);
         };

@@ -2,12 +2,13 @@ package dev.ritsem.insight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.RitsemCall;
 import dev.ritsem.metadata.balance.MeasuredLoads;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -32,7 +33,7 @@ class BalancingTest {
                                 broker.equals(CLOSED)
                                     ? List.of()
                                     : List.of(new DescribeLogDirsResult().setUsableBytes(5)))
-                        : new DescribeClientQuotasResponseData().setErrorCode(error(true))),
+                        : RitsemCall.error(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, null)),
             OPEN,
             Runnable::run);
 

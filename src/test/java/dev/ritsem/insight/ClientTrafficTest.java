@@ -2,10 +2,12 @@ package dev.ritsem.insight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.RitsemCall;
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
 import dev.ritsem.server.ClientConnection;
-import dev.ritsem.server.ClientUsage;
 import dev.ritsem.testing.ManualClock;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.errors.DisconnectException;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -35,17 +36,14 @@ class ClientTrafficTest {
     Errors refusal = refusals.get(broker);
     if (refusal != null) {
       return CompletableFuture.completedFuture(
-          new DescribeClientQuotasResponseData()
-              .setErrorCode(refusal.code())
-              .setErrorMessage("refused")
-              .setEntries(null));
+          RitsemCall.error(ErrorCode.of(refusal.code()), "refused"));
     }
     List<ClientConnection> own = connections.get(broker);
     return own == null
         ? CompletableFuture.failedFuture(new DisconnectException("no connection"))
         : CompletableFuture.completedFuture(
-            new DescribeClientQuotasResponseData()
-                .setEntries(ClientUsage.of(own).stream().map(ClientUsage::entry).toList()));
+            RitsemCalls.DESCRIBE_CLIENTS.response(
+                new RitsemCalls.ClientsReport(ClientConnection.usageOf(own))));
   }
 
   private void read() {

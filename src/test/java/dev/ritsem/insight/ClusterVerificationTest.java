@@ -2,17 +2,18 @@ package dev.ritsem.insight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.RitsemCall;
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.replication.VerificationStatus;
-import dev.ritsem.server.VerifyRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +76,10 @@ class ClusterVerificationTest {
   }
 
   private CompletableFuture<ApiMessage> send(ApiMessage request) {
-    starts.add(VerifyRequest.of((AlterClientQuotasRequestData) request).orElseThrow().start());
+    starts.add(
+        RitsemCalls.VERIFY_REPLICAS
+            .arguments(RitsemCall.receive((EnvelopeRequestData) request))
+            .start());
     CompletableFuture<ApiMessage> response = new CompletableFuture<>();
     responses.add(response);
     return response;
@@ -85,6 +89,7 @@ class ClusterVerificationTest {
     responses
         .remove(0)
         .complete(
-            VerifyRequest.response(new VerificationStatus(sinceMs, pending, 0, 0, List.of(), 0)));
+            RitsemCalls.VERIFY_REPLICAS.response(
+                new VerificationStatus(sinceMs, pending, 0, 0, List.of(), 0)));
   }
 }

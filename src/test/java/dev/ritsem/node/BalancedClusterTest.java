@@ -2,8 +2,14 @@ package dev.ritsem.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.RitsemCalls;
+import dev.ritsem.metadata.balance.BalanceRequest.Command;
+import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
+import dev.ritsem.model.SystemClock;
 import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.RitsemCluster;
+import dev.ritsem.transport.BlockingBrokerConnection;
+import dev.ritsem.transport.BrokerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,8 +31,9 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,7 +89,7 @@ class BalancedClusterTest {
     await(() -> replicas(4) >= 90 && !isMoving());
     assertThat(replicas(4)).isBetween(90, 110);
 
-    control("START");
+    startBalancer();
     await(
         () -> replicas().values().stream().allMatch(one -> one >= 90 && one <= 110) && !isMoving());
     for (Future<RecordMetadata> one : sent) {
@@ -122,14 +129,21 @@ class BalancedClusterTest {
     }
   }
 
-  private void control(String command) throws Exception {
-    admin
-        .alterClientQuotas(
-            List.of(
-                new ClientQuotaAlteration(
-                    new ClientQuotaEntity(Map.of("ritsem-balance", command)), List.of())))
-        .all()
-        .get(30, TimeUnit.SECONDS);
+  private void startBalancer() {
+    BrokerAddress node = BrokerAddress.parseList(cluster.bootstrapServers()).get(0);
+    BlockingBrokerConnection connection =
+        new BlockingBrokerConnection(
+            node,
+            new BlockingBrokerConnection.Limits("test", 30_000, 30_000, 1 << 20),
+            SystemClock.INSTANCE);
+    try {
+      ApiMessage start =
+          RitsemCalls.CONTROL_BALANCER.request(new ControlBalancer(Command.START, List.of()));
+      RitsemCalls.CONTROL_BALANCER.result(
+          (EnvelopeResponseData) connection.exchange(ApiKeys.ENVELOPE, start, (short) 0));
+    } finally {
+      connection.close();
+    }
   }
 
   /** Lets time pass until something is so. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.testing.ManualClock;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +21,5 @@ class ProcessorUseTest {
       used.addAndGet(Duration.ofMinutes(2).toNanos() * percent / 100);
     }
     assertThat(use.percent()).isEqualTo(30);
-    assertThat(ProcessorUse.of(List.of(use.entry()))).isEqualTo(30);
   }
 }

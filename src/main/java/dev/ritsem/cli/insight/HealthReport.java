@@ -1,5 +1,6 @@
 package dev.ritsem.cli.insight;
 
+import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.insight.Balancing;
 import dev.ritsem.insight.ClusterState;
@@ -11,7 +12,6 @@ import dev.ritsem.insight.Health;
 import dev.ritsem.insight.Health.Problem;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.model.SystemClock;
-import dev.ritsem.server.BalanceReport;
 import java.io.PrintWriter;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

@@ -1,5 +1,6 @@
 package dev.ritsem.http.console;
 
+import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.console.OtherConsoles.Console;
 import dev.ritsem.insight.Balancing;
@@ -15,7 +16,6 @@ import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.TopicRates;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
-import dev.ritsem.server.BalanceReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;

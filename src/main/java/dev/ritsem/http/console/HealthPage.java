@@ -1,5 +1,6 @@
 package dev.ritsem.http.console;
 
+import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.console.GroupViews.GroupRow;
 import dev.ritsem.insight.ClusterState;
@@ -8,7 +9,6 @@ import dev.ritsem.insight.GroupLags;
 import dev.ritsem.insight.Health;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.TopicRates;
-import dev.ritsem.server.BalanceReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

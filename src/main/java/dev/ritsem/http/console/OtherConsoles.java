@@ -1,9 +1,9 @@
 package dev.ritsem.http.console;
 
+import dev.ritsem.calls.ConsoleReport;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.server.ConsoleReport;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.ritsem.http.console;
 
+import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.GroupLag;
 import dev.ritsem.insight.GroupLags;
-import dev.ritsem.server.BalanceReport;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;

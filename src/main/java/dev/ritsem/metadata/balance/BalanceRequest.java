@@ -4,7 +4,9 @@ import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.topic.NewReassignment;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicPartition;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 
 /** A request to the controller about balancing. The response is the state afterwards. */
 public sealed interface BalanceRequest extends ControllerRequest<BalanceImage> {
@@ -28,7 +30,8 @@ public sealed interface BalanceRequest extends ControllerRequest<BalanceImage> {
    */
   record ControlBalancer(Command command, List<BrokerId> brokers) implements BalanceRequest {
     public ControlBalancer {
-      brokers = List.copyOf(brokers);
+      Objects.requireNonNull(command);
+      brokers = List.copyOf(new LinkedHashSet<>(brokers));
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.calls.BalanceReport;
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.insight.Balancing;
 import dev.ritsem.insight.ClusterReader;
@@ -25,13 +27,9 @@ import dev.ritsem.metrics.MetricTable;
 import dev.ritsem.metrics.MetricsSource;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.CompletionCause;
-import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdleThreads;
-import dev.ritsem.model.WireException;
-import dev.ritsem.server.BalanceReport;
 import dev.ritsem.server.PartitionTraffic;
 import dev.ritsem.server.ProcessorUse;
-import dev.ritsem.server.handler.access.DescribeClientQuotasHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +37,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * The balancer. Each node follows the cluster, so that the next controller knows it; the node with
  * the controller carries out the steps of {@link BalancerCore}.
  */
-public final class BalanceFeature implements Feature, DescribeClientQuotasHandler.BalanceSource {
+public final class BalanceFeature implements Feature {
   private static final Logger log = LoggerFactory.getLogger(BalanceFeature.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
@@ -72,6 +69,21 @@ public final class BalanceFeature implements Feature, DescribeClientQuotasHandle
     Balancer created = new Balancer(node);
     balancer = created;
     node.metrics().add(created);
+    node.handlers()
+        .calls()
+        .add(RitsemCalls.BALANCE_STATUS, empty -> BalanceReport.of(created.status, created.hot))
+        .add(RitsemCalls.DESCRIBE_TRAFFIC, empty -> created.traffic.report())
+        .add(
+            RitsemCalls.DESCRIBE_CPU,
+            empty -> new RitsemCalls.CpuReport(created.processors.percent()))
+        .addAsync(RitsemCalls.PLAN_BALANCE, (request, caller) -> created.report(request.command()))
+        .addAsync(
+            RitsemCalls.CONTROL_BALANCER,
+            (command, caller) ->
+                node.controller()
+                    .onBehalfOf(caller.client())
+                    .ask(command)
+                    .thenApply(state -> new RitsemCalls.Empty()));
   }
 
   @Override
@@ -81,35 +93,6 @@ public final class BalanceFeature implements Feature, DescribeClientQuotasHandle
       node.every(INTERVAL, started::wake);
       node.every(SAMPLE_INTERVAL, () -> started.thread.execute(started::takeSamples));
     }
-  }
-
-  @Override
-  public BalanceReport status() {
-    Balancer started = balancer;
-    return started == null
-        ? BalanceReport.of(Balancer.STARTING, List.of())
-        : BalanceReport.of(started.status, started.hot);
-  }
-
-  @Override
-  public List<EntryData> traffic() {
-    Balancer started = balancer;
-    return started == null ? List.of() : started.traffic.entries();
-  }
-
-  @Override
-  public List<EntryData> processorUse() {
-    Balancer started = balancer;
-    return started == null ? List.of() : List.of(started.processors.entry());
-  }
-
-  @Override
-  public CompletionStage<BalanceReport> report(@Nullable ControlBalancer command) {
-    Balancer started = balancer;
-    return started == null
-        ? CompletableFuture.failedStage(
-            new WireException(ErrorCode.COORDINATOR_NOT_AVAILABLE, "The node is starting."))
-        : started.report(command);
   }
 
   /** Runs the core on one thread, which also makes the plans. */

@@ -1,9 +1,9 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
-import dev.ritsem.server.BalanceReport;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

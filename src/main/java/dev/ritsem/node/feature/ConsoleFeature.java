@@ -1,5 +1,7 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.calls.ConsoleReport;
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.http.connect.ConnectWorkers;
 import dev.ritsem.http.console.ClusterHistory;
@@ -13,7 +15,6 @@ import dev.ritsem.metadata.history.HistoryRequest.RecordChanges;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.routing.Backoff;
 import dev.ritsem.routing.Retries;
-import dev.ritsem.server.ConsoleReport;
 import dev.ritsem.server.handler.ConfigDescriptions;
 import java.time.Duration;
 import java.util.List;
@@ -54,6 +55,7 @@ public final class ConsoleFeature implements Feature {
 
   @Override
   public void start(NodeContext node) {
+    node.handlers().calls().add(RitsemCalls.DESCRIBE_CONSOLE, request -> report(request.series()));
     if (!http.isServed(node)) {
       return;
     }
@@ -106,7 +108,7 @@ public final class ConsoleFeature implements Feature {
   }
 
   /** What the consoles of other brokers want to know of this one. */
-  ConsoleReport report(String series) {
+  private ConsoleReport report(String series) {
     ClusterHistory served = history;
     return served == null ? ConsoleReport.NONE : new ConsoleReport(http.url(), served.of(series));
   }

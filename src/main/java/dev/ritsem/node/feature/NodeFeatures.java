@@ -27,8 +27,7 @@ public final class NodeFeatures {
 
   private static List<Feature> builtIn(StartObserver observer) {
     HttpFeature http = new HttpFeature(observer);
-    ConsoleFeature console = new ConsoleFeature(http);
-    BalanceFeature balance = new BalanceFeature();
+
     TierFeature tier = new TierFeature();
     RegistryFeature registry = new RegistryFeature(http);
     GroupFeature groups = new GroupFeature();
@@ -37,7 +36,7 @@ public final class NodeFeatures {
     return List.of(
         http,
         new HistoryFeature(),
-        console,
+        new ConsoleFeature(http),
         new MetricsFeature(http, transactions),
         new HealthFeature(http),
         new TelemetryFeature(http),
@@ -54,10 +53,10 @@ public final class NodeFeatures {
         tier,
         new ClusterFeature(),
         new InternalTopicsFeature(groups, transactions, shares, tier, registry),
-        balance,
+        new BalanceFeature(),
         new SecurityFeature(),
         new DelegationTokenFeature(),
-        new QuotaFeature(console, balance),
+        new QuotaFeature(),
         new AccessFeature());
   }
 }

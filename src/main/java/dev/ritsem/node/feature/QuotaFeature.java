@@ -1,9 +1,11 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.quota.ClientQuotasImage;
+import dev.ritsem.server.ClientConnection;
 import dev.ritsem.server.handler.access.AlterClientQuotasHandler;
 import dev.ritsem.server.handler.access.DescribeClientQuotasHandler;
 import dev.ritsem.server.quota.ClientQuotas;
@@ -14,17 +16,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Client quotas. */
 public final class QuotaFeature implements Feature {
-  private final ConsoleFeature console;
-  private final BalanceFeature balance;
-
-  /**
-   * @param console answers the consoles of the other brokers, which ask with a request for quotas
-   * @param balance answers in the same way what the balancer does
-   */
-  public QuotaFeature(ConsoleFeature console, BalanceFeature balance) {
-    this.console = console;
-    this.balance = balance;
-  }
 
   @Override
   public List<SettingsCatalogue.Section> settings() {
@@ -52,13 +43,15 @@ public final class QuotaFeature implements Feature {
     node.metrics().add(quotas);
     node.handlers().addService(services -> services.with(quotas));
     node.handlers()
-        .add(
-            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-            new DescribeClientQuotasHandler(
-                node.images(), node.clients(), console::report, balance))
+        .add(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(node.images()))
         .add(
             ApiKeys.ALTER_CLIENT_QUOTAS,
-            new AlterClientQuotasHandler(node.controller(), node.replicas(), node.blockingIo()));
+            new AlterClientQuotasHandler(node.controller(), node.blockingIo()));
+    node.handlers()
+        .calls()
+        .add(
+            RitsemCalls.DESCRIBE_CLIENTS,
+            empty -> new RitsemCalls.ClientsReport(ClientConnection.usageOf(node.clients().get())));
   }
 
   /** Several may be scheduled: each applies the newest image. */

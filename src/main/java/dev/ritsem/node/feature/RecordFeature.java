@@ -1,5 +1,6 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.record.DeleteRecordsHandler;
@@ -33,6 +34,11 @@ public final class RecordFeature implements Feature {
 
   @Override
   public void start(NodeContext node) {
+    node.handlers()
+        .calls()
+        .addAsync(
+            RitsemCalls.VERIFY_REPLICAS,
+            (request, caller) -> node.replicas().verify(request.topic(), request.start()));
     PartitionLookup partitions = new PartitionLookup(node.replicas(), node.images());
     FetchHandler fetch =
         new FetchHandler(

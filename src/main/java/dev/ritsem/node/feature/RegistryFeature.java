@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /** The schema registry. Its topic is created with the first schema. */
@@ -102,7 +101,7 @@ public final class RegistryFeature implements Feature {
                 node.clock(),
                 bytesMax));
     schemas = new RegisteredSchemas(registry, node.clock(), bytesMax);
-    node.handlers().add(ApiKeys.ENVELOPE, new RegistryEnvelopeHandler(registry, forwarded));
+    node.handlers().addRegistry(new RegistryEnvelopeHandler(registry, forwarded));
     if (http.isServed(node)) {
       http.add(node, "schema registry", PORT, PREFIX, prefix -> RegistryPaths.of(registry, prefix));
     }

@@ -1,5 +1,6 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.calls.RitsemCall;
 import dev.ritsem.coordinator.CoordinatorLocator;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.BrokerId;
@@ -9,11 +10,13 @@ import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.RequestServices;
 import dev.ritsem.server.forwarding.EnvelopeHandler;
 import dev.ritsem.server.handler.cluster.ApiVersionsHandler;
+import dev.ritsem.server.handler.cluster.RitsemCallHandler;
 import dev.ritsem.server.handler.group.FindCoordinatorHandler;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
@@ -26,7 +29,19 @@ public final class RequestHandlers {
   private final Map<CoordinatorType, CoordinatorLocator> coordinators =
       new EnumMap<>(CoordinatorType.class);
   private final Map<ApiKeys, RequestHandler<?>> ofController = new EnumMap<>(ApiKeys.class);
+  private final RitsemCallHandler calls = new RitsemCallHandler();
+  private RequestHandler<EnvelopeRequestData> registry = calls;
   private RequestServices services = RequestServices.NONE;
+
+  /** Where features register the calls of Ritsem's own API. */
+  RitsemCallHandler calls() {
+    return calls;
+  }
+
+  /** Adds the handler of the schema registry's calls, which are envelopes too. */
+  void addRegistry(RequestHandler<EnvelopeRequestData> handler) {
+    registry = handler;
+  }
 
   /** Adds a service that the requests of remote clients pass through. */
   public void addService(UnaryOperator<RequestServices> service) {
@@ -65,6 +80,10 @@ public final class RequestHandlers {
   public Map<ApiKeys, RequestHandler<?>> all(
       BrokerId self, ImagePublisher images, Predicate<BrokerId> suspected, Clock clock) {
     Map<ApiKeys, RequestHandler<?>> all = new EnumMap<>(handlers);
+    RequestHandler<EnvelopeRequestData> envelopes =
+        (request, context, reply) ->
+            (RitsemCall.isIn(request) ? calls : registry).handle(request, context, reply);
+    all.put(ApiKeys.ENVELOPE, envelopes);
     all.put(ApiKeys.FIND_COORDINATOR, new FindCoordinatorHandler(coordinators, suspected));
     all.put(ApiKeys.API_VERSIONS, new ApiVersionsHandler(all.keySet(), images, self));
     all.put(

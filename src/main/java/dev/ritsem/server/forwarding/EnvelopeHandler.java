@@ -1,5 +1,6 @@
 package dev.ritsem.server.forwarding;
 
+import dev.ritsem.calls.RitsemCall;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
@@ -20,7 +21,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Answers what an Envelope request contains: a request of Kafka's protocol for a user of another
- * broker, or a call of the schema registry.
+ * broker, a call of Ritsem's own API, or a call of the schema registry.
  */
 public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData> {
   /**
@@ -50,7 +51,7 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData
   private final Clock clock;
 
   /**
-   * @param dispatcher has the handlers of all APIs, and for Envelope that of the registry
+   * @param dispatcher has the handlers of all APIs, and for Envelope that of the calls
    * @param services check the permissions of users
    */
   public EnvelopeHandler(RequestDispatcher dispatcher, RequestServices services, Clock clock) {
@@ -62,7 +63,7 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData
   @Override
   public void handle(EnvelopeRequestData request, RequestContext context, Reply reply) {
     ByteBuffer data = request.requestData();
-    if (!data.hasRemaining() || data.get(data.position()) == JSON) {
+    if (!data.hasRemaining() || data.get(data.position()) == JSON || RitsemCall.isIn(request)) {
       dispatcher.dispatch(context, request, reply);
       return;
     }

@@ -1,13 +1,17 @@
 package dev.ritsem.http.console;
 
+import dev.ritsem.calls.BalanceReport;
+import dev.ritsem.calls.ConsoleReport;
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.metadata.balance.BalancerStatus;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.server.ClientConnection;
-import dev.ritsem.server.ClientUsage;
-import dev.ritsem.server.ConsoleReport;
+import dev.ritsem.server.handler.HandlerCalls;
+import dev.ritsem.server.handler.cluster.RitsemCallHandler;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,8 +29,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
-import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -45,6 +47,8 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -74,6 +78,9 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * records in each of its three partitions, and the group billing, which has read all of them.
  */
 public final class FaultyCluster implements BrokerClient {
+  private static final BalanceReport NO_BALANCER =
+      BalanceReport.of(new BalancerStatus(BalancerStatus.Phase.OFF, ""), List.of());
+
   static final String TOPIC = "orders";
   static final String GROUP = "billing";
 
@@ -130,7 +137,9 @@ public final class FaultyCluster implements BrokerClient {
       case DESCRIBE_CLUSTER -> cluster();
       case DESCRIBE_CONFIGS -> minIsr((DescribeConfigsRequestData) request);
       case DESCRIBE_QUORUM -> quorum();
-      case DESCRIBE_CLIENT_QUOTAS -> clients(node, (DescribeClientQuotasRequestData) request);
+      case ENVELOPE ->
+          HandlerCalls.call(
+              calls(node), 0, (EnvelopeRequestData) request, EnvelopeResponseData.class);
       case LIST_OFFSETS -> ends((ListOffsetsRequestData) request);
       case DESCRIBE_LOG_DIRS -> disks(node);
       case LIST_GROUPS -> groups(node);
@@ -303,25 +312,20 @@ public final class FaultyCluster implements BrokerClient {
                                             .toList())))));
   }
 
-  private DescribeClientQuotasResponseData clients(
-      int node, DescribeClientQuotasRequestData request) {
-    return new DescribeClientQuotasResponseData()
-        .setEntries(
-            ConsoleReport.wantedSeries(request)
-                .map(
-                    series ->
-                        List.of(
-                            new ConsoleReport(consoles.getOrDefault(node, ""), samples(node))
-                                .entry()))
-                .orElseGet(
-                    () ->
-                        ClientUsage.of(
-                                List.of(
-                                    new ClientConnection(
-                                        "User:ada", "shop-" + node, "10.0.0.1", "", 1, 1, 1)))
-                            .stream()
-                            .map(ClientUsage::entry)
-                            .toList()));
+  private RitsemCallHandler calls(int node) {
+    ClientConnection client =
+        new ClientConnection("User:ada", "shop-" + node, "10.0.0.1", "", 1, 1, 1);
+    return new RitsemCallHandler()
+        .add(
+            RitsemCalls.DESCRIBE_CONSOLE,
+            request -> new ConsoleReport(consoles.getOrDefault(node, ""), samples(node)))
+        .add(
+            RitsemCalls.DESCRIBE_CLIENTS,
+            empty -> new RitsemCalls.ClientsReport(ClientConnection.usageOf(List.of(client))))
+        .add(RitsemCalls.DESCRIBE_CPU, empty -> new RitsemCalls.CpuReport(0))
+        .add(RitsemCalls.DESCRIBE_TRAFFIC, empty -> new RitsemCalls.TrafficReport(List.of()))
+        .add(RitsemCalls.BALANCE_STATUS, empty -> NO_BALANCER)
+        .add(RitsemCalls.PLAN_BALANCE, request -> NO_BALANCER);
   }
 
   /** Of the last five hours; in between the node was down for half an hour. */

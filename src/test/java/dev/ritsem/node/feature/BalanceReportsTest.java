@@ -2,13 +2,13 @@ package dev.ritsem.node.feature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.metadata.balance.BalanceRequest.Command;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.metadata.balance.BalancerStatus;
 import dev.ritsem.metadata.balance.BalancerStatus.Phase;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.WireException;
-import dev.ritsem.server.BalanceReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

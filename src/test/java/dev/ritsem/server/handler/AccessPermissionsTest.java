@@ -16,11 +16,11 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.metadata.balance.BalanceRequest.Command;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.protocol.RequestEncoder;
-import dev.ritsem.server.BalancerCommand;
 import dev.ritsem.server.RawClient;
 import dev.ritsem.server.handler.ScriptedAuthorizer.Permission;
 import dev.ritsem.testing.Patience;
@@ -331,8 +331,14 @@ class AccessPermissionsTest {
     variants.put(describeConfigs(ConfigResource.Type.GROUP), permission(DESCRIBE_CONFIGS, GROUP));
     variants.put(alterConfigs(ConfigResource.Type.GROUP), permission(ALTER_CONFIGS, GROUP));
     variants.put(
-        BalancerCommand.request(new ControlBalancer(Command.RESUME, List.of())),
+        RitsemCalls.CONTROL_BALANCER.request(new ControlBalancer(Command.RESUME, List.of())),
         permission(ALTER, CLUSTER));
+    variants.put(
+        RitsemCalls.VERIFY_REPLICAS.request(new RitsemCalls.VerifyRequest(null, false)),
+        permission(ALTER, CLUSTER));
+    variants.put(
+        RitsemCalls.DESCRIBE_CLIENTS.request(new RitsemCalls.Empty()),
+        permission(DESCRIBE_CONFIGS, CLUSTER));
     variants.put(
         findCoordinator(CoordinatorType.TRANSACTION, "x"), permission(DESCRIBE, TRANSACTIONAL_ID));
     variants.put(

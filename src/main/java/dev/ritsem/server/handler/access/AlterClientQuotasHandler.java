@@ -1,18 +1,13 @@
 package dev.ritsem.server.handler.access;
 
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.quota.ClientQuotaRequest.AlterClientQuotas;
 import dev.ritsem.metadata.quota.ClientQuotasChanged;
 import dev.ritsem.metadata.quota.QuotaKey;
-import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
-import dev.ritsem.replication.Replicas;
-import dev.ritsem.server.BalancerCommand;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
-import dev.ritsem.server.VerifyRequest;
 import dev.ritsem.server.handler.ResponseSender;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -22,7 +17,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,22 +33,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sets and removes client quotas (KIP-546, KIP-612). Versions 0 and 1. Each entity has its own
- * result. A {@link BalancerCommand} goes to the balancer, and a {@link VerifyRequest} to the
- * replicas of this broker.
+ * result.
  */
 public final class AlterClientQuotasHandler
     implements RequestHandler<AlterClientQuotasRequestData> {
   private static final double FRACTION_MIN = 1e-6;
 
   private final Controller controller;
-  private final Replicas replicas;
+
   private final Executor blockingIo;
 
   /**
    * @param blockingIo where host names are looked up
    */
-  public AlterClientQuotasHandler(Controller controller, Replicas replicas, Executor blockingIo) {
-    this.replicas = replicas;
+  public AlterClientQuotasHandler(Controller controller, Executor blockingIo) {
     this.controller = controller;
     this.blockingIo = blockingIo;
   }
@@ -62,27 +54,9 @@ public final class AlterClientQuotasHandler
   @Override
   public void handle(AlterClientQuotasRequestData request, RequestContext context, Reply reply) {
     AlterClientQuotasRequest decoded = new AlterClientQuotasRequest(request, context.version());
-    Optional<ControlBalancer> command = BalancerCommand.of(request);
-    Optional<VerifyRequest> verify = VerifyRequest.of(request);
-    // The balancer moves replicas, for which Kafka demands Alter. A verification loads disks as
-    // much.
-    AclOperation needed =
-        command.isPresent() || verify.isPresent() ? AclOperation.ALTER : AclOperation.ALTER_CONFIGS;
-    if (!context.access().allowsOnCluster(needed)) {
+    if (!context.access().allowsOnCluster(AclOperation.ALTER_CONFIGS)) {
       reply.send(
           decoded.getErrorResponse(0, Errors.CLUSTER_AUTHORIZATION_FAILED.exception()).data());
-      return;
-    }
-    if (command.isPresent()) {
-      control(command.get(), request, context, reply);
-      return;
-    }
-    if (verify.isPresent()) {
-      ResponseSender.sendWhenDone(
-          replicas.verify(verify.get().topic(), verify.get().start()),
-          VerifyRequest::response,
-          refusal -> BalancerCommand.response(request, refusal.code(), refusal.message()),
-          reply);
       return;
     }
     List<ClientQuotaAlteration> alterations = decoded.entries();
@@ -101,22 +75,6 @@ public final class AlterClientQuotasHandler
           alterations.forEach(alteration -> results.put(alteration.entity(), error));
           return AlterClientQuotasResponse.fromQuotaEntities(results, 0).data();
         },
-        reply);
-  }
-
-  private void control(
-      ControlBalancer command,
-      AlterClientQuotasRequestData request,
-      RequestContext context,
-      Reply reply) {
-    if (request.validateOnly()) {
-      reply.send(BalancerCommand.response(request, ErrorCode.NONE.code(), null));
-      return;
-    }
-    ResponseSender.sendWhenDone(
-        controller.onBehalfOf(context.access().client()).ask(command),
-        state -> BalancerCommand.response(request, ErrorCode.NONE.code(), null),
-        refusal -> BalancerCommand.response(request, refusal.code(), refusal.message()),
         reply);
   }
 

@@ -1,27 +1,16 @@
 package dev.ritsem.server.handler.access;
 
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.quota.ClientQuota;
 import dev.ritsem.metadata.quota.ClientQuotasImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
-import dev.ritsem.server.BalanceReport;
-import dev.ritsem.server.ClientConnection;
-import dev.ritsem.server.ClientUsage;
-import dev.ritsem.server.ConsoleReport;
-import dev.ritsem.server.PartitionTraffic;
-import dev.ritsem.server.ProcessorUse;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
-import dev.ritsem.server.handler.ResponseSender;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData.ComponentData;
@@ -34,50 +23,13 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lists the client quotas that match a filter (KIP-546), or what clients use here ({@link
- * ClientUsage}), where this broker's console is ({@link ConsoleReport}), or what the balancer does
- * ({@link BalanceReport}). Versions 0 and 1.
- */
+/** Lists the client quotas that match a filter (KIP-546). Versions 0 and 1. */
 public final class DescribeClientQuotasHandler
     implements RequestHandler<DescribeClientQuotasRequestData> {
   private final ImagePublisher images;
-  private final Supplier<List<ClientConnection>> clients;
-  private final Function<String, ConsoleReport> console;
-  private final BalanceSource balance;
 
-  /** Where the reports for the balancer come from. */
-  public interface BalanceSource {
-    /**
-     * Makes a report.
-     *
-     * @param command whose plan is wanted; null for what the balancer does by itself
-     */
-    CompletionStage<BalanceReport> report(@Nullable ControlBalancer command);
-
-    /** What the balancer does, and the hot partitions, as this broker knows them. */
-    BalanceReport status();
-
-    /** The traffic of this broker's partitions; see {@link PartitionTraffic}. */
-    List<EntryData> traffic();
-
-    /** How busy this broker's processors are; see {@link ProcessorUse}. */
-    List<EntryData> processorUse();
-  }
-
-  /**
-   * @param clients the connections of this broker
-   * @param console reports with the samples of a series
-   */
-  public DescribeClientQuotasHandler(
-      ImagePublisher images,
-      Supplier<List<ClientConnection>> clients,
-      Function<String, ConsoleReport> console,
-      BalanceSource balance) {
+  public DescribeClientQuotasHandler(ImagePublisher images) {
     this.images = images;
-    this.clients = clients;
-    this.console = console;
-    this.balance = balance;
   }
 
   @Override
@@ -86,41 +38,7 @@ public final class DescribeClientQuotasHandler
       throw new WireException(
           ErrorCode.CLUSTER_AUTHORIZATION_FAILED, Errors.CLUSTER_AUTHORIZATION_FAILED.message());
     }
-    if (BalanceReport.isWanted(request) && !request.equals(BalanceReport.statusRequest())) {
-      sendBalance(BalanceReport.command(request), reply);
-    } else {
-      reply.send(new DescribeClientQuotasResponseData().setEntries(entries(request)));
-    }
-  }
-
-  private void sendBalance(@Nullable ControlBalancer command, Reply reply) {
-    ResponseSender.sendWhenDone(
-        balance.report(command),
-        report -> new DescribeClientQuotasResponseData().setEntries(report.entries()),
-        refusal ->
-            new DescribeClientQuotasResponseData()
-                .setErrorCode(refusal.code())
-                .setErrorMessage(refusal.message())
-                .setEntries(null),
-        reply);
-  }
-
-  private List<EntryData> entries(DescribeClientQuotasRequestData request) {
-    if (request.equals(BalanceReport.statusRequest())) {
-      return balance.status().entries();
-    }
-    if (ClientUsage.isWanted(request)) {
-      return ClientUsage.of(clients.get()).stream().map(ClientUsage::entry).toList();
-    }
-    if (PartitionTraffic.isWanted(request)) {
-      return balance.traffic();
-    }
-    if (ProcessorUse.isWanted(request)) {
-      return balance.processorUse();
-    }
-    return ConsoleReport.wantedSeries(request)
-        .map(series -> List.of(console.apply(series).entry()))
-        .orElseGet(() -> quotas(request));
+    reply.send(new DescribeClientQuotasResponseData().setEntries(quotas(request)));
   }
 
   private List<EntryData> quotas(DescribeClientQuotasRequestData request) {

@@ -2,35 +2,18 @@ package dev.ritsem.server.handler.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.metadata.balance.BalanceImage;
-import dev.ritsem.metadata.balance.BalancePlan;
-import dev.ritsem.metadata.balance.BalanceRequest.Command;
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
-import dev.ritsem.metadata.balance.BalancerStatus;
 import dev.ritsem.metadata.controller.CoreController;
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.TopicPartition;
-import dev.ritsem.server.BalanceReport;
-import dev.ritsem.server.BalancerCommand;
-import dev.ritsem.server.ClientConnection;
-import dev.ritsem.server.ClientUsage;
-import dev.ritsem.server.ConsoleReport;
-import dev.ritsem.server.PartitionTraffic;
 import dev.ritsem.server.handler.HandlerCalls;
-import dev.ritsem.testing.ReplicasInMemory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData.ComponentData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -40,9 +23,6 @@ class ClientQuotaHandlersTest {
   private static final byte SPECIFIED = 2;
 
   private final CoreController controller = CoreController.ofBrokers(1);
-  private final List<ClientConnection> clients = new ArrayList<>();
-  private final ConsoleReport console =
-      new ConsoleReport("http://node-1:8080", new TreeMap<>(Map.of(29_000_000L, 1.5)));
 
   @Test
   void quotasAreSetAndRemovedAndFoundByFilters() {
@@ -98,12 +78,6 @@ class ClientQuotaHandlersTest {
 
     assertThat(alter(request)).containsExactly("user=alice 0 null");
     assertThat(describe(false)).isEmpty();
-
-    request.setEntries(List.of(entry("ritsem-balance=PAUSE")));
-    assertThat(alter(request)).containsExactly("ritsem-balance=PAUSE 0 null");
-    assertThat(BalanceImage.of(controller.image()).paused()).isFalse();
-    alter(request.setValidateOnly(false));
-    assertThat(BalanceImage.of(controller.image()).paused()).isTrue();
   }
 
   @Test
@@ -115,31 +89,6 @@ class ClientQuotaHandlersTest {
     assertThat(refusal(filter("user", EXACT, "a"), filter("user", EXACT, "b"))).isEqualTo(42);
     assertThat(refusal(filter("user", EXACT, "a"), filter("ip", EXACT, "b"))).isEqualTo(42);
     assertThat(refusal(filter("group", EXACT, "a"))).isEqualTo(35);
-  }
-
-  @Test
-  void theConsolesOfOtherBrokersLearnWhereThisOneIs() {
-    assertThat(describeWith(ConsoleReport.request("records")).entries().stream())
-        .map(ConsoleReport::of)
-        .containsExactly(console);
-  }
-
-  @Test
-  void aPrivateFilterListsWhatClientsUse() {
-    clients.add(new ClientConnection("User:alice", "app", "10.0.0.1", "librdkafka", 1, 20, 300));
-    clients.add(new ClientConnection("User:alice", "app", "10.0.0.1", "librdkafka", 4, 50, 600));
-    clients.add(new ClientConnection("User:bob", null, "10.0.0.2", "", 1, 2, 3));
-    alter(entry("user=alice", "producer_byte_rate=1"));
-
-    assertThat(describeWith(ClientUsage.request()).entries().stream().map(ClientUsage::of))
-        .containsExactlyInAnyOrder(
-            new ClientUsage(
-                new ClientUsage.Client("User:alice", "app", "10.0.0.1", "librdkafka"),
-                2,
-                5,
-                70,
-                900),
-            new ClientUsage(new ClientUsage.Client("User:bob", "", "10.0.0.2", ""), 1, 1, 2, 3));
   }
 
   /**
@@ -177,8 +126,7 @@ class ClientQuotaHandlersTest {
   private List<String> alter(AlterClientQuotasRequestData request) {
     AlterClientQuotasResponseData response =
         HandlerCalls.call(
-            new AlterClientQuotasHandler(
-                controller, new ReplicasInMemory(List.of()), Runnable::run),
+            new AlterClientQuotasHandler(controller, Runnable::run),
             1,
             request,
             AlterClientQuotasResponseData.class);
@@ -236,71 +184,9 @@ class ClientQuotaHandlersTest {
 
   private DescribeClientQuotasResponseData describeWith(DescribeClientQuotasRequestData request) {
     return HandlerCalls.call(
-        new DescribeClientQuotasHandler(
-            controller.publisher(), () -> clients, series -> console, new Balancer()),
+        new DescribeClientQuotasHandler(controller.publisher()),
         1,
         request,
         DescribeClientQuotasResponseData.class);
-  }
-
-  private static final BalanceReport REPORT =
-      BalanceReport.of(
-          new BalancerStatus(BalancerStatus.Phase.STUCK, "a disk is full"),
-          new BalancePlan(
-              List.of(
-                  new BalancePlan.PlannedMove(
-                      new TopicPartition("a", 3),
-                      List.of(new BrokerId(1), new BrokerId(2)),
-                      List.of(new BrokerId(1), new BrokerId(3)),
-                      BalancePlan.Cause.SHARE,
-                      7)),
-              List.of(new BalancePlan.Obstacle("node 1", "it is full", "add a node")),
-              true,
-              List.of(new BalancePlan.BrokerLoad(new BrokerId(1), 2, 1, 3, 4, 5)),
-              List.of(new BalancePlan.BrokerLoad(new BrokerId(1), 1, 1, 3, 4, 5))));
-
-  private static final BalanceReport STATUS =
-      BalanceReport.of(REPORT.status(), List.of(new BalancePlan.Obstacle("rides-0", "why", "do")));
-
-  private static final class Balancer implements DescribeClientQuotasHandler.BalanceSource {
-    @Override
-    public CompletionStage<BalanceReport> report(@Nullable ControlBalancer command) {
-      return CompletableFuture.completedFuture(REPORT);
-    }
-
-    @Override
-    public BalanceReport status() {
-      return STATUS;
-    }
-
-    @Override
-    public List<EntryData> traffic() {
-      return List.of();
-    }
-
-    @Override
-    public List<EntryData> processorUse() {
-      return List.of();
-    }
-  }
-
-  @Test
-  void reportsWhatTheBalancerDoes() {
-    assertThat(BalanceReport.of(describeWith(BalanceReport.request(null)).entries()))
-        .isEqualTo(REPORT);
-    assertThat(BalanceReport.of(describeWith(BalanceReport.statusRequest()).entries()))
-        .isEqualTo(STATUS);
-    assertThat(describeWith(PartitionTraffic.request()).entries()).isEmpty();
-  }
-
-  @Test
-  void passesCommandsToTheBalancer() {
-    ControlBalancer command = new ControlBalancer(Command.EMPTY, List.of(new BrokerId(4)));
-
-    assertThat(BalancerCommand.of(BalancerCommand.request(command))).contains(command);
-    assertThat(
-            BalancerCommand.response(BalancerCommand.request(command), (short) 3, "why").entries())
-        .singleElement()
-        .satisfies(entry -> assertThat(entry.errorMessage()).isEqualTo("why"));
   }
 }

@@ -1,0 +1,87 @@
+package dev.ritsem.calls;
+
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
+
+import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
+import dev.ritsem.metadata.balance.MeasuredLoads.Traffic;
+import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.VerificationStatus;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of Ritsem's own API, and those of their messages that have no file of their own. */
+public final class RitsemCalls {
+  /** What the balancer does, and the hot partitions. It computes no plan. */
+  public static final RitsemCall<Empty, BalanceReport> BALANCE_STATUS =
+      new RitsemCall<>("BalanceStatus", 0, DESCRIBE_CONFIGS, Empty.class, BalanceReport.class);
+
+  /** The moves that the balancer would make. */
+  public static final RitsemCall<PlanRequest, BalanceReport> PLAN_BALANCE =
+      new RitsemCall<>("PlanBalance", 0, DESCRIBE_CONFIGS, PlanRequest.class, BalanceReport.class);
+
+  /** A command to the balancer. It moves replicas, for which Kafka requires Alter. */
+  public static final RitsemCall<ControlBalancer, Empty> CONTROL_BALANCER =
+      new RitsemCall<>("ControlBalancer", 0, ALTER, ControlBalancer.class, Empty.class);
+
+  /** The traffic of the partitions that the broker leads. */
+  public static final RitsemCall<Empty, TrafficReport> DESCRIBE_TRAFFIC =
+      new RitsemCall<>("DescribeTraffic", 0, DESCRIBE_CONFIGS, Empty.class, TrafficReport.class);
+
+  /** How much of its machine's processors the broker uses. */
+  public static final RitsemCall<Empty, CpuReport> DESCRIBE_CPU =
+      new RitsemCall<>("DescribeCpu", 0, DESCRIBE_CONFIGS, Empty.class, CpuReport.class);
+
+  /** The clients that are connected to the broker. */
+  public static final RitsemCall<Empty, ClientsReport> DESCRIBE_CLIENTS =
+      new RitsemCall<>("DescribeClients", 0, DESCRIBE_CONFIGS, Empty.class, ClientsReport.class);
+
+  /** The address of the broker's console, and its history of one series. */
+  public static final RitsemCall<ConsoleRequest, ConsoleReport> DESCRIBE_CONSOLE =
+      new RitsemCall<>(
+          "DescribeConsole", 0, DESCRIBE_CONFIGS, ConsoleRequest.class, ConsoleReport.class);
+
+  /** Verifies the broker's replicas. That loads its disks as much as a move. */
+  public static final RitsemCall<VerifyRequest, VerificationStatus> VERIFY_REPLICAS =
+      new RitsemCall<>("VerifyReplicas", 0, ALTER, VerifyRequest.class, VerificationStatus.class);
+
+  /** A message without fields. */
+  public record Empty() {}
+
+  /**
+   * @param command whose plan is wanted; null for what the balancer does by itself
+   */
+  public record PlanRequest(@Nullable ControlBalancer command) {}
+
+  /** Partitions with little traffic are left out. */
+  public record TrafficReport(List<Entry> partitions) {
+    /** The bytes per second of one partition. */
+    public record Entry(TopicPartition partition, Traffic traffic) {}
+  }
+
+  /**
+   * @param percent of all processors, as the mean of the last one to two minutes
+   */
+  public record CpuReport(double percent) {}
+
+  /** One entry for each client, with the sum of its connections. */
+  public record ClientsReport(List<ClientUsage> clients) {}
+
+  /**
+   * @param series empty for the address alone
+   */
+  public record ConsoleRequest(String series) {
+    public ConsoleRequest {
+      Objects.requireNonNull(series);
+    }
+  }
+
+  /**
+   * @param topic null for all
+   * @param start false to get only the status
+   */
+  public record VerifyRequest(@Nullable String topic, boolean start) {}
+
+  private RitsemCalls() {}
+}

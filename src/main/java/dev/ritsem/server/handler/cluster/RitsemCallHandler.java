@@ -1,0 +1,75 @@
+package dev.ritsem.server.handler.cluster;
+
+import dev.ritsem.calls.RitsemCall;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.WireException;
+import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.server.Reply;
+import dev.ritsem.server.RequestContext;
+import dev.ritsem.server.RequestHandler;
+import dev.ritsem.server.handler.ResponseSender;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+
+/**
+ * The handler of Ritsem's own API: checks a call's ACL, then runs the code that a feature has
+ * registered for it. Thread-safe.
+ */
+public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestData> {
+  private final Map<String, Registered<?, ?>> byHeader = new ConcurrentHashMap<>();
+
+  private record Registered<Q, R>(
+      RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
+    CompletionStage<EnvelopeResponseData> run(RitsemCall.Received request, RequestAccess caller) {
+      caller.requireOnCluster(call.permission());
+      return answer.apply(call.arguments(request), caller).thenApply(call::response);
+    }
+  }
+
+  /**
+   * Registers a call.
+   *
+   * @param answer runs on an event loop, and must not block. It fails with a {@link WireException}
+   *     to refuse the call
+   */
+  public <Q, R> RitsemCallHandler addAsync(
+      RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
+    if (byHeader.putIfAbsent(call.header(), new Registered<>(call, answer)) != null) {
+      throw new IllegalArgumentException("two handlers for " + call.header());
+    }
+    return this;
+  }
+
+  /** Registers a call that is answered from memory. */
+  public <Q, R> RitsemCallHandler add(RitsemCall<Q, R> call, Function<Q, R> answer) {
+    return addAsync(
+        call, (request, caller) -> CompletableFuture.completedFuture(answer.apply(request)));
+  }
+
+  @Override
+  public void handle(EnvelopeRequestData envelope, RequestContext context, Reply reply) {
+    ResponseSender.sendWhenDone(
+        CompletableFuture.completedFuture(envelope)
+            .thenCompose(request -> run(RitsemCall.receive(request), context.access())),
+        response -> response,
+        refusal -> RitsemCall.error(refusal.error(), refusal.message()),
+        reply);
+  }
+
+  private CompletionStage<EnvelopeResponseData> run(
+      RitsemCall.Received request, RequestAccess caller) {
+    Registered<?, ?> found = byHeader.get(request.header());
+    if (found == null) {
+      throw new WireException(
+          ErrorCode.UNSUPPORTED_VERSION,
+          "This node does not have the call, or not in this version.");
+    }
+    return found.run(request, caller);
+  }
+}

@@ -5,6 +5,7 @@ import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.RecordHeader;
 import dev.ritsem.routing.ClusterClient;
+import dev.ritsem.routing.KeyPartitioner;
 import dev.ritsem.routing.RecordRequests;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -80,7 +81,7 @@ public final class RecordWriter {
     }
     return key == null
         ? Math.floorMod(clock.nowMs(), count)
-        : Utils.toPositive(Utils.murmur2(Utils.toArray(key))) % count;
+        : KeyPartitioner.partitionOf(Utils.toArray(key), count);
   }
 
   private ProduceRequestData request(

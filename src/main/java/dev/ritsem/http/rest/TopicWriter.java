@@ -13,6 +13,7 @@ import dev.ritsem.record.Compression;
 import dev.ritsem.record.CompressionLevels;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.routing.KeyPartitioner;
 import dev.ritsem.routing.RecordRequests;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ final class TopicWriter {
               ByteBuffer key = record.key();
               return key == null
                   ? withoutKey
-                  : Utils.toPositive(Utils.murmur2(Utils.toArray(key))) % count;
+                  : KeyPartitioner.partitionOf(Utils.toArray(key), count);
             })
         .toArray();
   }

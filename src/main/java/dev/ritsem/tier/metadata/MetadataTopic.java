@@ -11,6 +11,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.routing.Backoff;
+import dev.ritsem.routing.KeyPartitioner;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +20,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,7 +81,7 @@ final class MetadataTopic {
         Objects.hash(
             topic.getLeastSignificantBits(), topic.getMostSignificantBits(), id.partition());
     byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(hash).array();
-    return Utils.toPositive(Utils.murmur2(bytes)) % partitions;
+    return KeyPartitioner.partitionOf(bytes, partitions);
   }
 
   /** Creates the topic if it does not exist, and tries until it does. */

@@ -2,10 +2,10 @@ package dev.ritsem.client.internal.producer;
 
 import dev.ritsem.client.Partitioner;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
+import dev.ritsem.routing.KeyPartitioner;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,7 @@ final class RecordPlacement {
       }
     }
     if (key != null && !limits.ignoreKeys()) {
-      return Utils.toPositive(Utils.murmur2(key)) % count;
+      return KeyPartitioner.partitionOf(key, count);
     }
     return sticky(topic.name()).next(topic);
   }

@@ -40,7 +40,11 @@ final class AclChanges {
       CompletableFuture<AclCreateResult> result = new CompletableFuture<>();
       results.add(result);
       try {
-        records.add(AclBindings.newRecord(binding));
+        AclRecord acl = AclBindings.newRecord(binding);
+        if (binding.entry().host().isEmpty()) {
+          throw new InvalidRequestException("Host pattern cannot be null or empty");
+        }
+        records.add(acl);
         open.add(result);
       } catch (InvalidRequestException e) {
         result.complete(new AclCreateResult(e));

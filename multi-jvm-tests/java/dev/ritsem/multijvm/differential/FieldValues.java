@@ -118,7 +118,7 @@ final class FieldValues {
   }
 
   private JsonNode text(MessageSpec.Field field, Scope scope) {
-    if (api == ApiKeys.STREAMS_GROUP_HEARTBEAT) {
+    if (api.name().startsWith("STREAMS_GROUP_") && api != ApiKeys.STREAMS_GROUP_DESCRIBE) {
       JsonNode text = streamsText(field.name());
       if (text != null) {
         return text;
@@ -195,7 +195,14 @@ final class FieldValues {
       case "path" -> chance.text(List.of("/no/such/directory"), List.of("", "relative"));
       case "feature" ->
           chance.text(List.of("transaction.version"), List.of("metadata.version", "x", ""));
-      case "topicName", "topic", "topicNames", "subscribedTopicNames" -> topicName();
+      case "sinkTopic",
+          "stores",
+          "successors",
+          "topicName",
+          "topic",
+          "topicNames",
+          "subscribedTopicNames" ->
+          topicName();
       default -> throw new IllegalStateException("no text for " + api + " " + field);
     };
   }
@@ -362,7 +369,8 @@ final class FieldValues {
       case "numPartitions" -> chance.number(List.of(1, 2, -1), List.of(0, -2, 200_000));
       case "replicationFactor" -> chance.number(List.of(1, -1), List.of(0, 2, -2));
       case "brokerIds", "replicas" -> chance.number(List.of(1), List.of(7, -1));
-      case "brokerId" -> JSON.numberNode(7);
+      case "brokerId", "controllerId" -> JSON.numberNode(7);
+      case "nodeType" -> JSON.numberNode(1);
       // No existing voter: the voters would change for all later scenarios.
       case "voterId" -> JSON.numberNode(99);
       // Not too many: Kafka would make 10,000 partitions, and fail after that.
@@ -392,7 +400,8 @@ final class FieldValues {
       // The present level: version 0 cannot only validate.
       case "maxVersionLevel" -> chance.number(List.of(2), List.of(-1, 9));
       case "upgradeType" -> chance.number(List.of(1, 2, 3), List.of(0, 7));
-      case "endpointInformationEpoch", "epoch" -> chance.number(List.of(0), List.of(1, -1));
+      case "endpointInformationEpoch", "epoch", "topologyEpoch" ->
+          chance.number(List.of(0), List.of(1, -1));
       case "sourceTopics", "sourceTopicRegex", "repartitionSourceTopics" ->
           chance.number(List.of(0), List.of(1, -1));
       case "port" -> JSON.numberNode(8080);

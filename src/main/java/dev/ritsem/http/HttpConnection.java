@@ -349,7 +349,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (permission != null && !access.allowsOnCluster(permission)) {
       throw HttpException.missingPermission(
           access,
-          SecurityUtils.operationName(permission) + " on the cluster",
+          SecurityUtils.operationName(permission),
+          "cluster",
           "--cluster " + permission.name().toLowerCase(Locale.ROOT));
     }
     return access;

@@ -97,12 +97,12 @@ public final class HttpException extends RuntimeException {
    * @param option of {@code ritsem acls allow}, quoted with {@link ShellWords}
    */
   public static HttpException missingPermission(
-      RequestAccess access, String needed, String option) {
+      RequestAccess access, String operation, String resource, String option) {
     String user = access.request().principal().getName();
     return new HttpException(
         FORBIDDEN,
-        "%s may not do this: it needs the %s permission. An administrator gives it with: ritsem acls allow %s %s"
-            .formatted(user, needed, ShellWords.option("--user", user), option));
+        "%s may not do this: it needs the %s permission on the %s. An administrator gives it with: ritsem acls allow %s %s"
+            .formatted(user, operation, resource, ShellWords.option("--user", user), option));
   }
 
   /**

@@ -43,7 +43,7 @@ final class OpenApi {
     operation.put("summary", path.about());
     if (path.permission() != null) {
       operation.put(
-          "description", "Needs the permission " + path.permission().name() + " on the cluster.");
+          "description", "Needs the " + path.permission().name() + " permission on the cluster.");
     }
     List<Object> parameters = new ArrayList<>();
     path.template()

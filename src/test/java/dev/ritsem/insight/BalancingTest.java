@@ -45,8 +45,8 @@ class BalancingTest {
         .isEqualTo(
             Map.of(
                 OPEN,
-                "the traffic of node 1 is not known: the user of the nodes lacks the permission"
-                    + " DescribeConfigs on the cluster",
+                "the traffic of node 1 is not known: the user of the nodes lacks the DescribeConfigs"
+                    + " permission on the cluster",
                 CLOSED,
                 "the load of node 2 is not known: the user of the nodes lacks the Describe permission on"
                     + " the cluster"));

@@ -78,7 +78,7 @@ class SubjectPermissionsTest {
     assertThat(registry.register(":.staging:orders-key", INT)).startsWith("200 ");
     assertThat(registry.register(":.mine:orders-key", INT))
         .startsWith("403 ")
-        .contains("CREATE on the cluster");
+        .contains("CREATE permission on the cluster");
     registry.authorize(new AllowedOperations("WRITE orders", "CREATE kafka-cluster"));
     assertThat(registry.register(":.mine:orders-key", INT)).startsWith("200 ");
   }

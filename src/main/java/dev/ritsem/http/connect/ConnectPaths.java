@@ -133,8 +133,7 @@ public final class ConnectPaths {
     boolean onlyStates =
         call.parameters().getOrDefault("expand", List.of()).stream().allMatch("status"::equals);
     if (!onlyStates && !call.access().allowsOnCluster(AclOperation.ALTER)) {
-      throw HttpException.missingPermission(
-          call.access(), "Alter on the cluster", "--cluster alter");
+      throw HttpException.missingPermission(call.access(), "Alter", "cluster", "--cluster alter");
     }
     return forward(HttpMethod.GET, CONNECTORS, call);
   }

@@ -84,7 +84,7 @@ final class RecordStream {
     String topic = call.part("topic");
     if (!call.access().allows(AclOperation.READ, ResourceType.TOPIC, topic)) {
       throw HttpException.missingPermission(
-          call.access(), "Read on the topic", ShellWords.option("--read", topic));
+          call.access(), "Read", "topic", ShellWords.option("--read", topic));
     }
     long partition = call.number("partition", -1, Integer.MAX_VALUE);
     long offset = call.number("offset", -1, Long.MAX_VALUE);

@@ -140,7 +140,7 @@ final class HttpConsumers implements ForwardedCalls {
     String group = call.values().getOrDefault("group", "");
     if (!user.allows(AclOperation.READ, ResourceType.GROUP, group)) {
       throw HttpException.missingPermission(
-          user, "Read on the group", ShellWords.option("--group", group));
+          user, "Read", "group", ShellWords.option("--group", group));
     }
     Key key = new Key(group, call.values().getOrDefault("instance", ""));
     if (operation == ConsumerOperation.CREATE) {
@@ -311,7 +311,7 @@ final class HttpConsumers implements ForwardedCalls {
   private static void requireRead(String topic, RequestAccess user) {
     if (!user.allows(AclOperation.READ, ResourceType.TOPIC, topic)) {
       throw HttpException.missingPermission(
-          user, "Read on the topic", ShellWords.option("--read", topic));
+          user, "Read", "topic", ShellWords.option("--read", topic));
     }
   }
 

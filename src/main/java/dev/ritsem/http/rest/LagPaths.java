@@ -73,7 +73,7 @@ record LagPaths(ClusterPaths cluster, ClusterReader reader, GroupReader groups) 
     String name = call.part("group");
     if (!mayDescribe(call, name)) {
       throw HttpException.missingPermission(
-          call.access(), "Describe on the group", ShellWords.option("--group", name));
+          call.access(), "Describe", "group", ShellWords.option("--group", name));
     }
     return reader
         .state()

@@ -49,15 +49,16 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
   private void requireWrite(RequestAccess user, String name) {
     if (!user.allows(AclOperation.WRITE, ResourceType.TOPIC, name)) {
       throw HttpException.missingPermission(
-          user, "Write on the topic", ShellWords.option("--write", name));
+          user, "Write", "topic", ShellWords.option("--write", name));
     }
     if (!user.isTrustedWith(name)) {
-      throw HttpException.missingPermission(user, "ClusterAction", "--cluster cluster-action");
+      throw HttpException.missingPermission(
+          user, "ClusterAction", "cluster", "--cluster cluster-action");
     }
     if (!DelayedDelivery.mayFeed(user, name, this::find)) {
       String target = DelayedDelivery.targetOf(name).orElseThrow();
       throw HttpException.missingPermission(
-          user, "Write on the topic that gets these records", ShellWords.option("--write", target));
+          user, "Write", "topic that gets these records", ShellWords.option("--write", target));
     }
   }
 
@@ -69,7 +70,7 @@ record UserTopics(ImagePublisher images, BrokerClient brokers, BrokerId self) {
   TopicImage toRead(RequestAccess user, String name) {
     if (!user.allows(AclOperation.READ, ResourceType.TOPIC, name)) {
       throw HttpException.missingPermission(
-          user, "Read on the topic", ShellWords.option("--read", name));
+          user, "Read", "topic", ShellWords.option("--read", name));
     }
     return existing(name);
   }

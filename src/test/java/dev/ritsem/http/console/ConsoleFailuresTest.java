@@ -118,9 +118,9 @@ class ConsoleFailuresTest {
               .shows(TOPIC, "topic orders")
               .shows(GROUPS, "There is no such group, or you may not see it")
               .shows(GROUP, "group billing")
-              .shows(PARTITIONS, "Describe on the cluster")
-              .shows(CLIENTS, "DescribeConfigs on the cluster")
-              .shows(CHANGES, "DescribeConfigs on the cluster"));
+              .shows(PARTITIONS, "Describe permission on the cluster")
+              .shows(CLIENTS, "DescribeConfigs permission on the cluster")
+              .shows(CHANGES, "DescribeConfigs permission on the cluster"));
 
   /** Something that is wrong, and what pages say about it. */
   private record Failure(String name, Consumer<FaultyCluster> cause, Map<String, String[]> pages) {

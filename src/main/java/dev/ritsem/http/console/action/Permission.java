@@ -30,7 +30,7 @@ record Permission(AclOperation operation, ResourceType type, String option) {
   }
 
   /**
-   * The reason that the page shows if the user lacks the right; null if it has the permission.
+   * The reason that the page shows if the user lacks the permission; null if the user has it.
    *
    * @param name empty for any
    */

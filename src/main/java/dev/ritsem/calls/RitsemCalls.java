@@ -50,6 +50,8 @@ public final class RitsemCalls {
   public record Empty() {}
 
   /**
+   * The request of {@link #PLAN_BALANCE}.
+   *
    * @param command whose plan is wanted; null for what the balancer does by itself
    */
   public record PlanRequest(@Nullable ControlBalancer command) {}
@@ -61,6 +63,8 @@ public final class RitsemCalls {
   }
 
   /**
+   * The response of {@link #DESCRIBE_CPU}.
+   *
    * @param percent of all processors, as the mean of the last one to two minutes
    */
   public record CpuReport(double percent) {}
@@ -69,6 +73,8 @@ public final class RitsemCalls {
   public record ClientsReport(List<ClientUsage> clients) {}
 
   /**
+   * The request of {@link #DESCRIBE_CONSOLE}.
+   *
    * @param series empty for the address alone
    */
   public record ConsoleRequest(String series) {
@@ -78,6 +84,8 @@ public final class RitsemCalls {
   }
 
   /**
+   * The request of {@link #VERIFY_REPLICAS}.
+   *
    * @param topic null for all
    * @param start false to get only the status
    */

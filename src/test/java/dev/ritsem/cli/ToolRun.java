@@ -43,6 +43,10 @@ public record ToolRun(int exitCode, String out, String err) {
   static ToolRun at(String servers, String input, String command, String... options) {
     List<String> arguments = new ArrayList<>(List.of(command, "--bootstrap-server", servers));
     arguments.addAll(List.of(options));
+    if (List.of("plan", "apply", "export").contains(command) && !arguments.contains("--worker")) {
+      // A closed port, because any program may listen at the default one.
+      arguments.addAll(List.of("--worker", "http://127.0.0.1:1"));
+    }
     return withInput(input, arguments.toArray(String[]::new));
   }
 

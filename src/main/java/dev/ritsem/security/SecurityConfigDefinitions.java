@@ -3,7 +3,6 @@ package dev.ritsem.security;
 import java.util.List;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
-import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.jspecify.annotations.Nullable;
 
@@ -18,18 +17,18 @@ final class SecurityConfigDefinitions {
   static final ConfigDef ALL = ofClients();
 
   static {
-    define("connections.max.reauth.ms", Type.LONG, 0L);
-    define("principal.builder.class", Type.CLASS, DefaultKafkaPrincipalBuilder.class);
-    define("sasl.enabled.mechanisms", Type.LIST, DEFAULT_MECHANISMS);
-    define("sasl.kerberos.principal.to.local.rules", Type.LIST, List.of("DEFAULT"));
-    define("sasl.mechanism.inter.broker.protocol", Type.STRING, "GSSAPI");
-    define("sasl.server.callback.handler.class", Type.CLASS, null);
-    define("sasl.server.max.receive.size", Type.INT, 524_288);
-    define("security.providers", Type.STRING, null);
-    define("ssl.allow.dn.changes", Type.BOOLEAN, false);
-    define("ssl.allow.san.changes", Type.BOOLEAN, false);
-    define("ssl.client.auth", Type.STRING, NO_CLIENT_AUTH);
-    define("ssl.principal.mapping.rules", Type.STRING, "DEFAULT");
+    define("connections.max.reauth.ms", ConfigDef.Type.LONG, 0L);
+    define("principal.builder.class", ConfigDef.Type.CLASS, DefaultKafkaPrincipalBuilder.class);
+    define("sasl.enabled.mechanisms", ConfigDef.Type.LIST, DEFAULT_MECHANISMS);
+    define("sasl.kerberos.principal.to.local.rules", ConfigDef.Type.LIST, List.of("DEFAULT"));
+    define("sasl.mechanism.inter.broker.protocol", ConfigDef.Type.STRING, "GSSAPI");
+    define("sasl.server.callback.handler.class", ConfigDef.Type.CLASS, null);
+    define("sasl.server.max.receive.size", ConfigDef.Type.INT, 524_288);
+    define("security.providers", ConfigDef.Type.STRING, null);
+    define("ssl.allow.dn.changes", ConfigDef.Type.BOOLEAN, false);
+    define("ssl.allow.san.changes", ConfigDef.Type.BOOLEAN, false);
+    define("ssl.client.auth", ConfigDef.Type.STRING, NO_CLIENT_AUTH);
+    define("ssl.principal.mapping.rules", ConfigDef.Type.STRING, "DEFAULT");
   }
 
   private SecurityConfigDefinitions() {}
@@ -41,7 +40,7 @@ final class SecurityConfigDefinitions {
         new ConfigDef().withClientSslSupport().withClientSaslSupport().configKeys().values()) {
       if (key.name.startsWith("sasl.login.refresh.")) {
         all.define(key.name, key.type, key.defaultValue, key.importance, key.documentation);
-      } else if (key.type == Type.LIST && key.defaultValue == null) {
+      } else if (key.type == ConfigDef.Type.LIST && key.defaultValue == null) {
         all.define(key.name, key.type, List.of(), key.importance, key.documentation);
       } else {
         all.define(key);
@@ -50,7 +49,7 @@ final class SecurityConfigDefinitions {
     return all;
   }
 
-  private static void define(String name, Type type, @Nullable Object defaultValue) {
+  private static void define(String name, ConfigDef.Type type, @Nullable Object defaultValue) {
     ALL.define(name, type, defaultValue, Importance.MEDIUM, "");
   }
 }

@@ -11,6 +11,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.annotation.InternalApi;
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
@@ -320,10 +321,10 @@ class ArchitectureTest {
           .dependOnClassesThat(
               resideInAPackage("akka..")
                   .and(
-                      annotatedWith(InternalApi.class)
-                          .or(
-                              nameMatching(
-                                  ".*(Internal|\\.internal\\.|\\.impl\\.|\\.sbr\\.|ActorCell|Tick\\$|RemoteActorRefProvider|\\.artery\\.[A-Z]).*"))));
+                      DescribedPredicate.<JavaClass>or(
+                          annotatedWith(InternalApi.class),
+                          nameMatching(
+                              ".*(Internal|\\.internal\\.|\\.impl\\.|\\.sbr\\.|ActorCell|Tick\\$|RemoteActorRefProvider|\\.artery\\.[A-Z]).*"))));
 
   @ArchTest
   static final ArchRule netty_stays_behind_the_sockets =

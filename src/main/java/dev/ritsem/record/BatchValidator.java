@@ -252,6 +252,9 @@ public final class BatchValidator {
     if (batch.isControl()) {
       throw invalid("Clients are not allowed to write control records");
     }
+    if (batch.isDelivered()) {
+      throw invalid("Producer epoch %d is reserved for brokers".formatted(batch.producerEpoch()));
+    }
     if (batch.hasProducerId() && batch.baseSequence() < 0) {
       throw outOfOrder(
           "Invalid sequence number %d in record batch with producerId %d"

@@ -5,6 +5,8 @@ public enum Origin {
   /** A client's produce request. */
   CLIENT,
 
-  /** This broker itself: a coordinator's records and transaction markers, the journal. */
+  /**
+   * This broker itself: a coordinator's records, transaction markers, delayed records, the journal.
+   */
   COORDINATOR
 }

@@ -297,4 +297,15 @@ public final class RecordBatch {
             producerEpoch(),
             baseSequence());
   }
+
+  /**
+   * The producer epoch of batches without a producer id that a leader has written for delayed
+   * delivery. Clients cannot write it, and consumers ignore the epoch of such a batch.
+   */
+  public static final short DELIVERY_EPOCH = -0x5244;
+
+  /** Whether a leader has written this batch for delayed delivery. */
+  public boolean isDelivered() {
+    return !hasProducerId() && producerEpoch() == DELIVERY_EPOCH;
+  }
 }

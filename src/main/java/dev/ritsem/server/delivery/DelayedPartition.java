@@ -87,9 +87,6 @@ final class DelayedPartition {
    */
   private long unsettledEnd = UNKNOWN;
 
-  /** Is saved with the state before it signs a record. */
-  private ProgressKey key = ProgressKey.generate();
-
   private int readsInRow;
   private int recordsMax = RECORDS_MAX;
   private long savedNanos;
@@ -186,13 +183,8 @@ final class DelayedPartition {
   }
 
   private DeliverySchedule begin(LogView targetLog, String saved, long start) {
-    String[] stateAndKey = saved.split(";", 2);
-    String text = stateAndKey[0];
-    ProgressKey savedKey = ProgressKey.NONE;
-    if (stateAndKey.length == 2) {
-      savedKey = new ProgressKey(stateAndKey[1]);
-      key = savedKey;
-    }
+    // An earlier version has appended a key.
+    String text = saved.split(";", 2)[0];
     int split = text.indexOf(',');
     DeliveredRecords state =
         split < 0 ? DeliveredRecords.NONE : DeliveredRecords.read(text.substring(split + 1));
@@ -200,14 +192,13 @@ final class DelayedPartition {
       throw new IllegalStateException("the saved state of " + source.source() + " is " + text);
     }
     if (split >= 0) {
-      state = newest(targetLog, Long.parseLong(text.substring(0, split)), state, savedKey);
+      state = newest(targetLog, Long.parseLong(text.substring(0, split)), state);
     }
     return new DeliverySchedule(state, start, WAITING_MAX, LATE_MAX);
   }
 
   /** The newest state in the target's log from an offset on. */
-  private DeliveredRecords newest(
-      LogView targetLog, long from, DeliveredRecords saved, ProgressKey savedKey) {
+  private DeliveredRecords newest(LogView targetLog, long from, DeliveredRecords saved) {
     DeliveredRecords newest = saved;
     String name = source.source();
     long end = targetLog.highWatermark();
@@ -218,7 +209,7 @@ final class DelayedPartition {
         break;
       }
       for (RecordBatch batch : BatchIterator.over(bytesOf(read))) {
-        newest = DeliveryHeaders.stateAfter(batch, name, savedKey, newest);
+        newest = DeliveryHeaders.stateAfter(batch, name, newest);
         offset = Math.max(offset, batch.nextOffset());
       }
     }
@@ -321,9 +312,11 @@ final class DelayedPartition {
             nowMs,
             record.key(),
             record.value(),
-            DeliveryHeaders.delivered(record, last ? after : null, source.source(), key));
+            DeliveryHeaders.delivered(record, last ? after : null, source.source()));
       }
-      return BatchValidator.validate(builder.build(), rules, nowMs, Origin.CLIENT);
+      builder.producer(
+          RecordBatch.NO_PRODUCER_ID, RecordBatch.DELIVERY_EPOCH, RecordBatch.NO_SEQUENCE);
+      return BatchValidator.validate(builder.build(), rules, nowMs, Origin.COORDINATOR);
     }
   }
 
@@ -355,7 +348,7 @@ final class DelayedPartition {
   /** Saves a copy of the state; the target's log below the offset has no newer one. */
   private CompletionStage<Void> save(DeliveredRecords state, long targetOffset) {
     savedNanos = clock.nanoTime();
-    return source.save(state.end(), targetOffset + "," + state.write() + ";" + key.secret());
+    return source.save(state.end(), targetOffset + "," + state.write());
   }
 
   /** Deletes delivered records, and renews the copy of the state. */

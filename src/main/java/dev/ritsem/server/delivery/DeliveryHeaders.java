@@ -75,7 +75,7 @@ final class DeliveryHeaders {
    * @param source identifies the delay partition
    */
   static List<RecordHeader> delivered(
-      LogRecord record, @Nullable DeliveredRecords state, String source, ProgressKey key) {
+      LogRecord record, @Nullable DeliveredRecords state, String source) {
     List<RecordHeader> headers = new ArrayList<>();
     for (RecordHeader header : record.headers()) {
       if (!header.key().equals(STATE)) {
@@ -83,35 +83,32 @@ final class DeliveryHeaders {
       }
     }
     if (state != null) {
-      String text = key.sign(source + "," + state.write());
+      String text = source + "," + state.write();
       headers.add(new RecordHeader(STATE, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))));
     }
     return headers;
   }
 
   /**
-   * The state after a batch of the target. Applications may write a delivered record there again,
-   * with its headers: such a state is an older one, and does not count.
+   * The state after a batch of the target. Clients can write the same header, so it counts only in
+   * batches that a leader has delivered.
    */
-  static DeliveredRecords stateAfter(
-      RecordBatch batch, String source, ProgressKey key, DeliveredRecords before) {
-    if (batch.hasProducerId()) {
+  static DeliveredRecords stateAfter(RecordBatch batch, String source, DeliveredRecords before) {
+    if (!batch.isDelivered()) {
       return before;
     }
     DeliveredRecords found = null;
     try (RecordIterator records = RecordIterator.over(batch)) {
       while (records.hasNext()) {
-        found = stateOn(records.next(), source, key);
+        found = stateOn(records.next(), source);
       }
     }
     return found != null && found.mayFollow(before) ? found : before;
   }
 
   /** The state on a delivered record of this delay partition; null without one. */
-  private static @Nullable DeliveredRecords stateOn(
-      LogRecord record, String source, ProgressKey key) {
-    String signed = text(record, STATE);
-    String text = signed == null ? null : key.verify(signed);
+  private static @Nullable DeliveredRecords stateOn(LogRecord record, String source) {
+    String text = text(record, STATE);
     return text != null && text.startsWith(source + ",")
         ? DeliveredRecords.read(text.substring(source.length() + 1))
         : null;

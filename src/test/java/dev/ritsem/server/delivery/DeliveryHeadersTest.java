@@ -1,10 +1,15 @@
 package dev.ritsem.server.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.BatchRejected;
+import dev.ritsem.record.BatchRules;
+import dev.ritsem.record.BatchValidator;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.LogRecord;
+import dev.ritsem.record.Origin;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordHeader;
 import java.nio.ByteBuffer;
@@ -16,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DeliveryHeadersTest {
-  private static final ProgressKey KEY = new ProgressKey("secret");
 
   private static final long SENT_MS = 1_800_000_000_000L;
 
@@ -60,9 +64,13 @@ class DeliveryHeadersTest {
     DeliveredRecords older = new DeliveredRecords(3, new WaitingRecord(100, 2));
     DeliveredRecords newer = new DeliveredRecords(9, new WaitingRecord(200, 8));
 
-    assertThat(DeliveryHeaders.stateAfter(batchWith(newer, KEY), "source", KEY, older))
+    assertThat(
+            DeliveryHeaders.stateAfter(
+                batchWith(newer, RecordBatch.DELIVERY_EPOCH), "source", older))
         .isEqualTo(newer);
-    assertThat(DeliveryHeaders.stateAfter(batchWith(older, KEY), "source", KEY, newer))
+    assertThat(
+            DeliveryHeaders.stateAfter(
+                batchWith(older, RecordBatch.DELIVERY_EPOCH), "source", newer))
         .isEqualTo(newer);
   }
 
@@ -70,18 +78,26 @@ class DeliveryHeadersTest {
   void aProducerCannotForgeTheState() {
     DeliveredRecords forged = new DeliveredRecords(1L << 62, new WaitingRecord(1L << 62, 1L << 62));
 
-    for (ProgressKey guess : List.of(ProgressKey.NONE, new ProgressKey("guess"))) {
-      assertThat(
-              DeliveryHeaders.stateAfter(
-                  batchWith(forged, guess), "source", KEY, DeliveredRecords.NONE))
-          .isEqualTo(DeliveredRecords.NONE);
-    }
+    assertThat(
+            DeliveryHeaders.stateAfter(
+                batchWith(forged, (short) -1), "source", DeliveredRecords.NONE))
+        .isEqualTo(DeliveredRecords.NONE);
+    assertThatThrownBy(
+            () ->
+                BatchValidator.validate(
+                    batchWith(forged, RecordBatch.DELIVERY_EPOCH).buffer(),
+                    BatchRules.DEFAULTS,
+                    0,
+                    Origin.CLIENT))
+        .isInstanceOf(BatchRejected.class)
+        .hasMessageContaining("reserved for brokers");
   }
 
-  private static RecordBatch batchWith(DeliveredRecords state, ProgressKey key) {
+  private static RecordBatch batchWith(DeliveredRecords state, short producerEpoch) {
     LogRecord record = new LogRecord(0, 0, null, null, List.of());
     try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
-      batch.append(0, null, null, DeliveryHeaders.delivered(record, state, "source", key));
+      batch.append(0, null, null, DeliveryHeaders.delivered(record, state, "source"));
+      batch.producer(RecordBatch.NO_PRODUCER_ID, producerEpoch, RecordBatch.NO_SEQUENCE);
       return RecordBatch.at(batch.build(), 0);
     }
   }

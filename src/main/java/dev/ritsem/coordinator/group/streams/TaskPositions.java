@@ -67,16 +67,17 @@ public final class TaskPositions {
     return byMember.containsKey(memberId);
   }
 
-  /** Whether the member has restored a task up to this lag, in records. */
+  /**
+   * Whether the member has restored a task up to this lag, in records. A client never learns the
+   * end of an empty changelog, so a position without an end counts as restored.
+   */
   boolean isRestored(String memberId, TaskId task, long lagMax) {
     Positions positions = of(memberId);
     Long offset = positions.offsets().get(task);
     Long end = positions.endOffsets().get(task);
     return offset != null
-        && end != null
         && offset != UNKNOWN
-        && end != UNKNOWN
-        && end - offset <= lagMax;
+        && (end == null || end == UNKNOWN || end - offset <= lagMax);
   }
 
   void forget(String memberId) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedThread {
   private static final int REBALANCE_TIMEOUT_MS = 60_000;
+  private boolean hasEmptyChangelogs;
   private static final Long CHANGELOG_RECORDS = 1_000_000L;
 
   final String id;
@@ -81,6 +82,11 @@ final class SimulatedThread {
     }
   }
 
+  /** Then the client reports the ends as unknown. */
+  void emptyChangelogs() {
+    hasEmptyChangelogs = true;
+  }
+
   private void report(Beat beat, long nowMs) {
     Map<TaskId, Long> offsets = new HashMap<>();
     Map<TaskId, Long> ends = new HashMap<>();
@@ -88,8 +94,9 @@ final class SimulatedThread {
         .all()
         .forEach(
             task -> {
-              offsets.put(task, isRestored(task, nowMs) ? CHANGELOG_RECORDS : 0L);
-              ends.put(task, CHANGELOG_RECORDS);
+              offsets.put(
+                  task, isRestored(task, nowMs) && !hasEmptyChangelogs ? CHANGELOG_RECORDS : 0L);
+              ends.put(task, hasEmptyChangelogs ? Long.MAX_VALUE : CHANGELOG_RECORDS);
             });
     beat.restored(offsets, ends);
   }

@@ -46,6 +46,20 @@ class StreamsConvergenceTest {
   }
 
   @Test
+  void aTaskWithAnEmptyChangelogMoves() {
+    Application app = new Application(0);
+    app.start("one", null);
+    app.run(100_000);
+    app.start("two", null);
+    app.threads.get(1).emptyChangelogs();
+
+    app.run(100_000);
+
+    assertThat(app.threads.get(1).tasks.warmup()).isEmpty();
+    app.assertSettled();
+  }
+
+  @Test
   void aNewProcessRestoresTasksBeforeItProcessesThem() {
     for (int standbys = 0; standbys < 2; standbys++) {
       Application app = new Application(standbys);

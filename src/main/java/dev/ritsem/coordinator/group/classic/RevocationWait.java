@@ -32,8 +32,8 @@ final class RevocationWait {
   /** Expires when held members have waited long enough for revocations. */
   static final String TIMER = ClassicGroup.TIMER_PREFIX + "follow-up";
 
-  /** Maximum time that an assignment is held. */
-  static final long WAIT_MS = 1_500;
+  /** Maximum time that an assignment is held: below the request timeout of impatient clients. */
+  static final long WAIT_MS = 750;
 
   private final ClassicState group;
 

@@ -20,6 +20,7 @@ import org.apache.kafka.common.metrics.Gauge;
 import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.metrics.KafkaMetricsContext;
 import org.apache.kafka.common.metrics.MetricConfig;
+import org.apache.kafka.common.metrics.MetricsContext;
 import org.apache.kafka.common.metrics.MetricsReporter;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
@@ -46,6 +47,7 @@ public final class MetricsReporters implements MetricsObserver {
   /** Rows of each table, for example topics: each value is an object in each reporter. */
   private static final int ROWS_MAX = 1_000;
 
+  private static final int START_S_MAX = 1;
   private static final int CLOSE_S_MAX = 5;
 
   private final List<ReporterThread> reporters = new ArrayList<>();
@@ -83,8 +85,11 @@ public final class MetricsReporters implements MetricsObserver {
     return reporters.isEmpty();
   }
 
-  /** Configures the reporters. They get the metrics with the first sample. */
-  public void start(Settings settings, int nodeId, String clusterId) {
+  /**
+   * Configures the reporters, and waits a second at most for them. They get the metrics with the
+   * first sample.
+   */
+  public CompletionStage<Void> start(Settings settings, int nodeId, String clusterId) {
     Map<String, Object> configs = new HashMap<>(settings.originals());
     configs.put("broker.id", Integer.toString(nodeId));
     configs.put("node.id", Integer.toString(nodeId));
@@ -99,8 +104,12 @@ public final class MetricsReporters implements MetricsObserver {
                 labels.put(key.substring(CONTEXT_PREFIX.length()), value);
               }
             });
-    reporters.forEach(
-        one -> one.start(configs, new KafkaMetricsContext(NAMESPACE, labels), clusterId));
+    MetricsContext context = new KafkaMetricsContext(NAMESPACE, labels);
+    return CompletableFuture.allOf(
+            reporters.stream()
+                .map(one -> one.start(configs, context, clusterId))
+                .toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, START_S_MAX, TimeUnit.SECONDS);
   }
 
   @Override

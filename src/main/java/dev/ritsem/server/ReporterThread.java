@@ -45,8 +45,9 @@ final class ReporterThread {
     this.thread = IdleThreads.of("ritsem-reporter-" + reporter.getClass().getSimpleName(), 1);
   }
 
-  void start(Map<String, Object> configs, MetricsContext context, String clusterId) {
-    thread.execute(
+  CompletableFuture<Void> start(
+      Map<String, Object> configs, MetricsContext context, String clusterId) {
+    return CompletableFuture.runAsync(
         () ->
             begin(
                 () -> {
@@ -55,7 +56,8 @@ final class ReporterThread {
                     listener.onUpdate(new ClusterResource(clusterId));
                   }
                   reporter.contextChange(context);
-                }));
+                }),
+        thread);
   }
 
   /** Reports the difference to these metrics, soon. */

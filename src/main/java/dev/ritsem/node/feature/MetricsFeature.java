@@ -89,6 +89,13 @@ public final class MetricsFeature implements Feature {
 
   @Override
   public void startServed(NodeContext node) {
+    Objects.requireNonNull(reporters)
+        .start(
+            node.settings(),
+            node.nodeId().value(),
+            String.valueOf(node.images().current().clusterId()))
+        .toCompletableFuture()
+        .join();
     Cancellable timer =
         node.system()
             .scheduler()
@@ -116,20 +123,11 @@ public final class MetricsFeature implements Feature {
     if (jmx == null) {
       jmx = new JmxMetrics(ManagementFactory.getPlatformMBeanServer(), node.nodeId().toString());
       node.metrics().observe(jmx);
-      startReporters(node);
+      if (!Objects.requireNonNull(reporters).isEmpty()) {
+        node.metrics().observe(reporters);
+      }
     }
     node.metrics().sample(node.clock().nanoTime());
-  }
-
-  private void startReporters(NodeContext node) {
-    MetricsReporters named = Objects.requireNonNull(reporters);
-    if (!named.isEmpty()) {
-      named.start(
-          node.settings(),
-          node.nodeId().value(),
-          String.valueOf(node.images().current().clusterId()));
-      node.metrics().observe(named);
-    }
   }
 
   private synchronized void close(NodeContext node) {

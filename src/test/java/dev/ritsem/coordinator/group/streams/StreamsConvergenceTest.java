@@ -48,6 +48,7 @@ class StreamsConvergenceTest {
   @Test
   void aTaskWithAnEmptyChangelogMoves() {
     Application app = new Application(0);
+    app.restoreMs = 20_000;
     app.start("one", null);
     app.run(100_000);
     app.start("two", null);

@@ -23,6 +23,13 @@ public interface RemoteLog {
    */
   long endOffset();
 
+  /**
+   * The highest {@link #endOffset} since this replica started; it stays when copies are deleted.
+   */
+  default long highestEndOffset() {
+    return endOffset();
+  }
+
   /** The leader epoch of the last copied record; -1 if there is none. */
   int endEpoch();
 

@@ -40,6 +40,8 @@ final class TieredLog implements RemoteLog {
   /** Null while the metadata is not loaded. */
   private volatile @Nullable RemoteSegments segments;
 
+  private volatile long highestEndOffset;
+
   /** All segments of this tiered epoch, in any state. Written before {@link #segments}. */
   private volatile List<RemoteLogSegmentMetadata> listed = List.of();
 
@@ -88,6 +90,7 @@ final class TieredLog implements RemoteLog {
   synchronized RemoteSegments changed(List<RemoteLogSegmentMetadata> known, LogView log) {
     scans.retain(name, known);
     RemoteSegments now = RemoteSegments.of(known, log).withDamage(scans.damageIn(name), log);
+    highestEndOffset = Math.max(highestEndOffset, now.endOffset());
     listed = known;
     segments = now;
     return now;
@@ -154,6 +157,11 @@ final class TieredLog implements RemoteLog {
   @Override
   public long verifiedUpTo(OffsetRange local) {
     return deletionCheck.verifiedUpTo(local);
+  }
+
+  @Override
+  public long highestEndOffset() {
+    return highestEndOffset;
   }
 
   @Override

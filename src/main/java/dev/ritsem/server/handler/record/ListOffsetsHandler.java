@@ -54,6 +54,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
 
   private static final int DEBUGGING_REPLICA = -2;
   private static final byte READ_COMMITTED = 1;
+  private static final int NO_EPOCH = -1;
   private static final long UNKNOWN = -1;
   private static final int UNKNOWN_EPOCH = -1;
 
@@ -279,8 +280,12 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
           ? Optional.empty()
           : Optional.of(named(view, Math.max(view.logStartOffset(), copiedUpTo)));
     }
-    return copiedUpTo > view.logStartOffset()
-        ? Optional.of(named(view, copiedUpTo - 1))
+    if (copiedUpTo > view.logStartOffset()) {
+      return Optional.of(named(view, copiedUpTo - 1));
+    }
+    long deletedUpTo = Math.min(view.remote().highestEndOffset(), view.logStartOffset());
+    return deletedUpTo > 0
+        ? Optional.of(new TimestampAndOffset(UNKNOWN, deletedUpTo - 1, NO_EPOCH))
         : Optional.empty();
   }
 

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
@@ -177,15 +178,27 @@ public final class DescribeTopicPartitionsHandler
     private DescribeTopicPartitionsResponsePartition partition(
         int number, PartitionRegistration partition) {
       BrokerId leader = partition.leader();
+      List<BrokerId> isr = partition.isr();
+      List<BrokerId> eligible = partition.eligibleLeaders();
+      List<BrokerId> lastKnown = partition.recovery().candidates();
+      if (leader == null) {
+        // The controller keeps the last leader in the ISR, which Kafka empties (KIP-966).
+        lastKnown = isr;
+        eligible =
+            partition.recovery().comparing()
+                ? eligible
+                : Stream.concat(eligible.stream(), isr.stream()).toList();
+        isr = List.of();
+      }
       return new DescribeTopicPartitionsResponsePartition()
           .setPartitionIndex(number)
           .setErrorCode((leader == null ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.NONE).code())
           .setLeaderId(leader == null ? NO_LEADER : leader.value())
           .setLeaderEpoch(partition.leaderEpoch())
           .setReplicaNodes(ids(partition.replicas()))
-          .setIsrNodes(ids(partition.isr()))
-          .setEligibleLeaderReplicas(ids(partition.eligibleLeaders()))
-          .setLastKnownElr(ids(partition.recovery().candidates()))
+          .setIsrNodes(ids(isr))
+          .setEligibleLeaderReplicas(ids(eligible))
+          .setLastKnownElr(ids(lastKnown))
           .setOfflineReplicas(
               ids(
                   partition.replicas().stream()

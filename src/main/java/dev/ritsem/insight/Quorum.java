@@ -46,7 +46,11 @@ public final class Quorum {
                       quorum -> {
                         long end = quorum.highWatermark();
                         members.addAll(members(quorum.currentVoters().stream(), true, end));
-                        members.addAll(members(quorum.observers().stream(), false, end));
+                        members.addAll(
+                            members(
+                                quorum.observers().stream().filter(Quorum::hasJournal),
+                                false,
+                                end));
                       });
               return members;
             });
@@ -62,6 +66,10 @@ public final class Quorum {
                     .flatMap(node -> node.listeners().stream())
                     .map(listener -> listener.host() + ":" + listener.port())
                     .toList());
+  }
+
+  private static boolean hasJournal(ReplicaState observer) {
+    return !observer.replicaDirectoryId().equals(Uuid.ZERO_UUID);
   }
 
   private static List<Member> members(Stream<ReplicaState> replicas, boolean voter, long end) {

@@ -58,6 +58,7 @@ final class BrokerFailureDetectorCore {
   /** Registrations whose processes have ended. */
   private final Map<BrokerId, Crash> crashes = new HashMap<>();
 
+  private final Map<BrokerId, Progress> progress = new HashMap<>();
   private final Map<Long, Member> members = new HashMap<>();
   private final Set<Long> removed = new LinkedHashSet<>();
 
@@ -85,10 +86,32 @@ final class BrokerFailureDetectorCore {
    * @param alive the available brokers: their member is in the cluster, and they sent a heartbeat
    *     within the session time. Their ids cannot be registered by another broker
    * @param followed the version of the metadata that all active brokers have
+   * @param progress of the registered brokers that have sent a heartbeat
    */
-  record Brokers(Set<BrokerId> alive, long followed) {
+  record Brokers(Set<BrokerId> alive, long followed, Map<BrokerId, Progress> progress) {
     Brokers {
+      progress = Map.copyOf(progress);
       alive = Set.copyOf(alive);
+    }
+  }
+
+  /**
+   * How far a broker had followed the metadata at its newest heartbeat.
+   *
+   * @param version of the broker's metadata
+   * @param newestVersion of the controller's metadata
+   * @param caughtUpAt the last time at which it had the controller's version; null if never
+   */
+  record Progress(long version, long newestVersion, long at, @Nullable Long caughtUpAt) {
+    private static Progress after(
+        @Nullable Progress before, long version, long newestVersion, long now) {
+      Long caughtUpAt = before == null ? null : before.caughtUpAt;
+      if (version >= newestVersion) {
+        caughtUpAt = now;
+      } else if (before != null && version >= before.newestVersion) {
+        caughtUpAt = before.at;
+      }
+      return new Progress(version, newestVersion, now, caughtUpAt);
     }
   }
 
@@ -205,6 +228,7 @@ final class BrokerFailureDetectorCore {
   void imageChanged(ClusterImage next, long now) {
     image = next;
     sessions.keySet().removeIf(id -> BrokersImage.of(next).find(id) == null);
+    progress.keySet().retainAll(sessions.keySet());
     crashes.keySet().removeIf(id -> BrokersImage.of(next).find(id) == null);
     for (BrokerRegistration broker : BrokersImage.of(next).byId().values()) {
       Session session = sessions.get(broker.id());
@@ -253,6 +277,8 @@ final class BrokerFailureDetectorCore {
             heartbeat.imageVersion(),
             before.transferredBy(),
             before.fencingSince());
+    progress.put(
+        id, Progress.after(progress.get(id), heartbeat.imageVersion(), image.version(), now));
     sessions.put(id, session);
     if (superseded) {
       return Verdict.SUPERSEDED;
@@ -323,7 +349,7 @@ final class BrokerFailureDetectorCore {
             .mapToLong(entry -> entry.getValue().imageVersion())
             .min()
             .orElse(image.version());
-    return new Brokers(alive(now), followed);
+    return new Brokers(alive(now), followed, progress);
   }
 
   private Set<BrokerId> alive(long now) {

@@ -26,13 +26,19 @@ import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.publishing.ImageFeed;
 import dev.ritsem.metadata.publishing.ImageFetchRequest;
+import dev.ritsem.metadata.quorum.ObserverStatus;
 import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.IdSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 
 /**
@@ -135,6 +141,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
                 parts.deployment(),
                 parts.settings(),
                 parts.core().apply(brokers),
+                () -> brokers.observers(parts.clock()),
                 commits.apply(new Listener(feed, detector, voters))),
             "core");
     context.watch(controller);
@@ -183,7 +190,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
   private static final class BrokerStates
       implements BrokerLiveness, Consumer<BrokerFailureDetectorCore.Brokers> {
     private volatile BrokerFailureDetectorCore.Brokers newest =
-        new BrokerFailureDetectorCore.Brokers(Set.of(), 0);
+        new BrokerFailureDetectorCore.Brokers(Set.of(), 0, Map.of());
 
     @Override
     public void accept(BrokerFailureDetectorCore.Brokers now) {
@@ -193,6 +200,28 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
     @Override
     public boolean isAlive(BrokerRegistration registered) {
       return newest.alive().contains(registered.id());
+    }
+
+    List<ObserverStatus> observers(Clock clock) {
+      BrokerFailureDetectorCore.Brokers now = newest;
+      long nowMs = clock.nowMs();
+      long nowNanos = clock.nanoTime();
+      LongUnaryOperator toMs = nanos -> nowMs - TimeUnit.NANOSECONDS.toMillis(nowNanos - nanos);
+      List<ObserverStatus> observers = new ArrayList<>();
+      new TreeMap<>(now.progress())
+          .forEach(
+              (id, progress) -> {
+                Long caughtUpAt = progress.caughtUpAt();
+                if (now.alive().contains(id)) {
+                  observers.add(
+                      new ObserverStatus(
+                          id,
+                          Math.max(0, progress.newestVersion() - progress.version()),
+                          toMs.applyAsLong(progress.at()),
+                          caughtUpAt == null ? -1 : toMs.applyAsLong(caughtUpAt)));
+                }
+              });
+      return observers;
     }
 
     long followed() {

@@ -20,6 +20,7 @@ import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.MetadataEvent;
+import dev.ritsem.metadata.quorum.ObserverStatus;
 import dev.ritsem.metadata.quorum.QuorumNode;
 import dev.ritsem.metadata.quorum.QuorumStatus;
 import dev.ritsem.model.ErrorCode;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +104,7 @@ public final class ControllerActor
   private final ControllerDeployment deployment;
   private final ControllerSettings settings;
   private final ControllerCore core;
+  private final Supplier<List<ObserverStatus>> observers;
   private final CommitListener commits;
 
   /** Whether the actor has started its controller epoch. */
@@ -119,6 +122,7 @@ public final class ControllerActor
       ControllerDeployment deployment,
       ControllerSettings settings,
       ControllerCore core,
+      Supplier<List<ObserverStatus>> observers,
       CommitListener commits) {
     // The journal rejects writes that are too large, without storing anything. Request limits
     // should prevent that; if it happens, the actor recovers.
@@ -129,7 +133,8 @@ public final class ControllerActor
                         timers -> {
                           startTimers(timers, core.periodic());
                           watchWriter(context);
-                          return new ControllerActor(context, deployment, settings, core, commits);
+                          return new ControllerActor(
+                              context, deployment, settings, core, observers, commits);
                         })))
         .onFailure(
             EventRejectedException.class,
@@ -157,6 +162,7 @@ public final class ControllerActor
       ControllerDeployment deployment,
       ControllerSettings settings,
       ControllerCore core,
+      Supplier<List<ObserverStatus>> observers,
       CommitListener commits) {
     super(
         PERSISTENCE_ID,
@@ -166,6 +172,7 @@ public final class ControllerActor
     this.deployment = deployment;
     this.settings = settings;
     this.core = core;
+    this.observers = observers;
     this.commits = commits;
   }
 
@@ -294,7 +301,10 @@ public final class ControllerActor
   @SuppressWarnings("unchecked") // commands are told apart by their raw type
   private ReplyEffect<MetadataEvent, ClusterImage> onAsk(ClusterImage image, Ask<?> command) {
     if (command.request() instanceof DescribeQuorum) {
-      return ofQuorum(image, (Ask<QuorumStatus>) command, QuorumNode::status);
+      return ofQuorum(
+          image,
+          (Ask<QuorumStatus>) command,
+          quorum -> quorum.status().thenApply(status -> status.withObservers(observers.get())));
     } else if (command.request() instanceof ChangeVoters request) {
       // Of a node that stands alone; in a cluster it takes several steps (liveness.VoterChanges).
       return ofQuorum(

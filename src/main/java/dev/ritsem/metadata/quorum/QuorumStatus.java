@@ -13,16 +13,41 @@ import org.jspecify.annotations.Nullable;
  * @param committedEnd index after the last committed entry
  * @param members the ids in the voter set, ordered; empty if it is unknown here
  * @param voters the members of the voter set and other nodes that get the entries, ordered by id
+ * @param observers the running brokers that keep no journal, ordered by id
  */
 public record QuorumStatus(
     @Nullable BrokerId leader,
     int epoch,
     long committedEnd,
     List<BrokerId> members,
-    List<VoterStatus> voters) {
+    List<VoterStatus> voters,
+    List<ObserverStatus> observers) {
   public QuorumStatus {
+    observers = List.copyOf(observers);
     members = List.copyOf(members);
     voters = List.copyOf(voters);
+  }
+
+  public QuorumStatus(
+      @Nullable BrokerId leader,
+      int epoch,
+      long committedEnd,
+      List<BrokerId> members,
+      List<VoterStatus> voters) {
+    this(leader, epoch, committedEnd, members, voters, List.of());
+  }
+
+  /** The same status with those of the brokers that keep no journal. */
+  public QuorumStatus withObservers(List<ObserverStatus> brokers) {
+    return new QuorumStatus(
+        leader,
+        epoch,
+        committedEnd,
+        members,
+        voters,
+        brokers.stream()
+            .filter(broker -> voters.stream().noneMatch(voter -> voter.id().equals(broker.id())))
+            .toList());
   }
 
   /**

@@ -114,6 +114,7 @@ public final class StandaloneControl implements NodeControl {
                     () -> Optional.of(firstMetadata.events())),
                 controllerSettings,
                 core,
+                List::of,
                 CommitListener.publishingTo(images)),
             "controller",
             Props.empty());

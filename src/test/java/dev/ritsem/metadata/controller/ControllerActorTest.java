@@ -440,7 +440,8 @@ class ControllerActorTest {
       ControllerCore core,
       ImagePublisher to) {
     return actors.spawn(
-        ControllerActor.create(deployment, settings, core, CommitListener.publishingTo(to)),
+        ControllerActor.create(
+            deployment, settings, core, List::of, CommitListener.publishingTo(to)),
         "controller-" + lives++,
         Props.empty());
   }

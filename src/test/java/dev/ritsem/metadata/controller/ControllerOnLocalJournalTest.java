@@ -261,6 +261,7 @@ class ControllerOnLocalJournalTest {
                       ClusterFixture.CLUSTER_ID, true, NODE, "ritsem.journal", "ritsem.snapshots"),
                   settings,
                   core,
+                  List::of,
                   CommitListener.publishingTo(publisher)),
               "controller",
               Props.empty());

@@ -3,6 +3,7 @@ package dev.ritsem.server.handler.cluster;
 import dev.ritsem.metadata.broker.Endpoint;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.controller.DescribeQuorum;
+import dev.ritsem.metadata.quorum.ObserverStatus;
 import dev.ritsem.metadata.quorum.QuorumStatus;
 import dev.ritsem.metadata.quorum.QuorumStatus.VoterStatus;
 import dev.ritsem.model.BrokerId;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -31,7 +33,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
  * Describes the metadata quorum in Kafka's terms (KIP-836): the journal is the one partition of
  * {@code __cluster_metadata}, its writer the leader, its committed end the high watermark. Versions
  * 0 to 2: from 2 on with the identities of the voters' disks. A voter that lost its disk is an
- * observer until it has caught up; other nodes keep no journal.
+ * observer until it has caught up; so is every broker without a journal, which has no directory id.
  */
 public final class DescribeQuorumHandler implements RequestHandler<DescribeQuorumRequestData> {
   private static final String TOPIC = "__cluster_metadata";
@@ -107,7 +109,11 @@ public final class DescribeQuorumHandler implements RequestHandler<DescribeQuoru
             .setLeaderEpoch(status.epoch())
             .setHighWatermark(status.committedEnd())
             .setCurrentVoters(states(status, false, version))
-            .setObservers(states(status, true, version));
+            .setObservers(
+                Stream.concat(
+                        states(status, true, version).stream(),
+                        status.observers().stream().map(broker -> observer(broker, status)))
+                    .toList());
     DescribeQuorumResponseData response =
         new DescribeQuorumResponseData()
             .setTopics(
@@ -138,6 +144,14 @@ public final class DescribeQuorumHandler implements RequestHandler<DescribeQuoru
         .filter(voter -> isObserver(voter) == observers)
         .map(voter -> voter(voter, version))
         .toList();
+  }
+
+  private static ReplicaState observer(ObserverStatus broker, QuorumStatus status) {
+    return new ReplicaState()
+        .setReplicaId(broker.id().value())
+        .setLogEndOffset(Math.max(0, status.committedEnd() - broker.behind()))
+        .setLastFetchTimestamp(broker.lastHeartbeatMs())
+        .setLastCaughtUpTimestamp(broker.lastCaughtUpMs());
   }
 
   private static boolean isObserver(VoterStatus voter) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.ritsem.metadata.broker.Endpoint;
 import dev.ritsem.metadata.controller.CoreController;
+import dev.ritsem.metadata.quorum.ObserverStatus;
 import dev.ritsem.metadata.quorum.QuorumStatus;
 import dev.ritsem.metadata.quorum.QuorumStatus.VoterStatus;
 import dev.ritsem.model.BrokerId;
@@ -61,6 +62,28 @@ class DescribeQuorumHandlerTest {
         .extracting(ReplicaState::replicaId, ReplicaState::logEndOffset)
         .containsExactly(tuple(1, 90L), tuple(2, 101L), tuple(3, -1L));
     assertThat(partition.observers()).extracting(ReplicaState::replicaId).containsExactly(4);
+  }
+
+  @Test
+  void brokersWithoutAJournalAreObservers() {
+    controller.quorum(
+        new QuorumStatus(
+                new BrokerId(2),
+                7,
+                100,
+                List.of(),
+                List.of(new VoterStatus(new BrokerId(2), new UUID(3, 4), true, 100, 6_000, 6_000)))
+            .withObservers(
+                List.of(
+                    new ObserverStatus(new BrokerId(2), 0, 6_000, 6_000),
+                    new ObserverStatus(new BrokerId(5), 3, 5_000, 4_000))));
+
+    assertThat(partition(call((short) 2, "__cluster_metadata")).observers())
+        .extracting(
+            ReplicaState::replicaId,
+            ReplicaState::logEndOffset,
+            ReplicaState::lastCaughtUpTimestamp)
+        .containsExactly(tuple(5, 97L, 4_000L));
   }
 
   @Test

@@ -94,8 +94,6 @@ public final class KafkaOnlyKeys {
     ignore(
         "coordinators assign at once and have no threads or buffers of their own",
         """
-        group.consumer.assignment.interval.ms group.consumer.max.assignment.interval.ms
-        group.consumer.min.assignment.interval.ms
         group.consumer.assignor.offload.enable group.coordinator.background.threads
         group.coordinator.cached.buffer.max.bytes group.share.assignor.offload.enable
         group.streams.assignor.offload.enable

@@ -14,6 +14,7 @@ import dev.ritsem.coordinator.group.type.GroupConfigs;
 import dev.ritsem.coordinator.group.type.GroupType;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -83,11 +84,17 @@ public record GroupSettings(
   }
 
   public static GroupSettings of(Settings settings) {
+    return following(() -> settings);
+  }
+
+  /** Settings whose group configs follow the node's dynamic configs. */
+  public static GroupSettings following(Supplier<Settings> effective) {
+    Settings settings = effective.get();
     return new GroupSettings(
         OffsetSettings.of(settings),
         ClassicGroupSettings.of(settings),
         ConsumerGroupSettings.of(settings),
-        GroupTypes.configs(settings),
+        new GroupConfigs(GroupTypes.ALL, effective),
         settings.get(REBALANCE_PROTOCOLS));
   }
 

@@ -3,6 +3,7 @@ package dev.ritsem.coordinator.group;
 import dev.ritsem.coordinator.StateMachineFactory;
 import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.coordinator.group.consumer.ConsumerGroup;
+import dev.ritsem.coordinator.group.consumer.ConsumerGroupSettings;
 import dev.ritsem.coordinator.group.consumer.TopicMatcher;
 import dev.ritsem.coordinator.group.modern.MemberTimers;
 import dev.ritsem.coordinator.group.type.AdditionalProtocol;
@@ -56,6 +57,7 @@ public final class GroupStateMachineFactory implements StateMachineFactory<Group
             settings.consumer(),
             settings.classic(),
             MemberTimers.of(ConsumerGroup.TYPE, group),
+            () -> group.number(ConsumerGroupSettings.ASSIGNMENT_INTERVAL),
             ids,
             classic,
             matcher);

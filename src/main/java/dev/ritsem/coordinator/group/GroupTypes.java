@@ -30,6 +30,6 @@ public final class GroupTypes {
 
   /** The rules and values of the configs of groups, with these settings of the brokers. */
   public static GroupConfigs configs(Settings brokers) {
-    return new GroupConfigs(ALL, brokers);
+    return new GroupConfigs(ALL, () -> brokers);
   }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class SettingsWithoutEffect {
   private static final String[] NUMBERS =
       """
-      group.consumer.assignment.interval.ms group.coordinator.cached.buffer.max.bytes
+      group.coordinator.cached.buffer.max.bytes
       num.io.threads share.coordinator.cached.buffer.max.bytes
       """
           .strip()
@@ -34,8 +34,6 @@ final class SettingsWithoutEffect {
   private static final Set<String> READ_AT_START =
       Set.of(
           "background.threads",
-          "group.share.assignment.interval.ms",
-          "group.streams.assignment.interval.ms",
           "log.preallocate",
           "num.network.threads",
           "num.recovery.threads.per.data.dir",

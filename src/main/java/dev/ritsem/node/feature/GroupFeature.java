@@ -77,7 +77,7 @@ public final class GroupFeature implements Feature {
 
   @Override
   public void start(NodeContext node) {
-    GroupSettings settings = GroupSettings.of(node.settings());
+    GroupSettings settings = GroupSettings.following(node.configuration().effective());
     CoordinatorTopic topic = topic(node.settings(), node.cluster().voters());
     TopicPatterns topicPatterns =
         new TopicPatterns(

@@ -25,6 +25,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.model.WireException;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,12 +79,13 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
       ConsumerGroupSettings settings,
       ClassicGroupSettings classicSettings,
       MemberTimers timers,
+      IntSupplier assignmentIntervalMs,
       IdSource ids,
       ClassicSide classic,
       TopicMatcher matcher) {
     this.matcher = matcher;
     this.regexRefreshIntervalMs = settings.regexRefreshIntervalMs();
-    this.core = new GroupCore(groupId, settings, timers);
+    this.core = new GroupCore(groupId, settings, timers, assignmentIntervalMs);
     this.change = new ProtocolChange(core, settings, classicSettings.sizeMax(), classic);
     this.heartbeats = new MemberHeartbeats(core, change, settings, ids);
     this.classicMembers =

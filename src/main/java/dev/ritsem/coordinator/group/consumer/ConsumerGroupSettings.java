@@ -24,6 +24,10 @@ public record ConsumerGroupSettings(
 
   public static final MemberIntervals INTERVALS = MemberIntervals.of("consumer", DECLARED);
 
+  /** By default there is no delay; Kafka waits a second. */
+  public static final GroupConfig<Integer> ASSIGNMENT_INTERVAL =
+      MemberIntervals.assignmentInterval("consumer", 0, DECLARED);
+
   public static final Setting<Integer> MAX_SIZE =
       Setting.ofInt("group.consumer.max.size", Integer.MAX_VALUE)
           .atLeast(1)
@@ -53,7 +57,7 @@ public record ConsumerGroupSettings(
 
   /** All configs of groups. */
   static final List<GroupConfig<?>> CONFIGS =
-      List.of(INTERVALS.heartbeatInterval(), INTERVALS.sessionTimeout());
+      List.of(INTERVALS.heartbeatInterval(), INTERVALS.sessionTimeout(), ASSIGNMENT_INTERVAL);
 
   /** All settings of the consumer protocol. */
   public static final List<Setting<?>> ALL = List.copyOf(DECLARED);

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
   private final ConsumerGroupSettings settings;
   private final ClassicTimers classicTimers;
+  private final IntSupplier assignmentIntervalMs;
   private final PartitionOwners owners = new PartitionOwners();
   private final ConfirmedPartitions confirmed = new ConfirmedPartitions();
 
@@ -48,9 +50,17 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
 
   private ClusterImage image = ClusterImage.EMPTY;
 
-  GroupCore(String groupId, ConsumerGroupSettings settings, MemberTimers timers) {
+  /** When targets were last computed. Not logged: a new coordinator assigns at once. */
+  private long assignedAtMs;
+
+  GroupCore(
+      String groupId,
+      ConsumerGroupSettings settings,
+      MemberTimers timers,
+      IntSupplier assignmentIntervalMs) {
     super(groupId, ConsumerGroupState.NONE, timers);
     this.settings = settings;
+    this.assignmentIntervalMs = assignmentIntervalMs;
     this.classicTimers = new ClassicTimers(timers);
   }
 
@@ -174,9 +184,13 @@ final class GroupCore extends ModernGroupCore<Member, ConsumerGroupState> {
     return state().isPresent() && subscriptions().topicsHash() != state().metadataHash();
   }
 
-  /** Computes the target assignments for the group epoch, unless they exist. */
+  /** Computes the target assignments for the group epoch, unless they exist or it is too early. */
   void updateTargets(long nowMs, StateMachineOutput<GroupEvent> output) {
-    if (state().assignmentEpoch() < state().epoch()) {
+    long sinceMs = nowMs - assignedAtMs;
+    boolean isEarly =
+        state().assignmentEpoch() > 0 && sinceMs >= 0 && sinceMs < assignmentIntervalMs.getAsInt();
+    if (state().assignmentEpoch() < state().epoch() && !isEarly) {
+      assignedAtMs = nowMs;
       TargetAssignment.of(state(), subscriptions(), assignorName())
           .events(groupId(), nowMs)
           .forEach(output::append);

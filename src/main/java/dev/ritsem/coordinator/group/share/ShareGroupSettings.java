@@ -49,7 +49,7 @@ public final class ShareGroupSettings {
   static final MemberIntervals INTERVALS = MemberIntervals.of("share", DECLARED);
 
   static final GroupConfig<Integer> GROUP_ASSIGNMENT_INTERVAL =
-      MemberIntervals.assignmentInterval("share", DECLARED);
+      MemberIntervals.assignmentInterval("share", 1_000, DECLARED);
 
   static {
     DECLARED_CONFIGS.add(INTERVALS.sessionTimeout());

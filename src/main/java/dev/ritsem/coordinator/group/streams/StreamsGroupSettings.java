@@ -20,7 +20,7 @@ public final class StreamsGroupSettings {
   static final MemberIntervals INTERVALS = MemberIntervals.of("streams", ALL);
 
   private static final GroupConfig<Integer> GROUP_ASSIGNMENT_INTERVAL_MS =
-      MemberIntervals.assignmentInterval("streams", ALL);
+      MemberIntervals.assignmentInterval("streams", 1_000, ALL);
 
   private static final GroupConfig<Integer> GROUP_INITIAL_DELAY_MS =
       declare(

@@ -20,7 +20,15 @@ public record GroupConfig<T>(
     @Nullable Setting<Integer> highest) {
 
   /** The default of a broker setting, and its lowest and highest value. */
-  public record Range(int defaultValue, int lowest, int highest) {
+  public record Range(int defaultValue, int lowest, int highest, boolean isDynamic) {
+    public Range(int defaultValue, int lowest, int highest) {
+      this(defaultValue, lowest, highest, false);
+    }
+
+    Range dynamic() {
+      return new Range(defaultValue, lowest, highest, true);
+    }
+
     static Range from(int lowest, int defaultValue) {
       return new Range(defaultValue, lowest, Integer.MAX_VALUE);
     }
@@ -28,6 +36,9 @@ public record GroupConfig<T>(
     private Setting<Integer> declare(String name, String text, List<Setting<?>> declared) {
       Setting.Builder<Integer> setting =
           Setting.ofInt(name, defaultValue).atLeast(lowest).documentation(text);
+      if (isDynamic) {
+        setting = setting.dynamic();
+      }
       return (highest == Integer.MAX_VALUE ? setting : setting.atMost(highest)).addTo(declared);
     }
   }

@@ -9,24 +9,25 @@ import dev.ritsem.model.WireException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * The configs of single groups (KIP-848). A group's own value is limited to the brokers' bounds;
- * without one the brokers' value applies. Immutable.
+ * without one the brokers' value applies. Thread-safe.
  */
 public final class GroupConfigs implements GroupConfigRules {
   private static final String REMOVED_DELIVERY_LIMIT = "ritsem.consumer.delivery.count.limit";
 
   private final List<GroupType> types;
-  private final Settings brokers;
+  private final Supplier<Settings> brokers;
 
-  public GroupConfigs(List<GroupType> types, Settings brokers) {
+  public GroupConfigs(List<GroupType> types, Supplier<Settings> brokers) {
     this.types = types;
     this.brokers = brokers;
   }
 
   <T> T ofBrokers(Setting<T> setting) {
-    return brokers.get(setting);
+    return brokers.get().get(setting);
   }
 
   /**
@@ -43,7 +44,7 @@ public final class GroupConfigs implements GroupConfigRules {
     Setting<T> ofBrokers = config.ofBrokers();
     return ofBrokers == null
         ? Objects.requireNonNull(config.setting().defaultValue())
-        : brokers.get(ofBrokers);
+        : brokers.get().get(ofBrokers);
   }
 
   /**
@@ -55,8 +56,9 @@ public final class GroupConfigs implements GroupConfigRules {
     if (!overrides.containsKey(config.setting().name())) {
       return value;
     }
-    int above = config.lowest() == null ? value : Math.max(value, brokers.get(config.lowest()));
-    return config.highest() == null ? above : Math.min(above, brokers.get(config.highest()));
+    int above =
+        config.lowest() == null ? value : Math.max(value, brokers.get().get(config.lowest()));
+    return config.highest() == null ? above : Math.min(above, brokers.get().get(config.highest()));
   }
 
   @Override
@@ -95,8 +97,9 @@ public final class GroupConfigs implements GroupConfigRules {
   }
 
   private void checkBounds(GroupConfig<?> config, int value) {
-    int lowest = config.lowest() == null ? Integer.MIN_VALUE : brokers.get(config.lowest());
-    int highest = config.highest() == null ? Integer.MAX_VALUE : brokers.get(config.highest());
+    int lowest = config.lowest() == null ? Integer.MIN_VALUE : brokers.get().get(config.lowest());
+    int highest =
+        config.highest() == null ? Integer.MAX_VALUE : brokers.get().get(config.highest());
     if (value < lowest || value > highest) {
       String range =
           config.lowest() == null

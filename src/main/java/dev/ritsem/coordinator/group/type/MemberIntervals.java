@@ -38,12 +38,13 @@ public record MemberIntervals(
             brokers));
   }
 
-  /** Declares the minimum time between two assignments, which some types have. */
-  public static GroupConfig<Integer> assignmentInterval(String type, List<Setting<?>> brokers) {
+  /** Declares the minimum time between two assignments. */
+  public static GroupConfig<Integer> assignmentInterval(
+      String type, int defaultMs, List<Setting<?>> brokers) {
     return GroupConfig.bounded(
         type,
         "assignment.interval.ms",
-        Range.from(0, 1_000),
+        Range.from(0, defaultMs).dynamic(),
         Range.from(0, 0),
         Range.from(0, 15_000),
         "Minimum time between two assignments of a %s group.".formatted(type),

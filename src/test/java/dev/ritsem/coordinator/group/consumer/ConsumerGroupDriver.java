@@ -63,6 +63,7 @@ final class ConsumerGroupDriver {
                         settings,
                         new ClassicGroupSettings(0, 6_000, 1_800_000, MAX_SIZE),
                         new MemberTimers(ConsumerGroup.TYPE, () -> SESSION_MS, () -> HEARTBEAT_MS),
+                        () -> 0,
                         ids,
                         classic,
                         patterns)),

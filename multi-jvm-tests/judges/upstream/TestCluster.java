@@ -38,7 +38,7 @@ final class TestCluster {
 
   /** The classes whose clients connect to controllers, which a broker that stands alone has not. */
   private static final String ASK_CONTROLLERS =
-      ".*\\.(AclCommand|FeatureCommand|ConfigCommandIntegration|CordonedLogDirsIntegration|ControllerMutationQuota|DeleteTopicsRequestWithDeletionDisabled|BootstrapControllersIntegration|MetadataQuorumCommand)Test";
+      ".*\\.(AclCommand|FeatureCommand|ConfigCommandIntegration|CordonedLogDirsIntegration|ControllerMutationQuota|DeleteTopicsRequestWithDeletionDisabled|BootstrapControllersIntegration|MetadataQuorumCommand|DescribeQuorumRequest|EndToEndClusterId)Test";
 
   /** Added to the id of a server that is broker and controller, for the latter. */
   private static final int COMBINED_CONTROLLER = 3_000;

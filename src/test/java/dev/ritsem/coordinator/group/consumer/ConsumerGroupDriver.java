@@ -45,6 +45,8 @@ final class ConsumerGroupDriver {
   private final TopicPatterns patterns =
       new TopicPatterns(new PatternThread(Runnable::run, () -> 0), () -> image, this::pass);
 
+  int assignmentIntervalMs;
+
   ConsumerGroupDriver() {
     this(MigrationPolicy.BIDIRECTIONAL);
   }
@@ -63,7 +65,7 @@ final class ConsumerGroupDriver {
                         settings,
                         new ClassicGroupSettings(0, 6_000, 1_800_000, MAX_SIZE),
                         new MemberTimers(ConsumerGroup.TYPE, () -> SESSION_MS, () -> HEARTBEAT_MS),
-                        () -> 0,
+                        () -> assignmentIntervalMs,
                         ids,
                         classic,
                         patterns)),

@@ -34,6 +34,21 @@ class ConsumerGroupTest {
   }
 
   @Test
+  void theNextAssignmentWaitsForTheAssignmentInterval() {
+    group.assignmentIntervalMs = 1_000;
+    TopicId topic = group.topic("one", 2);
+    group.join("a", "one");
+    group.join("b", "one");
+
+    assertThat(group.state()).isEqualTo("Assigning");
+
+    group.log.advanceMs(1_000);
+    assertThat(group.beat("a", 2, null).assignment())
+        .extractingByKey(topic)
+        .satisfies(kept -> assertThat(kept).hasSize(1));
+  }
+
+  @Test
   void aMemberOfVersion0GetsAnId() {
     group.topic("one", 1);
     Answer<ConsumerHeartbeatResult> answer = new Answer<>();

@@ -3,6 +3,7 @@ package dev.ritsem.server.handler.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.metadata.broker.BrokerRegistration;
+import dev.ritsem.metadata.broker.BrokerRequest;
 import dev.ritsem.metadata.broker.BrokerRequest.FenceBroker;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.controller.CoreController;
@@ -36,6 +37,25 @@ class DescribeTopicPartitionsHandlerTest {
     controller.create(new NewTopic("a", 3, 2, Map.of()));
     controller.create(new NewTopic("b", 1, 1, Map.of()));
     controller.create(new NewTopic("c", 4, 1, Map.of()));
+  }
+
+  @Test
+  void theLastLeaderOfAnOfflinePartitionIsEligible() {
+    int leader = call(request("b")).topics().find("b").partitions().get(0).leaderId();
+
+    BrokerId id = new BrokerId(leader);
+    controller
+        .ask(
+            new BrokerRequest.FenceBroker(
+                id, Objects.requireNonNull(BrokersImage.of(controller.image()).find(id)).epoch()))
+        .toCompletableFuture()
+        .join();
+
+    DescribeTopicPartitionsResponsePartition offline =
+        call(request("b")).topics().find("b").partitions().get(0);
+    assertThat(offline.isrNodes()).isEmpty();
+    assertThat(offline.eligibleLeaderReplicas()).containsExactly(leader);
+    assertThat(offline.lastKnownElr()).containsExactly(leader);
   }
 
   @Test

@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  * decides about automatic creation, from 10 on with topic ids, from 12 on by topic id (KIP-516).
  *
  * <p>A topic that is requested by name and does not exist is created if both the broker and the
- * client allow it. The response waits for the creation, so that the client's next request finds the
- * topic.
+ * client allow it. As in Kafka, that response says that the topic is unknown. It waits for the
+ * creation, so that the client's next request finds the topic.
  *
  * <p>The response is made when it is sent: earlier requests of the connection may have waited for a
  * broker that is being replaced.
@@ -125,7 +125,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
             .onBehalfOf(context.access().client())
             .ask(new CreateTopics(missing, false, context.mutationClient(Integer.MAX_VALUE))),
         results ->
-            answer(request, wanted, context, refusals(results))
+            answer(request, wanted, context, errors(results))
                 .setThrottleTimeMs(TopicResult.throttleMs(results)),
         refusal -> answer(request, wanted, context, Map.of()),
         reply);
@@ -172,19 +172,16 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         || access.allowsQuietly(AclOperation.CREATE, ResourceType.TOPIC, topic);
   }
 
-  /**
-   * The errors of topics that could not be created, except those that were created concurrently.
-   */
-  private static Map<String, ErrorCode> refusals(List<TopicResult> results) {
-    Map<String, ErrorCode> refusals = new LinkedHashMap<>();
+  /** The errors of topics that were missing when the request arrived. */
+  private static Map<String, ErrorCode> errors(List<TopicResult> results) {
+    Map<String, ErrorCode> errors = new LinkedHashMap<>();
     for (TopicResult result : results) {
-      if (!result.succeeded()
-          && result.error() != ErrorCode.TOPIC_ALREADY_EXISTS
-          && result.name() != null) {
-        refusals.put(result.name(), result.error());
+      boolean exists = result.succeeded() || result.error() == ErrorCode.TOPIC_ALREADY_EXISTS;
+      if (result.name() != null) {
+        errors.put(result.name(), exists ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : result.error());
       }
     }
-    return refusals;
+    return errors;
   }
 
   private MetadataResponseData answerAll(MetadataRequestData request, RequestContext context) {
@@ -203,14 +200,14 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
       MetadataRequestData request,
       List<MetadataRequestTopic> wanted,
       RequestContext context,
-      Map<String, ErrorCode> refusals) {
+      Map<String, ErrorCode> errors) {
     ClusterImage image = images.current();
     List<MetadataResponseTopic> topics = new ArrayList<>();
     Set<Uuid> ids = new HashSet<>();
     Set<String> names = new HashSet<>();
     for (MetadataRequestTopic topic : wanted) {
       if (isById(topic) ? ids.add(topic.topicId()) : names.add(topic.name())) {
-        topics.add(describe(topic, image, request, context, refusals));
+        topics.add(describe(topic, image, request, context, errors));
       }
     }
     return cluster(image, request, context)
@@ -256,7 +253,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
       ClusterImage image,
       MetadataRequestData request,
       RequestContext context,
-      Map<String, ErrorCode> refusals) {
+      Map<String, ErrorCode> errors) {
     String name = wanted.name();
     if (name == null || isById(wanted)) {
       return describeById(wanted.topicId(), image, request, context);
@@ -265,7 +262,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
       return denied(name, Uuid.ZERO_UUID);
     }
     TopicImage topic = TopicsImage.of(image).find(name);
-    if (topic != null) {
+    if (topic != null && !errors.containsKey(name)) {
       return describe(topic, image, request, context);
     }
     boolean wouldCreate = autoCreateTopics && request.allowAutoTopicCreation();
@@ -273,7 +270,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
             && !mayCreate(name, context.access())
             && !context.access().allows(AclOperation.CREATE, ResourceType.TOPIC, name)
         ? denied(name, Uuid.ZERO_UUID).setIsInternal(TopicImage.isInternal(name))
-        : failed(name, Uuid.ZERO_UUID, whyMissing(name, refusals.get(name)))
+        : failed(name, Uuid.ZERO_UUID, whyMissing(name, errors.get(name)))
             .setTopicAuthorizedOperations(operations(request, context, name));
   }
 

@@ -98,8 +98,11 @@ class MetadataHandlerTest {
   @ParameterizedTest
   @MethodSource("versions")
   void createsATopicThatIsMissing(short version) {
+    MetadataResponseData first = call(version, named("new"));
     MetadataResponseData response = call(version, named("new"));
 
+    assertThat(first.topics().find("new").errorCode())
+        .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
     assertThat(response.topics().find("new").errorCode()).isEqualTo(ErrorCode.NONE.code());
     assertThat(response.topics().find("new").partitions()).hasSize(1);
     assertThat(TopicsImage.of(controller.image()).find("new")).isNotNull();

@@ -1,7 +1,7 @@
 package dev.ritsem.coordinator;
 
 import dev.ritsem.metadata.topic.NewTopic;
-import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.model.SystemTopics;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -15,11 +15,6 @@ import java.util.TreeMap;
  */
 public record CoordinatorTopic(
     String name, int partitions, int replicationFactor, Map<String, String> configs) {
-  /** The topic of consumer groups and their offsets. */
-  public static final String CONSUMER_OFFSETS = "__consumer_offsets";
-
-  /** The topic of transactional ids. */
-  public static final String TRANSACTION_STATE = "__transaction_state";
 
   public CoordinatorTopic {
     configs = Map.copyOf(configs);
@@ -31,7 +26,7 @@ public record CoordinatorTopic(
 
   /** Whether clients may write to it, too. */
   boolean isOpenToClients() {
-    return !TopicImage.isInternal(name);
+    return !SystemTopics.isInternal(name);
   }
 
   /** The partition of an entity, computed as Kafka does. */

@@ -2,6 +2,7 @@ package dev.ritsem.coordinator;
 
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.replication.Partition;
@@ -27,7 +28,7 @@ public final class TransactionEnds {
   private final Clock clock;
 
   /**
-   * @param groups the coordinators of the topic {@link CoordinatorTopic#CONSUMER_OFFSETS}
+   * @param groups the coordinators of the topic {@link SystemTopics#CONSUMER_OFFSETS}
    */
   public TransactionEnds(Replicas replicas, Coordinators<?, ?> groups, Clock clock) {
     this.replicas = replicas;
@@ -47,13 +48,13 @@ public final class TransactionEnds {
    */
   public CompletionStage<ErrorCode> end(TopicPartition partition, TransactionEnd end) {
     switch (partition.topic()) {
-      case CoordinatorTopic.CONSUMER_OFFSETS -> {
+      case SystemTopics.CONSUMER_OFFSETS -> {
         return groups
             .endTransaction(partition.partition(), end)
             .exceptionally(fault -> ErrorCode.UNKNOWN_SERVER_ERROR)
             .thenApply(TransactionEnds::transactionError);
       }
-      case CoordinatorTopic.TRANSACTION_STATE -> {
+      case SystemTopics.TRANSACTION_STATE -> {
         return CompletableFuture.completedFuture(ErrorCode.INVALID_TOPIC_EXCEPTION);
       }
       default -> {

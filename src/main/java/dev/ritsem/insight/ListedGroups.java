@@ -1,8 +1,8 @@
 package dev.ritsem.insight;
 
-import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.insight.ClusterState.Topic;
+import dev.ritsem.model.SystemTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,7 +71,7 @@ final class ListedGroups {
    * Groups whose offsets are in a partition without a leader have no coordinator that lists them.
    */
   private static List<String> withoutCoordinator(ClusterState state) {
-    Topic offsets = state.topics().get(CoordinatorTopic.CONSUMER_OFFSETS);
+    Topic offsets = state.topics().get(SystemTopics.CONSUMER_OFFSETS);
     List<String> partitions =
         offsets == null
             ? List.of()

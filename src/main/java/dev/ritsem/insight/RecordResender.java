@@ -3,10 +3,10 @@ package dev.ritsem.insight;
 import dev.ritsem.insight.RecordFetch.Fetched;
 import dev.ritsem.insight.RecordFetch.Source;
 import dev.ritsem.insight.RecordWriter.Content;
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
@@ -113,7 +113,7 @@ public final class RecordResender {
       throw new InvalidRequestException(
           "The record at %s is no dead letter: name the topic that gets it.".formatted(place));
     }
-    if (TopicImage.isManagedByBrokers(origin.topic())) {
+    if (SystemTopics.isManagedByBrokers(origin.topic())) {
       throw new InvalidRequestException(
           "The dead letter at %s claims to come from the internal topic %s, and is not written there."
               .formatted(place, origin.topic()));

@@ -3,7 +3,7 @@ package dev.ritsem.insight;
 import dev.ritsem.insight.ClusterState.Topic;
 import dev.ritsem.insight.Health.Problem;
 import dev.ritsem.insight.Health.Status;
-import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.model.SystemTopics;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -53,7 +53,7 @@ final class Redundancy {
   }
 
   private static boolean isUnreplicatedInternal(Topic topic) {
-    return TopicImage.isManagedByBrokers(topic.name())
+    return SystemTopics.isManagedByBrokers(topic.name())
         && topic.partitions().stream().anyMatch(partition -> partition.replicas().size() == 1);
   }
 }

@@ -5,7 +5,6 @@ import dev.ritsem.coordinator.Coordinators;
 import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.metadata.access.AclsImage;
 import dev.ritsem.metadata.image.ImagePublisher;
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
@@ -13,6 +12,7 @@ import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.IdleThreads;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.WireException;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.security.access.RequestAccess;
@@ -42,7 +42,7 @@ public final class SchemaRegistry {
   private static final Logger log = LoggerFactory.getLogger(SchemaRegistry.class);
 
   /** The topic of Confluent's registry. */
-  public static final String TOPIC = TopicImage.SCHEMAS;
+  public static final String TOPIC = SystemTopics.SCHEMAS;
 
   /** Most elections are over by then. */
   private static final long WAIT_NANOS = Duration.ofSeconds(5).toNanos();

@@ -7,6 +7,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicRequest.FindTieredTopics;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.protocol.WireIds;
@@ -95,7 +96,7 @@ final class DeletedTieredTopics {
       LogView log = view.log();
       if (view.role() == Role.LEADER
           && log != null
-          && partition.id().topic().equals(TopicImage.REMOTE_LOG_METADATA)) {
+          && partition.id().topic().equals(SystemTopics.REMOTE_LOG_METADATA)) {
         led.add(partition.id());
         Search search = searches.get(partition.id());
         if (search == null || search.leaderEpoch != view.leaderEpoch()) {

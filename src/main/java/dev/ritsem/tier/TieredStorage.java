@@ -5,11 +5,11 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.log.RemoteLog;
 import dev.ritsem.metadata.controller.Controller;
 import dev.ritsem.metadata.image.ImagePublisher;
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.metrics.MetricsSource;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Sources;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
@@ -276,7 +276,7 @@ public final class TieredStorage {
 
   /** As in Kafka, the setting has no effect on the node's own topics. */
   private static boolean isCopied(String topic) {
-    return !TopicImage.isInternal(topic) && !topic.equals(TopicImage.REMOTE_LOG_METADATA);
+    return !SystemTopics.isInternal(topic) && !topic.equals(SystemTopics.REMOTE_LOG_METADATA);
   }
 
   private PartitionWork begin(Partition partition, int tieredEpoch) {

@@ -14,6 +14,7 @@ import dev.ritsem.metadata.topic.TopicEvent;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.record.Compression;
@@ -55,7 +56,7 @@ final class CoordinatorFixture {
   private ClusterImage image = ClusterImage.EMPTY;
 
   CoordinatorFixture(ActorSystem<?> system) {
-    this(system, CoordinatorTopic.CONSUMER_OFFSETS);
+    this(system, SystemTopics.CONSUMER_OFFSETS);
   }
 
   /**

@@ -17,6 +17,7 @@ import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicResult;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
 import dev.ritsem.testing.ManualClock;
@@ -33,7 +34,7 @@ class CoordinatorLocatorTest {
   private static final TopicId TOPIC_ID = new TopicId(1, 2);
   private static final CoordinatorTopic TOPIC =
       new CoordinatorTopic(
-          CoordinatorTopic.CONSUMER_OFFSETS, 3, 1, Map.of("cleanup.policy", "compact"));
+          SystemTopics.CONSUMER_OFFSETS, 3, 1, Map.of("cleanup.policy", "compact"));
 
   private final ImagePublisher images = new ImagePublisher();
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);

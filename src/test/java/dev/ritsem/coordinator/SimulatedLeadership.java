@@ -9,6 +9,7 @@ import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeadershipLease;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.record.Compression;
 import dev.ritsem.replication.role.AppendRequest;
@@ -32,7 +33,7 @@ public final class SimulatedLeadership<
   private static final int APPEND_TIMEOUT_MS = 500;
 
   private static final CoordinatorTopic TOPIC =
-      new CoordinatorTopic(CoordinatorTopic.CONSUMER_OFFSETS, 1, 1, Map.of());
+      new CoordinatorTopic(SystemTopics.CONSUMER_OFFSETS, 1, 1, Map.of());
 
   private final int leaderEpoch;
   private final Clock clock;

@@ -3,6 +3,7 @@ package dev.ritsem.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
@@ -57,22 +58,21 @@ class TransactionEndsTest {
   })
   void groups_end_transactions_of_offsets_themselves(ErrorCode answer, ErrorCode told) {
     groupsAnswer = CompletableFuture.completedFuture(answer);
-    assertThat(end(CoordinatorTopic.CONSUMER_OFFSETS, 4)).isEqualTo(told);
+    assertThat(end(SystemTopics.CONSUMER_OFFSETS, 4)).isEqualTo(told);
     assertThat(groupPartitions).containsExactly(4);
   }
 
   @Test
   void anExceptionIsAResultToo() {
     groupsAnswer = CompletableFuture.failedFuture(new IllegalStateException("broken"));
-    assertThat(end(CoordinatorTopic.CONSUMER_OFFSETS, 0)).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
+    assertThat(end(SystemTopics.CONSUMER_OFFSETS, 0)).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
   }
 
   @Test
   void withoutATransactionTheEndHasNoEffect() {
     assertThat(end("absent", 0)).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     assertThat(end("t", 0)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    assertThat(end(CoordinatorTopic.TRANSACTION_STATE, 0))
-        .isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION);
+    assertThat(end(SystemTopics.TRANSACTION_STATE, 0)).isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION);
   }
 
   private ErrorCode end(String topic, int number) {

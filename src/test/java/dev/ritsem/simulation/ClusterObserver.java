@@ -1,6 +1,5 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
 import dev.ritsem.metadata.image.ClusterImage;
@@ -9,6 +8,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.protocol.WireIds;
@@ -152,7 +152,7 @@ final class ClusterObserver {
 
   /** An internal topic may be compacted, but never loses records by age or size. */
   private Cleanup cleanupOf(TopicImage topic) {
-    return TopicImage.hasStateOfBrokers(topic.name())
+    return SystemTopics.hasStateOfBrokers(topic.name())
         ? new Cleanup("compact".equals(topic.configs().get("cleanup.policy")), -1, -1)
         : scenario.cleanup();
   }
@@ -217,10 +217,10 @@ final class ClusterObserver {
       StoredBatch batch = partition.nextBatch(leader, view);
       invariants.forEach(invariant -> invariant.committed(log, batch));
       log.commit(batch);
-      if (partition.id().topic().equals(TopicImage.REMOTE_LOG_METADATA)) {
+      if (partition.id().topic().equals(SystemTopics.REMOTE_LOG_METADATA)) {
         tier.metadataCommitted(batch);
       }
-      if (partition.id().topic().equals(CoordinatorTopic.TRANSACTION_STATE)) {
+      if (partition.id().topic().equals(SystemTopics.TRANSACTION_STATE)) {
         TransactionDecisions.in(batch).forEach(this::decided);
       }
     }

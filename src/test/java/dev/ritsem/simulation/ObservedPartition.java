@@ -2,9 +2,9 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.OffsetRange;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.ReplicaSight;
@@ -72,7 +72,7 @@ final class ObservedPartition {
 
   /** Whether only brokers write to it. */
   boolean isInternal() {
-    return TopicImage.hasStateOfBrokers(id().topic());
+    return SystemTopics.hasStateOfBrokers(id().topic());
   }
 
   SegmentScanner scanner(BrokerId broker) {

@@ -15,8 +15,8 @@ import dev.ritsem.insight.Health;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.Quantities;
 import dev.ritsem.insight.TopicRates;
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.model.SystemTopics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +90,7 @@ public final class TopCommand extends InsightCommand {
           new View(
               Health.of(state, cluster.await(disks), lags).summary(),
               rates.perSecond().entrySet().stream()
-                  .filter(entry -> !TopicImage.isInternal(entry.getKey()))
+                  .filter(entry -> !SystemTopics.isInternal(entry.getKey()))
                   .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
                   .limit(rows)
                   .map(entry -> new TopicRow(entry.getKey(), entry.getValue()))

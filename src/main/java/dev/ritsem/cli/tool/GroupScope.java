@@ -1,6 +1,6 @@
 package dev.ritsem.cli.tool;
 
-import dev.ritsem.coordinator.CoordinatorTopic;
+import dev.ritsem.model.SystemTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -88,7 +88,7 @@ public final class GroupScope {
             session.request(admin -> admin.listGroupsByBroker(states, types)))
         .values()
         .forEach(own -> own.forEach(group -> found.put(group.groupId(), group)));
-    responses.checkLeaders(CoordinatorTopic.CONSUMER_OFFSETS, "some groups");
+    responses.checkLeaders(SystemTopics.CONSUMER_OFFSETS, "some groups");
     return List.copyOf(found.values());
   }
 

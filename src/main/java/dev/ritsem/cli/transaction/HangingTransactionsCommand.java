@@ -6,8 +6,8 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.PartialResponses;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.cli.tool.TopicReport;
-import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.model.SystemTopics;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -192,7 +192,7 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
     Map<Integer, List<TransactionListing>> listed =
         responses.await(TransactionListCommand.LISTED, coordinators);
     boolean all =
-        responses.checkLeaders(CoordinatorTopic.TRANSACTION_STATE, TransactionListCommand.SOME)
+        responses.checkLeaders(SystemTopics.TRANSACTION_STATE, TransactionListCommand.SOME)
             && listed.size() == coordinators.size();
     Map<Long, String> transactionalIds = new HashMap<>();
     listed

@@ -5,7 +5,7 @@ import dev.ritsem.cli.tool.Columns;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.PartialResponses;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.coordinator.CoordinatorTopic;
+import dev.ritsem.model.SystemTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +76,7 @@ final class TransactionListCommand extends TransactionsSubcommand {
     PartialResponses responses = new PartialResponses(session, err());
     print(
         responses.await(LISTED, session.request(admin -> admin.listTransactionsByBroker(options))));
-    responses.checkLeaders(CoordinatorTopic.TRANSACTION_STATE, SOME);
+    responses.checkLeaders(SystemTopics.TRANSACTION_STATE, SOME);
     return responses.exitCode();
   }
 

@@ -3,7 +3,6 @@ package dev.ritsem.coordinator.group;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsCatalogue;
-import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.coordinator.CoordinatorTopicSettings;
 import dev.ritsem.coordinator.group.classic.ClassicGroupSettings;
 import dev.ritsem.coordinator.group.consumer.ConsumerGroup;
@@ -12,6 +11,7 @@ import dev.ritsem.coordinator.group.offset.OffsetSettings;
 import dev.ritsem.coordinator.group.streams.StreamsGroup;
 import dev.ritsem.coordinator.group.type.GroupConfigs;
 import dev.ritsem.coordinator.group.type.GroupType;
+import dev.ritsem.model.SystemTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -32,7 +32,7 @@ public record GroupSettings(
   /** The topic of groups and committed offsets. */
   public static final CoordinatorTopicSettings TOPIC =
       new CoordinatorTopicSettings(
-          CoordinatorTopic.CONSUMER_OFFSETS,
+          SystemTopics.CONSUMER_OFFSETS,
           "offsets.topic.",
           "offsets.",
           "committed offsets",

@@ -2,6 +2,7 @@ package dev.ritsem.coordinator.share;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.coordinator.CoordinatorTopicSettings;
+import dev.ritsem.model.SystemTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
 /** Settings of the share coordinator. */
 public final class ShareCoordinatorSettings {
   /** The topic's name. */
-  public static final String TOPIC_NAME = "__share_group_state";
+  public static final String TOPIC_NAME = SystemTopics.SHARE_GROUP_STATE;
 
   private static final String PREFIX = "share.coordinator.";
   private static final List<Setting<?>> DECLARED = new ArrayList<>();

@@ -3,8 +3,8 @@ package dev.ritsem.coordinator.transaction;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsCatalogue;
-import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.coordinator.CoordinatorTopicSettings;
+import dev.ritsem.model.SystemTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,7 @@ public record TransactionSettings(
   /** The topic of transactional ids. */
   public static final CoordinatorTopicSettings TOPIC =
       new CoordinatorTopicSettings(
-          CoordinatorTopic.TRANSACTION_STATE,
+          SystemTopics.TRANSACTION_STATE,
           "transaction.state.log.",
           "transaction.state.log.",
           "the state of transactions",

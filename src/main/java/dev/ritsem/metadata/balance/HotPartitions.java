@@ -4,7 +4,7 @@ import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.MeasuredLoads.Traffic;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +105,7 @@ public final class HotPartitions {
     int replicas = hot.replicas().size();
     String cause;
     String remedy;
-    if (TopicImage.isInternal(name)) {
+    if (SystemTopics.isInternal(name)) {
       cause = "groups or transactions commit very often";
       remedy = "Have them commit less often";
     } else if (replicas > 1 && hot.bytesOut() > replicas * hot.bytesIn()) {

@@ -9,6 +9,7 @@ import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.quota.MutationQuotas.Charge;
 import dev.ritsem.metadata.topic.TopicEvent.PartitionsCreated;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ final class PartitionCreation {
           "The topic %s currently has %d partition(s); %d would not be an increase."
               .formatted(topic.name(), present, request.totalCount()));
     }
-    if (topic.name().equals(TopicImage.REMOTE_LOG_METADATA)) {
+    if (topic.name().equals(SystemTopics.REMOTE_LOG_METADATA)) {
       throw new WireException(
           ErrorCode.INVALID_PARTITIONS,
           "Partitions cannot be added to %s: nodes would not find the remote segments."

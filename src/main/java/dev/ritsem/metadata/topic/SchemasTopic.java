@@ -1,6 +1,7 @@
 package dev.ritsem.metadata.topic;
 
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.WireException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,7 +19,7 @@ final class SchemasTopic {
 
   /** The configs with which a topic is created. */
   static Map<String, String> withDefaults(String topic, Map<String, String> given) {
-    if (!topic.equals(TopicImage.SCHEMAS)) {
+    if (!topic.equals(SystemTopics.SCHEMAS)) {
       return given;
     }
     Map<String, String> configs = new TreeMap<>(given);
@@ -33,7 +34,7 @@ final class SchemasTopic {
    * @throws WireException POLICY_VIOLATION
    */
   static void checkConfigs(String topic, Map<String, String> configs) {
-    if (topic.equals(TopicImage.SCHEMAS)
+    if (topic.equals(SystemTopics.SCHEMAS)
         && !isCompacted(configs)
         && !(UNLIMITED.equals(configs.get("retention.ms"))
             && UNLIMITED.equals(configs.get("retention.bytes")))) {
@@ -50,7 +51,7 @@ final class SchemasTopic {
    * @throws WireException POLICY_VIOLATION
    */
   static void checkDeletion(TopicImage topic) {
-    if (topic.name().equals(TopicImage.SCHEMAS) && isCompacted(topic.configs())) {
+    if (topic.name().equals(SystemTopics.SCHEMAS) && isCompacted(topic.configs())) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,
           ("%s holds the schema registry, and records cannot be read without their schemas. To"

@@ -10,6 +10,7 @@ import dev.ritsem.metadata.image.MetadataEvent;
 import dev.ritsem.metadata.quota.MutationQuotas.Charge;
 import dev.ritsem.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class TopicDeletion {
 
   /** Only this topic knows where the segments in the remote storage are. */
   private static void checkNoSegmentsAreLost(ClusterImage image, TopicImage topic) {
-    if (topic.name().equals(TopicImage.REMOTE_LOG_METADATA)) {
+    if (topic.name().equals(SystemTopics.REMOTE_LOG_METADATA)) {
       TopicsImage.of(image).all().stream()
           .filter(TopicImage::isTiered)
           .findFirst()

@@ -3,12 +3,12 @@ package dev.ritsem.metadata.topic;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.image.Stored;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +26,6 @@ public record TopicImage(
     List<PartitionRegistration> partitions,
     Map<String, String> configs,
     @Stored(value = "tieredEpoch", omittedIfEmpty = true) int tieredEpoch) {
-  /** Kafka's internal topics; clients see them flagged (KIP-4). */
-  private static final Set<String> INTERNAL =
-      Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
-
-  /** Kafka's topic of remote segments, which is not internal (KIP-405). */
-  public static final String REMOTE_LOG_METADATA = "__remote_log_metadata";
-
-  /** The topic of the schema registry, with the name that Confluent uses. */
-  public static final String SCHEMAS = "_schemas";
 
   private static final String REMOTE_STORAGE = TopicSettings.REMOTE_STORAGE_ENABLE.name();
 
@@ -55,31 +46,13 @@ public record TopicImage(
     this(name, id, partitions, configs, 0);
   }
 
-  /** Whether this is the name of an internal topic. */
-  public static boolean isInternal(String name) {
-    return INTERNAL.contains(name);
-  }
-
-  /** Whether brokers trust the records of a topic as their own state. */
-  public static boolean hasStateOfBrokers(String name) {
-    return isInternal(name) || name.equals(REMOTE_LOG_METADATA);
-  }
-
-  /**
-   * Whether brokers create and replicate a topic for their own use. Unlike the others, the
-   * registry's can be imported.
-   */
-  public static boolean isManagedByBrokers(String name) {
-    return hasStateOfBrokers(name) || name.equals(SCHEMAS);
-  }
-
   /** Whether a topic exists and has remote.storage.enable=true. */
   public static boolean isTiered(@Nullable TopicImage topic) {
     return topic != null && Boolean.parseBoolean(topic.configs().get(REMOTE_STORAGE));
   }
 
   public boolean internal() {
-    return isInternal(name);
+    return SystemTopics.isInternal(name);
   }
 
   /** The registration of a partition, or null if the topic has no such partition. */

@@ -5,9 +5,9 @@ import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.metadata.balance.InternalTopicGrowth;
 import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.voter.VotersImage;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.tier.metadata.MetadataTopicSettings;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +67,7 @@ public final class InternalTopicsFeature implements Feature {
         growth(shares.topic(settings, voters)),
         growth(registry.topic(voters)),
         new InternalTopicGrowth(
-            TopicImage.REMOTE_LOG_METADATA, tier.replicationFactor(), tier.minIsr()));
+            SystemTopics.REMOTE_LOG_METADATA, tier.replicationFactor(), tier.minIsr()));
   }
 
   private static InternalTopicGrowth growth(CoordinatorTopic topic) {

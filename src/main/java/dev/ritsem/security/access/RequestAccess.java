@@ -1,7 +1,7 @@
 package dev.ritsem.security.access;
 
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.WireException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -59,7 +59,7 @@ public record RequestAccess(AuthorizableRequestContext request, @Nullable Author
 
   /** Whether the client may change the records of a topic, given its permission on the topic. */
   public boolean isTrustedWith(String topic) {
-    return !TopicImage.hasStateOfBrokers(topic) || allowsOnCluster(AclOperation.CLUSTER_ACTION);
+    return !SystemTopics.hasStateOfBrokers(topic) || allowsOnCluster(AclOperation.CLUSTER_ACTION);
   }
 
   public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {

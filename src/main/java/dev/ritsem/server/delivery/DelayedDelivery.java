@@ -7,6 +7,7 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
@@ -104,7 +105,7 @@ public final class DelayedDelivery {
         || !Boolean.parseBoolean(value.trim())) {
       return;
     }
-    if (TopicImage.isManagedByBrokers(topic)) {
+    if (SystemTopics.isManagedByBrokers(topic)) {
       throw new WireException(
           ErrorCode.INVALID_CONFIG,
           "%s is not allowed for the internal topic %s".formatted(name, topic));
@@ -170,7 +171,7 @@ public final class DelayedDelivery {
     String name = delayed.name().substring(0, delayed.name().length() - ENDING.length());
     TopicImage topic = TopicsImage.of(images.current()).find(name);
     int partitions =
-        topic == null || TopicImage.isManagedByBrokers(name) || name.endsWith(ENDING)
+        topic == null || SystemTopics.isManagedByBrokers(name) || name.endsWith(ENDING)
             ? 0
             : topic.partitions().size();
     for (int i = 0; i < partitions; i++) {

@@ -10,6 +10,7 @@ import dev.ritsem.metadata.topic.TopicResult;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.routing.Backoff;
 import dev.ritsem.routing.KeyPartitioner;
 import java.nio.ByteBuffer;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe; does not block.
  */
 final class MetadataTopic {
-  static final String NAME = TopicImage.REMOTE_LOG_METADATA;
+  static final String NAME = SystemTopics.REMOTE_LOG_METADATA;
 
   private static final Duration CREATION_LIMIT = Duration.ofSeconds(10);
   private static final Logger log = LoggerFactory.getLogger(MetadataTopic.class);

@@ -6,6 +6,7 @@ import dev.ritsem.metadata.controller.ClusterFixture;
 import dev.ritsem.metadata.topic.TopicRequest.CreatePartitions;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -14,10 +15,10 @@ class PartitionCreationTest {
 
   @Test
   void theMetadataOfRemoteSegmentsKeepTheirPartitions() {
-    cluster.created(TopicImage.REMOTE_LOG_METADATA, 2, 1);
+    cluster.created(SystemTopics.REMOTE_LOG_METADATA, 2, 1);
 
     assertRefused(
-        NewPartitions.increaseTo(TopicImage.REMOTE_LOG_METADATA, 3),
+        NewPartitions.increaseTo(SystemTopics.REMOTE_LOG_METADATA, 3),
         ErrorCode.INVALID_PARTITIONS,
         "Partitions cannot be added to __remote_log_metadata: nodes would not find the remote segments.");
   }

@@ -14,6 +14,7 @@ import dev.ritsem.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicRequest.DeleteTopics;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
 import java.util.List;
@@ -41,7 +42,7 @@ class TopicDeletionTest {
 
   @Test
   void theTopicOfTheSchemaRegistryIsProtected() {
-    TopicImage schemas = cluster.created(TopicImage.SCHEMAS, 1, 1);
+    TopicImage schemas = cluster.created(SystemTopics.SCHEMAS, 1, 1);
 
     assertThat(schemas.configs()).containsEntry("cleanup.policy", "compact");
     assertThat(delete(TopicRef.of(schemas.id())))

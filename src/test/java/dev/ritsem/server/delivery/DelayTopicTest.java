@@ -15,6 +15,7 @@ import dev.ritsem.metadata.topic.TopicEvent.TopicCreated;
 import dev.ritsem.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.testing.ManualClock;
@@ -70,8 +71,7 @@ class DelayTopicTest {
             throw new AssertionError("nothing is requested");
           }
         };
-    CoordinatorTopic groups =
-        new CoordinatorTopic(CoordinatorTopic.CONSUMER_OFFSETS, 1, 1, Map.of());
+    CoordinatorTopic groups = new CoordinatorTopic(SystemTopics.CONSUMER_OFFSETS, 1, 1, Map.of());
     return new DelayTopic(
         topic,
         partition,

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.metadata.balance.BalanceRequest.Command;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
-import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.protocol.RequestEncoder;
 import dev.ritsem.server.RawClient;
 import dev.ritsem.server.handler.ScriptedAuthorizer.Permission;
@@ -502,12 +502,12 @@ class AccessPermissionsTest {
   @Test
   void recordsOfTheBrokersOwnTopicsNeedClusterAction() throws IOException {
     try (RawClient client = node.connect()) {
-      node.createTopic(client, TopicImage.REMOTE_LOG_METADATA);
+      node.createTopic(client, SystemTopics.REMOTE_LOG_METADATA);
 
       ScriptedAuthorizer.allow(permission -> permission.operation() != CLUSTER_ACTION);
 
       assertThat(
-              WireNode.produce(client, TopicImage.REMOTE_LOG_METADATA, WireNode.batch(1))
+              WireNode.produce(client, SystemTopics.REMOTE_LOG_METADATA, WireNode.batch(1))
                   .errorCode())
           .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
     }

@@ -10,6 +10,7 @@ import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.testing.ManualClock;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ class AddPartitionsToTxnSenderTest {
   private final AddPartitionsToTxnSender sender =
       new AddPartitionsToTxnSender(
           new CoordinatorLocator(
-              new CoordinatorTopic(CoordinatorTopic.TRANSACTION_STATE, 2, 1, Map.of()),
+              new CoordinatorTopic(SystemTopics.TRANSACTION_STATE, 2, 1, Map.of()),
               controller.publisher(),
               controller,
               new ManualClock(0)),

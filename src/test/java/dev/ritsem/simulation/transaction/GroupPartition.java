@@ -1,7 +1,6 @@
 package dev.ritsem.simulation.transaction;
 
 import dev.ritsem.config.Settings;
-import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.coordinator.ResponseCallback;
 import dev.ritsem.coordinator.SimulatedLeadership;
 import dev.ritsem.coordinator.group.GroupMeters;
@@ -21,6 +20,7 @@ import dev.ritsem.metrics.Metrics;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.IdSource;
 import dev.ritsem.model.ProducerIdAndEpoch;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TransactionEnd;
@@ -59,8 +59,7 @@ final class GroupPartition {
     this.log =
         new DataPartition(
             environment,
-            new TopicIdPartition(
-                new TopicId(7, NUMBER), CoordinatorTopic.CONSUMER_OFFSETS, NUMBER));
+            new TopicIdPartition(new TopicId(7, NUMBER), SystemTopics.CONSUMER_OFFSETS, NUMBER));
     this.machines =
         new GroupStateMachineFactory(
             GroupSettings.of(Settings.defaults()),

@@ -4,8 +4,8 @@ import dev.ritsem.log.Log;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.NioDisk;
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.record.BatchBuilder;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A partition of the metadata topic on disk. */
 public final class MetadataLog {
   private static final TopicIdPartition ID =
-      new TopicIdPartition(new TopicId(5, 6), TopicImage.REMOTE_LOG_METADATA, 0);
+      new TopicIdPartition(new TopicId(5, 6), SystemTopics.REMOTE_LOG_METADATA, 0);
 
   private MetadataLog() {}
 

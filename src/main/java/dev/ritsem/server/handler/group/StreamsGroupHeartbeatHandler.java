@@ -12,8 +12,8 @@ import dev.ritsem.coordinator.group.streams.StreamsHeartbeatResult;
 import dev.ritsem.coordinator.group.streams.StreamsHeartbeatResult.EndpointPartitions;
 import dev.ritsem.coordinator.group.streams.StreamsStatus;
 import dev.ritsem.coordinator.group.streams.StreamsStatus.Code;
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.WireException;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
@@ -110,7 +110,7 @@ public final class StreamsGroupHeartbeatHandler
       GroupLimits.checkCount(references, TOPICS_MAX, "topics");
       Set<String> names = new TreeSet<>(references);
       refuseIf(
-          names.stream().filter(TopicImage::isInternal).toList(),
+          names.stream().filter(SystemTopics::isInternal).toList(),
           "Use of Kafka internal topics %s in a Kafka Streams topology is prohibited.");
       refuseIf(
           names.stream().filter(name -> !Topic.isValid(name)).toList(),

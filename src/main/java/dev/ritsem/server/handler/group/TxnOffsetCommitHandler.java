@@ -1,6 +1,5 @@
 package dev.ritsem.server.handler.group;
 
-import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.coordinator.group.GroupCoordinator;
 import dev.ritsem.coordinator.group.offset.CommitOffsets;
 import dev.ritsem.coordinator.group.type.CommitterIdentity;
@@ -9,6 +8,7 @@ import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
@@ -89,8 +89,7 @@ public final class TxnOffsetCommitHandler implements RequestHandler<TxnOffsetCom
     TxnOffsetCommitRequestData request = commit.request;
     boolean adds = commit.version >= FIRST_VERSION_THAT_ADDS_PARTITIONS;
     TopicPartition partition =
-        new TopicPartition(
-            CoordinatorTopic.CONSUMER_OFFSETS, groups.partitionFor(request.groupId()));
+        new TopicPartition(SystemTopics.CONSUMER_OFFSETS, groups.partitionFor(request.groupId()));
     VerificationGuard guard;
     try {
       guard =

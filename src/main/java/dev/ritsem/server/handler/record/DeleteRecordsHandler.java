@@ -1,7 +1,7 @@
 package dev.ritsem.server.handler.record;
 
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.DeleteRecordsResult;
 import dev.ritsem.security.access.RequestAccess;
@@ -94,7 +94,7 @@ public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsR
     if (!permissions.allow(topic)) {
       return CompletableFuture.completedFuture(failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     }
-    if (TopicImage.isInternal(topic)) {
+    if (SystemTopics.isInternal(topic)) {
       return CompletableFuture.completedFuture(failed(ErrorCode.INVALID_TOPIC_EXCEPTION));
     }
     if (!access.isTrustedWith(topic)) {

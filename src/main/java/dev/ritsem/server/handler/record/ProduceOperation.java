@@ -1,8 +1,8 @@
 package dev.ritsem.server.handler.record;
 
 import dev.ritsem.log.config.LogConfig;
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.WireException;
 import dev.ritsem.protocol.WireIds;
@@ -321,7 +321,7 @@ final class ProduceOperation {
   }
 
   private void refuseProtected(String topic) {
-    if (TopicImage.isInternal(topic) && !ADMIN_CLIENT_ID.equals(context.clientId())) {
+    if (SystemTopics.isInternal(topic) && !ADMIN_CLIENT_ID.equals(context.clientId())) {
       throw new WireException(
           ErrorCode.INVALID_TOPIC_EXCEPTION, "Cannot append to internal topic " + topic);
     }

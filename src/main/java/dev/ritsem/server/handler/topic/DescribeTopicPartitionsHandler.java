@@ -9,6 +9,7 @@ import dev.ritsem.metadata.topic.TopicNames;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.WireException;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
@@ -209,7 +210,7 @@ public final class DescribeTopicPartitionsHandler
     private DescribeTopicPartitionsResponseTopic entry(String name) {
       return new DescribeTopicPartitionsResponseTopic()
           .setName(name)
-          .setIsInternal(TopicImage.isInternal(name))
+          .setIsInternal(SystemTopics.isInternal(name))
           .setTopicAuthorizedOperations(AuthorizedOperations.onTopic(access, name, true));
     }
 

@@ -18,6 +18,7 @@ import dev.ritsem.metadata.topic.TopicResult;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.WireException;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.security.access.RequestAccess;
@@ -152,7 +153,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
       boolean isByName = name != null && topic.topicId().equals(Uuid.ZERO_UUID);
       if (isByName
           && TopicsImage.of(image).find(name) == null
-          && !TopicImage.isInternal(name)
+          && !SystemTopics.isInternal(name)
           && access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, name)
           && mayCreate(name, access)) {
         names.add(name);
@@ -269,7 +270,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     return wouldCreate
             && !mayCreate(name, context.access())
             && !context.access().allows(AclOperation.CREATE, ResourceType.TOPIC, name)
-        ? denied(name, Uuid.ZERO_UUID).setIsInternal(TopicImage.isInternal(name))
+        ? denied(name, Uuid.ZERO_UUID).setIsInternal(SystemTopics.isInternal(name))
         : failed(name, Uuid.ZERO_UUID, whyMissing(name, errors.get(name)))
             .setTopicAuthorizedOperations(operations(request, context, name));
   }
@@ -313,7 +314,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         .setName(name)
         .setTopicId(id)
         .setErrorCode(error.code())
-        .setIsInternal(name != null && TopicImage.isInternal(name));
+        .setIsInternal(name != null && SystemTopics.isInternal(name));
   }
 
   private MetadataResponseTopic describe(

@@ -1,11 +1,11 @@
 package dev.ritsem.server.handler.transaction;
 
 import dev.ritsem.coordinator.CoordinatorLocator;
-import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.coordinator.group.GroupCoordinator;
 import dev.ritsem.coordinator.transaction.AddPartitions;
 import dev.ritsem.coordinator.transaction.TransactionCoordinator;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
@@ -66,8 +66,7 @@ public final class AddOffsetsToTxnHandler implements RequestHandler<AddOffsetsTo
 
   private void add(AddOffsetsToTxnRequestData request, short version, Reply reply) {
     TopicPartition offsets =
-        new TopicPartition(
-            CoordinatorTopic.CONSUMER_OFFSETS, groups.partitionFor(request.groupId()));
+        new TopicPartition(SystemTopics.CONSUMER_OFFSETS, groups.partitionFor(request.groupId()));
     transactions.tell(
         new AddPartitions(
             request.transactionalId(),

@@ -7,6 +7,7 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
@@ -190,7 +191,7 @@ public final class AddPartitionsToTxnHandler
   private static Set<String> refused(Requested requested, RequestContext context) {
     Set<String> refused = new HashSet<>();
     for (AddPartitionsToTxnTopic topic : requested.topics()) {
-      if (TopicImage.isInternal(topic.name())
+      if (SystemTopics.isInternal(topic.name())
           || !context.access().allows(AclOperation.WRITE, ResourceType.TOPIC, topic.name())) {
         refused.add(topic.name());
       }

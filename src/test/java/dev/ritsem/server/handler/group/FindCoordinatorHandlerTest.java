@@ -12,6 +12,7 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.WireException;
 import dev.ritsem.server.handler.HandlerCalls;
 import java.util.HashSet;
@@ -116,7 +117,7 @@ class FindCoordinatorHandlerTest {
 
     TopicImage topic =
         Objects.requireNonNull(
-            TopicsImage.of(controller.image()).find(CoordinatorTopic.TRANSACTION_STATE));
+            TopicsImage.of(controller.image()).find(SystemTopics.TRANSACTION_STATE));
     int partition = CoordinatorTopic.partitionOf("my-id", topic.partitions().size());
     assertThat(ErrorCode.of(found.errorCode())).isEqualTo(ErrorCode.NONE);
     assertThat(found.nodeId())
@@ -125,7 +126,7 @@ class FindCoordinatorHandlerTest {
   }
 
   private @Nullable TopicImage offsets() {
-    return TopicsImage.of(controller.image()).find(CoordinatorTopic.CONSUMER_OFFSETS);
+    return TopicsImage.of(controller.image()).find(SystemTopics.CONSUMER_OFFSETS);
   }
 
   private Coordinator find(short version, byte type, String key) {
@@ -149,9 +150,9 @@ class FindCoordinatorHandlerTest {
         new FindCoordinatorHandler(
             Map.of(
                 CoordinatorType.GROUP,
-                locator(CoordinatorTopic.CONSUMER_OFFSETS),
+                locator(SystemTopics.CONSUMER_OFFSETS),
                 CoordinatorType.TRANSACTION,
-                locator(CoordinatorTopic.TRANSACTION_STATE)),
+                locator(SystemTopics.TRANSACTION_STATE)),
             silent::contains),
         version,
         request,

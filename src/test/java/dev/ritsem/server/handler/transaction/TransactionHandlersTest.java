@@ -18,6 +18,7 @@ import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.HandlerCalls;
@@ -188,7 +189,7 @@ class TransactionHandlersTest {
     transactions.on(
         AddPartitions.class,
         add -> {
-          assertThat(TopicsImage.of(controller.image()).find(CoordinatorTopic.CONSUMER_OFFSETS))
+          assertThat(TopicsImage.of(controller.image()).find(SystemTopics.CONSUMER_OFFSETS))
               .isNotNull();
           add.reply()
               .send(
@@ -200,7 +201,7 @@ class TransactionHandlersTest {
 
     assertThat(response.errorCode()).isEqualTo(ErrorCode.NONE.code());
     assertThat(transactions.last(AddPartitions.class).partitions())
-        .containsExactly(new TopicPartition(CoordinatorTopic.CONSUMER_OFFSETS, 0));
+        .containsExactly(new TopicPartition(SystemTopics.CONSUMER_OFFSETS, 0));
     assertThat(transactions.last(AddPartitions.class).transactionVersion()).isZero();
 
     transactions.refuseAll(ErrorCode.PRODUCER_FENCED, "refused");
@@ -350,7 +351,7 @@ class TransactionHandlersTest {
   private AddOffsetsToTxnResponseData addOffsets(short version, String group) {
     CoordinatorLocator groups =
         new CoordinatorLocator(
-            new CoordinatorTopic(CoordinatorTopic.CONSUMER_OFFSETS, 4, 1, Map.of()),
+            new CoordinatorTopic(SystemTopics.CONSUMER_OFFSETS, 4, 1, Map.of()),
             controller.publisher(),
             controller,
             SystemClock.INSTANCE);

@@ -266,7 +266,7 @@ class ArchitectureTest {
               "dev.ritsem.metadata.config..",
               "dev.ritsem.metadata.feature..",
               "dev.ritsem.metadata.history..",
-              "dev.ritsem.metadata.placement..",
+              "dev.ritsem.placement..",
               "dev.ritsem.metadata.producer..",
               "dev.ritsem.metadata.quota..",
               "dev.ritsem.metadata.token..",

@@ -1,9 +1,9 @@
 package dev.ritsem.insight;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import dev.ritsem.metadata.placement.PlacedPartition;
-import dev.ritsem.metadata.placement.Placement;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.placement.PlacedPartition;
+import dev.ritsem.placement.Placement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

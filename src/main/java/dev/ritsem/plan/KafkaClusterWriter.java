@@ -2,8 +2,8 @@ package dev.ritsem.plan;
 
 import static dev.ritsem.plan.AdminAnswers.get;
 
-import dev.ritsem.metadata.placement.PlacedPartition;
-import dev.ritsem.metadata.placement.Placement;
+import dev.ritsem.placement.PlacedPartition;
+import dev.ritsem.placement.Placement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

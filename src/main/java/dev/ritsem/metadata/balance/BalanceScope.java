@@ -1,6 +1,6 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.placement.Resource;
+import dev.ritsem.placement.Resource;
 
 /** How much a plan may change. All plans empty nodes that leave, and replace lost ones. */
 public enum BalanceScope {

@@ -1,7 +1,7 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.placement.Placement;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.placement.Placement;
 import org.jspecify.annotations.Nullable;
 
 /**

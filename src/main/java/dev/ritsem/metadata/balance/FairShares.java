@@ -1,8 +1,8 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.placement.PlacedBroker;
-import dev.ritsem.metadata.placement.PlacedPartition;
-import dev.ritsem.metadata.placement.Resource;
+import dev.ritsem.placement.PlacedBroker;
+import dev.ritsem.placement.PlacedPartition;
+import dev.ritsem.placement.Resource;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;

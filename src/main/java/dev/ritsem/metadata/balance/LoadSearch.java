@@ -1,9 +1,9 @@
 package dev.ritsem.metadata.balance;
 
 import dev.ritsem.metadata.balance.BalancePlan.Cause;
-import dev.ritsem.metadata.placement.PlacedBroker;
-import dev.ritsem.metadata.placement.PlacedPartition;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.placement.PlacedBroker;
+import dev.ritsem.placement.PlacedPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

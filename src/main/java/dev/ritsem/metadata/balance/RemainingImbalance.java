@@ -2,10 +2,10 @@ package dev.ritsem.metadata.balance;
 
 import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
-import dev.ritsem.metadata.placement.PlacedBroker;
-import dev.ritsem.metadata.placement.PlacedPartition;
-import dev.ritsem.metadata.placement.Resource;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.placement.PlacedBroker;
+import dev.ritsem.placement.PlacedPartition;
+import dev.ritsem.placement.Resource;
 import java.util.Comparator;
 
 /** Explains why some nodes keep more or less than their share. */

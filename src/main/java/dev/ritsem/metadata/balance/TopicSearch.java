@@ -1,8 +1,8 @@
 package dev.ritsem.metadata.balance;
 
 import dev.ritsem.metadata.balance.BalancePlan.Cause;
-import dev.ritsem.metadata.placement.PlacedBroker;
-import dev.ritsem.metadata.placement.PlacedPartition;
+import dev.ritsem.placement.PlacedBroker;
+import dev.ritsem.placement.PlacedPartition;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

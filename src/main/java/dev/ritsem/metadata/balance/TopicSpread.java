@@ -1,7 +1,7 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.placement.PlacedBroker;
-import dev.ritsem.metadata.placement.PlacedPartition;
+import dev.ritsem.placement.PlacedBroker;
+import dev.ritsem.placement.PlacedPartition;
 
 /**
  * How the replicas of each topic, or its preferred leaders, are spread over the open brokers. A

@@ -4,9 +4,9 @@ import dev.ritsem.metadata.balance.BalancePlan.Cause;
 import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
 import dev.ritsem.metadata.balance.BalancedPartition.Motion;
-import dev.ritsem.metadata.placement.PlacedBroker;
-import dev.ritsem.metadata.placement.PlacedPartition;
-import dev.ritsem.metadata.placement.Placement;
+import dev.ritsem.placement.PlacedBroker;
+import dev.ritsem.placement.PlacedPartition;
+import dev.ritsem.placement.Placement;
 import java.util.Optional;
 
 /**

@@ -1,10 +1,10 @@
 package dev.ritsem.metadata.topic;
 
 import dev.ritsem.metadata.broker.BrokerRegistration;
-import dev.ritsem.metadata.placement.Placement;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.placement.Placement;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

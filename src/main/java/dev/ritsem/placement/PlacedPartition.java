@@ -1,4 +1,4 @@
-package dev.ritsem.metadata.placement;
+package dev.ritsem.placement;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.ritsem.metadata.placement;
+package dev.ritsem.placement;
 
 /**
  * The size and traffic of a partition.

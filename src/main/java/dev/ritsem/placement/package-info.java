@@ -2,9 +2,9 @@
  * Which broker gets a replica or a leadership: the one model of a cluster's replicas and loads for
  * new partitions, changes of the replication factor, draining, repair and balancing.
  *
- * <p>May use: the JDK. Start reading at {@link dev.ritsem.metadata.placement.Placement}.
+ * <p>May use: the JDK. Start reading at {@link dev.ritsem.placement.Placement}.
  */
 @NullMarked
-package dev.ritsem.metadata.placement;
+package dev.ritsem.placement;
 
 import org.jspecify.annotations.NullMarked;

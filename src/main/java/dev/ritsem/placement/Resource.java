@@ -1,4 +1,4 @@
-package dev.ritsem.metadata.placement;
+package dev.ritsem.placement;
 
 /** What replicas use of their brokers. */
 public enum Resource {

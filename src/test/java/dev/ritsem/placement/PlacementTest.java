@@ -1,9 +1,9 @@
-package dev.ritsem.metadata.placement;
+package dev.ritsem.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.ritsem.metadata.placement.Placement.Broker;
+import dev.ritsem.placement.Placement.Broker;
 import dev.ritsem.testing.Seeds;
 import java.util.List;
 import java.util.Random;

@@ -1,8 +1,6 @@
 package dev.ritsem.calls;
 
-import dev.ritsem.metadata.balance.BalancePlan;
-import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
-import dev.ritsem.metadata.balance.BalancerStatus;
+import dev.ritsem.calls.BalancePlan.Obstacle;
 import java.util.List;
 
 /**

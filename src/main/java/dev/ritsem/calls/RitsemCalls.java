@@ -3,10 +3,8 @@ package dev.ritsem.calls;
 import static org.apache.kafka.common.acl.AclOperation.ALTER;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
-import dev.ritsem.metadata.balance.MeasuredLoads.Traffic;
+import dev.ritsem.calls.MeasuredLoads.Traffic;
 import dev.ritsem.model.TopicPartition;
-import dev.ritsem.replication.VerificationStatus;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +20,8 @@ public final class RitsemCalls {
       new RitsemCall<>("PlanBalance", 0, DESCRIBE_CONFIGS, PlanRequest.class, BalanceReport.class);
 
   /** A command to the balancer. It moves replicas, for which Kafka requires Alter. */
-  public static final RitsemCall<ControlBalancer, Empty> CONTROL_BALANCER =
-      new RitsemCall<>("ControlBalancer", 0, ALTER, ControlBalancer.class, Empty.class);
+  public static final RitsemCall<BalancerCommand, Empty> CONTROL_BALANCER =
+      new RitsemCall<>("ControlBalancer", 0, ALTER, BalancerCommand.class, Empty.class);
 
   /** The traffic of the partitions that the broker leads. */
   public static final RitsemCall<Empty, TrafficReport> DESCRIBE_TRAFFIC =
@@ -54,7 +52,7 @@ public final class RitsemCalls {
    *
    * @param command whose plan is wanted; null for what the balancer does by itself
    */
-  public record PlanRequest(@Nullable ControlBalancer command) {}
+  public record PlanRequest(@Nullable BalancerCommand command) {}
 
   /** Partitions with little traffic are left out. */
   public record TrafficReport(List<Entry> partitions) {

@@ -1,9 +1,9 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.BalancePlan.BrokerLoad;
+import dev.ritsem.calls.BalancePlan.Obstacle;
 import dev.ritsem.calls.BalanceReport;
-import dev.ritsem.metadata.balance.BalancePlan.BrokerLoad;
-import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
-import dev.ritsem.metadata.balance.BalancerStatus.Phase;
+import dev.ritsem.calls.BalancerStatus.Phase;
 import dev.ritsem.model.BrokerId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.ritsem.insight;
 
 import dev.ritsem.calls.BalanceReport;
+import dev.ritsem.calls.BalancerCommand;
+import dev.ritsem.calls.BalancerStatus;
+import dev.ritsem.calls.MeasuredLoads;
+import dev.ritsem.calls.MeasuredLoads.Traffic;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.calls.RitsemCalls.TrafficReport;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
-import dev.ritsem.metadata.balance.BalancerStatus;
-import dev.ritsem.metadata.balance.MeasuredLoads;
-import dev.ritsem.metadata.balance.MeasuredLoads.Traffic;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicPartition;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public final class Balancing {
 
   /** What the balancer does, and a plan; see {@link BalanceReport#request}. */
   public CompletionStage<BalanceReport> report(
-      ClusterState state, @Nullable ControlBalancer command) {
+      ClusterState state, @Nullable BalancerCommand command) {
     return cluster.call(
         state.controller(), RitsemCalls.PLAN_BALANCE, new RitsemCalls.PlanRequest(command));
   }
@@ -52,7 +52,7 @@ public final class Balancing {
   }
 
   /** Has the balancer do something. */
-  public CompletionStage<Void> control(ControlBalancer command) {
+  public CompletionStage<Void> control(BalancerCommand command) {
     return cluster.callAny(RitsemCalls.CONTROL_BALANCER, command).thenAccept(empty -> {});
   }
 

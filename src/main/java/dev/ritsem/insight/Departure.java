@@ -1,5 +1,7 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.BalancerCommand;
+import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.insight.DepartureStep.AddVoter;
 import dev.ritsem.insight.DepartureStep.Cordon;
@@ -12,8 +14,6 @@ import dev.ritsem.insight.DepartureStep.View;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.Quorum.Member;
 import dev.ritsem.insight.ReplicaMover.Ongoing;
-import dev.ritsem.metadata.balance.BalanceRequest.Command;
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.model.BrokerId;
 import java.util.List;
 import java.util.Map;
@@ -170,7 +170,7 @@ public final class Departure {
   /** The balancer must not fill a node that is empty, waits for its stop, and is not cordoned. */
   private CompletionStage<Void> balance(Command command) {
     return new Balancing(cluster)
-        .control(new ControlBalancer(command, List.of(new BrokerId(node))));
+        .control(new BalancerCommand(command, List.of(new BrokerId(node))));
   }
 
   private CompletionStage<Void> cordon(boolean closed) {

@@ -1,13 +1,13 @@
 package dev.ritsem.insight;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.ritsem.calls.BalancePlan.Obstacle;
 import dev.ritsem.calls.BalanceReport;
+import dev.ritsem.calls.BalancerStatus;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.insight.ClusterState.Located;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
-import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
-import dev.ritsem.metadata.balance.BalancerStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,6 +1,7 @@
 package dev.ritsem.replication;
 
 import akka.Done;
+import dev.ritsem.calls.VerificationStatus;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;

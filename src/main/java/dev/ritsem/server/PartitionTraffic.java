@@ -1,8 +1,8 @@
 package dev.ritsem.server;
 
+import dev.ritsem.calls.MeasuredLoads.Traffic;
 import dev.ritsem.calls.RitsemCalls.TrafficReport;
 import dev.ritsem.log.LogView;
-import dev.ritsem.metadata.balance.MeasuredLoads.Traffic;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;

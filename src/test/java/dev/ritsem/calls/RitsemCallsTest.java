@@ -3,12 +3,9 @@ package dev.ritsem.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.calls.BalancerCommand.Command;
+import dev.ritsem.calls.MeasuredLoads.Traffic;
 import dev.ritsem.calls.RitsemCalls.Empty;
-import dev.ritsem.metadata.balance.BalancePlan;
-import dev.ritsem.metadata.balance.BalanceRequest.Command;
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
-import dev.ritsem.metadata.balance.BalancerStatus;
-import dev.ritsem.metadata.balance.MeasuredLoads.Traffic;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
@@ -29,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RitsemCallsTest {
   private static final BrokerId ONE = new BrokerId(1);
   private static final TopicPartition ORDERS = new TopicPartition("orders", 3);
-  private static final ControlBalancer EMPTY_ONE = new ControlBalancer(Command.EMPTY, List.of(ONE));
+  private static final BalancerCommand EMPTY_ONE = new BalancerCommand(Command.EMPTY, List.of(ONE));
 
   private final RitsemCallHandler node = new RitsemCallHandler();
 
@@ -88,7 +85,7 @@ class RitsemCallsTest {
         });
 
     assertThat(
-            send("RITSEM ControlBalancer 0\n{\"command\":\"EMPTY\",\"brokers\":[{\"value\":1}],\"later\":1}")
+            send("RITSEM BalancerCommand 0\n{\"command\":\"EMPTY\",\"brokers\":[{\"value\":1}],\"later\":1}")
                 .errorCode())
         .isZero();
   }
@@ -106,7 +103,7 @@ class RitsemCallsTest {
   void aMalformedRequestIsRefused(String body) {
     node.add(RitsemCalls.CONTROL_BALANCER, command -> new Empty());
 
-    assertThat(send("RITSEM ControlBalancer 0" + body).errorCode())
+    assertThat(send("RITSEM BalancerCommand 0" + body).errorCode())
         .isEqualTo(ErrorCode.INVALID_REQUEST.code());
   }
 

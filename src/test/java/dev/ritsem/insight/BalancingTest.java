@@ -2,8 +2,8 @@ package dev.ritsem.insight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.MeasuredLoads;
 import dev.ritsem.calls.RitsemCall;
-import dev.ritsem.metadata.balance.MeasuredLoads;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import java.util.List;

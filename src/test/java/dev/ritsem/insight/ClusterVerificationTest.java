@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.calls.RitsemCall;
 import dev.ritsem.calls.RitsemCalls;
+import dev.ritsem.calls.VerificationStatus;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.replication.VerificationStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

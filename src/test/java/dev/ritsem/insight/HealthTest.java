@@ -3,6 +3,7 @@ package dev.ritsem.insight;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.calls.BalanceReport;
+import dev.ritsem.calls.BalancerStatus;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.insight.ClusterState.Partition;
 import dev.ritsem.insight.ClusterState.Topic;
@@ -11,7 +12,6 @@ import dev.ritsem.insight.Health.Problem;
 import dev.ritsem.insight.Health.Status;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
-import dev.ritsem.metadata.balance.BalancerStatus;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.server.LogDirectoryDetails;
 import dev.ritsem.server.LogDirectoryDetails.OpenFiles;

@@ -2,9 +2,9 @@ package dev.ritsem.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.BalancerCommand;
+import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.calls.RitsemCalls;
-import dev.ritsem.metadata.balance.BalanceRequest.Command;
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.RitsemCluster;
@@ -138,7 +138,7 @@ class BalancedClusterTest {
             SystemClock.INSTANCE);
     try {
       ApiMessage start =
-          RitsemCalls.CONTROL_BALANCER.request(new ControlBalancer(Command.START, List.of()));
+          RitsemCalls.CONTROL_BALANCER.request(new BalancerCommand(Command.START, List.of()));
       RitsemCalls.CONTROL_BALANCER.result(
           (EnvelopeResponseData) connection.exchange(ApiKeys.ENVELOPE, start, (short) 0));
     } finally {

@@ -1,6 +1,7 @@
 package dev.ritsem.testing;
 
 import akka.Done;
+import dev.ritsem.calls.VerificationStatus;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
@@ -8,7 +9,6 @@ import dev.ritsem.replication.BrokerTopicMetrics;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.RepairMetrics;
 import dev.ritsem.replication.Replicas;
-import dev.ritsem.replication.VerificationStatus;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import java.nio.file.Path;
 import java.util.Collection;

@@ -1,5 +1,9 @@
 package dev.ritsem.cli.insight;
 
+import dev.ritsem.calls.BalancePlan.Obstacle;
+import dev.ritsem.calls.BalancerCommand;
+import dev.ritsem.calls.BalancerCommand.Command;
+import dev.ritsem.calls.BalancerStatus.Phase;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.insight.BalanceView;
@@ -8,10 +12,6 @@ import dev.ritsem.insight.BalanceView.NodeLoad;
 import dev.ritsem.insight.Balancing;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.Quantities;
-import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
-import dev.ritsem.metadata.balance.BalanceRequest.Command;
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
-import dev.ritsem.metadata.balance.BalancerStatus.Phase;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,7 @@ public final class BalanceCommand extends InsightCommand {
     Choice chosen = choice;
     Optional<Command> command = chosen == null ? Optional.empty() : chosen.command();
     if (command.isPresent()) {
-      cluster.await(balancing.control(new ControlBalancer(command.get(), List.of())));
+      cluster.await(balancing.control(new BalancerCommand(command.get(), List.of())));
       return confirm(command.get());
     }
     boolean plans = chosen != null && chosen.plan;
@@ -82,7 +82,7 @@ public final class BalanceCommand extends InsightCommand {
         BalanceView.of(
             cluster.await(
                 balancing.report(
-                    state, plans ? new ControlBalancer(Command.START, List.of()) : null)));
+                    state, plans ? new BalancerCommand(Command.START, List.of()) : null)));
     if (printsTable()) {
       table(report, plans);
     } else {

@@ -1,5 +1,7 @@
 package dev.ritsem.http.console;
 
+import dev.ritsem.calls.BalancerCommand;
+import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.http.FairLimit;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
@@ -9,8 +11,6 @@ import dev.ritsem.insight.BalanceView;
 import dev.ritsem.insight.Balancing;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.insight.schema.SchemaDecoder;
-import dev.ritsem.metadata.balance.BalanceRequest.Command;
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.metadata.history.RecordedChange;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
@@ -128,7 +128,7 @@ public final class ConsolePaths {
         .thenCompose(
             state ->
                 new Balancing(reader)
-                    .report(state, allNodes ? new ControlBalancer(Command.START, List.of()) : null))
+                    .report(state, allNodes ? new BalancerCommand(Command.START, List.of()) : null))
         .thenApply(report -> HttpReply.json(BalanceView.of(report)));
   }
 

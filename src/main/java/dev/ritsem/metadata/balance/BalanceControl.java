@@ -1,7 +1,7 @@
 package dev.ritsem.metadata.balance;
 
+import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.metadata.balance.BalanceRequest.AdvanceBalance;
-import dev.ritsem.metadata.balance.BalanceRequest.Command;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.controller.ControllerResult;

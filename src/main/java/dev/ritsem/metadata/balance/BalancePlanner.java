@@ -1,6 +1,7 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
+import dev.ritsem.calls.BalancePlan;
+import dev.ritsem.calls.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -1,5 +1,7 @@
 package dev.ritsem.metadata.balance;
 
+import dev.ritsem.calls.BalancerCommand;
+import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.metadata.controller.ControllerRequest;
 import dev.ritsem.metadata.topic.NewReassignment;
 import dev.ritsem.model.BrokerId;
@@ -10,18 +12,6 @@ import java.util.Objects;
 
 /** A request to the controller about balancing. The response is the state afterwards. */
 public sealed interface BalanceRequest extends ControllerRequest<BalanceImage> {
-  /** What operators have the balancer do. */
-  enum Command {
-    /** Stop at once: replicas that are being copied stay where they were. */
-    PAUSE,
-    RESUME,
-    /** Even out all nodes once; ends a pause. */
-    START,
-    /** Give some brokers their share, as if they were new. */
-    FILL,
-    /** Give the replicas of some brokers to others, and them no more, until they have left. */
-    EMPTY
-  }
 
   /**
    * A command of an operator.
@@ -29,6 +19,10 @@ public sealed interface BalanceRequest extends ControllerRequest<BalanceImage> {
    * @param brokers for {@link Command#FILL} and {@link Command#EMPTY}
    */
   record ControlBalancer(Command command, List<BrokerId> brokers) implements BalanceRequest {
+    public static ControlBalancer of(BalancerCommand command) {
+      return new ControlBalancer(command.command(), command.brokers());
+    }
+
     public ControlBalancer {
       Objects.requireNonNull(command);
       brokers = List.copyOf(new LinkedHashSet<>(brokers));

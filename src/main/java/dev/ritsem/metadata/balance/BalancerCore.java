@@ -1,18 +1,22 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.balance.BalancePlan.PlannedMove;
+import dev.ritsem.calls.BalancePlan;
+import dev.ritsem.calls.BalancePlan.PlannedMove;
+import dev.ritsem.calls.BalancerStatus;
+import dev.ritsem.calls.BalancerStatus.Phase;
+import dev.ritsem.calls.MeasuredLoads;
 import dev.ritsem.metadata.balance.BalanceRequest.AdvanceBalance;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.metadata.balance.BalanceSettings.Mode;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
 import dev.ritsem.metadata.balance.BalancedPartition.Motion;
-import dev.ritsem.metadata.balance.BalancerStatus.Phase;
 import dev.ritsem.metadata.balance.BalancerStep.Advance;
 import dev.ritsem.metadata.balance.BalancerStep.Measure;
 import dev.ritsem.metadata.balance.BalancerStep.Wait;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.metadata.topic.NewReassignment;
 import dev.ritsem.metadata.topic.PartitionRef;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicsImage;
@@ -240,7 +244,13 @@ public final class BalancerCore {
       return new Advance(
           new AdvanceBalance(
               state,
-              begun.stream().map(PlannedMove::reassignment).toList(),
+              begun.stream()
+                  .map(
+                      move ->
+                          new NewReassignment(
+                              move.partition(),
+                              move.after().stream().map(BrokerId::value).toList()))
+                  .toList(),
               List.of(),
               state.settled(),
               false));

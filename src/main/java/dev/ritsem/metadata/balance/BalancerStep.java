@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.balance;
 
+import dev.ritsem.calls.BalancerStatus;
 import dev.ritsem.metadata.balance.BalanceRequest.AdvanceBalance;
 
 /** What the balancer does next. */

@@ -1,8 +1,9 @@
 package dev.ritsem.metadata.balance;
 
+import dev.ritsem.calls.MeasuredLoads;
+import dev.ritsem.calls.MeasuredLoads.Traffic;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
 import dev.ritsem.metadata.balance.BalancedPartition.Motion;
-import dev.ritsem.metadata.balance.MeasuredLoads.Traffic;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.config.CordonedLogDirs;

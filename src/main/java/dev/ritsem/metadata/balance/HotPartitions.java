@@ -1,7 +1,8 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
-import dev.ritsem.metadata.balance.MeasuredLoads.Traffic;
+import dev.ritsem.calls.BalancePlan.Obstacle;
+import dev.ritsem.calls.MeasuredLoads;
+import dev.ritsem.calls.MeasuredLoads.Traffic;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.SystemTopics;

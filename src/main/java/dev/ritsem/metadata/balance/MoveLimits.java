@@ -1,6 +1,6 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.balance.BalancePlan.PlannedMove;
+import dev.ritsem.calls.BalancePlan.PlannedMove;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRef;
 import dev.ritsem.metadata.topic.PartitionRegistration;

@@ -1,6 +1,6 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
+import dev.ritsem.calls.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.placement.PlacedBroker;

@@ -1,6 +1,6 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.balance.BalancePlan.Cause;
+import dev.ritsem.calls.BalancePlan.Cause;
 import dev.ritsem.placement.PlacedBroker;
 import dev.ritsem.placement.PlacedPartition;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.balance.BalancePlan.Cause;
-import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
+import dev.ritsem.calls.BalancePlan.Cause;
+import dev.ritsem.calls.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
 import dev.ritsem.metadata.balance.BalancedPartition.Motion;
 import dev.ritsem.placement.PlacedBroker;

@@ -1,24 +1,24 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.calls.BalancePlan;
+import dev.ritsem.calls.BalancePlan.Obstacle;
 import dev.ritsem.calls.BalanceReport;
+import dev.ritsem.calls.BalancerStatus;
+import dev.ritsem.calls.BalancerStatus.Phase;
+import dev.ritsem.calls.MeasuredLoads;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.insight.Balancing;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.metadata.balance.BalanceImage;
-import dev.ritsem.metadata.balance.BalancePlan;
-import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.metadata.balance.BalanceSettings;
 import dev.ritsem.metadata.balance.BalancerCore;
-import dev.ritsem.metadata.balance.BalancerStatus;
-import dev.ritsem.metadata.balance.BalancerStatus.Phase;
 import dev.ritsem.metadata.balance.BalancerStep;
 import dev.ritsem.metadata.balance.BalancerStep.Advance;
 import dev.ritsem.metadata.balance.BalancerStep.Measure;
 import dev.ritsem.metadata.balance.BalancerStep.Wait;
 import dev.ritsem.metadata.balance.HotPartitions;
-import dev.ritsem.metadata.balance.MeasuredLoads;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.image.ClusterImage;
@@ -76,13 +76,17 @@ public final class BalanceFeature implements Feature {
         .add(
             RitsemCalls.DESCRIBE_CPU,
             empty -> new RitsemCalls.CpuReport(created.processors.percent()))
-        .addAsync(RitsemCalls.PLAN_BALANCE, (request, caller) -> created.report(request.command()))
+        .addAsync(
+            RitsemCalls.PLAN_BALANCE,
+            (request, caller) ->
+                created.report(
+                    request.command() == null ? null : ControlBalancer.of(request.command())))
         .addAsync(
             RitsemCalls.CONTROL_BALANCER,
             (command, caller) ->
                 node.controller()
                     .onBehalfOf(caller.client())
-                    .ask(command)
+                    .ask(ControlBalancer.of(command))
                     .thenApply(state -> new RitsemCalls.Empty()));
   }
 

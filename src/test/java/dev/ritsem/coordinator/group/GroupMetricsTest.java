@@ -3,6 +3,7 @@ package dev.ritsem.coordinator.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
+import dev.ritsem.calls.VerificationStatus;
 import dev.ritsem.coordinator.Coordinators;
 import dev.ritsem.coordinator.group.classic.ClassicGroup;
 import dev.ritsem.coordinator.group.consumer.ConsumerGroup;
@@ -26,7 +27,6 @@ import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.RepairMetrics;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.Role;
-import dev.ritsem.replication.VerificationStatus;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;

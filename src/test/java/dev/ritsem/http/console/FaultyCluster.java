@@ -1,10 +1,10 @@
 package dev.ritsem.http.console;
 
 import dev.ritsem.calls.BalanceReport;
+import dev.ritsem.calls.BalancerStatus;
 import dev.ritsem.calls.ConsoleReport;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.insight.ClusterReader;
-import dev.ritsem.metadata.balance.BalancerStatus;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.SystemClock;

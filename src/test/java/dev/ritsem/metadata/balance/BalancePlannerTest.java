@@ -2,10 +2,11 @@ package dev.ritsem.metadata.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.metadata.balance.BalancePlan.BrokerLoad;
-import dev.ritsem.metadata.balance.BalancePlan.Cause;
-import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
-import dev.ritsem.metadata.balance.BalancePlan.PlannedMove;
+import dev.ritsem.calls.BalancePlan;
+import dev.ritsem.calls.BalancePlan.BrokerLoad;
+import dev.ritsem.calls.BalancePlan.Cause;
+import dev.ritsem.calls.BalancePlan.Obstacle;
+import dev.ritsem.calls.BalancePlan.PlannedMove;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
 import dev.ritsem.metadata.balance.BalancedPartition.Motion;
 import dev.ritsem.model.BrokerId;

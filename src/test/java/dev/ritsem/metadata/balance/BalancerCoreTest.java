@@ -2,15 +2,17 @@ package dev.ritsem.metadata.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.BalancerCommand.Command;
+import dev.ritsem.calls.BalancerStatus;
+import dev.ritsem.calls.BalancerStatus.Phase;
+import dev.ritsem.calls.MeasuredLoads;
+import dev.ritsem.calls.MeasuredLoads.Traffic;
 import dev.ritsem.config.Settings;
-import dev.ritsem.metadata.balance.BalanceRequest.Command;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.metadata.balance.BalanceSettings.Mode;
-import dev.ritsem.metadata.balance.BalancerStatus.Phase;
 import dev.ritsem.metadata.balance.BalancerStep.Advance;
 import dev.ritsem.metadata.balance.BalancerStep.Measure;
 import dev.ritsem.metadata.balance.BalancerStep.Wait;
-import dev.ritsem.metadata.balance.MeasuredLoads.Traffic;
 import dev.ritsem.metadata.broker.BrokerRequest.UnregisterBroker;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.controller.ClusterFixture;

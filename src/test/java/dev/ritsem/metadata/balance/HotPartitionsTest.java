@@ -2,7 +2,8 @@ package dev.ritsem.metadata.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.metadata.balance.BalancePlan.Obstacle;
+import dev.ritsem.calls.BalancePlan;
+import dev.ritsem.calls.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
 import dev.ritsem.metadata.balance.BalancedPartition.Motion;
 import dev.ritsem.model.BrokerId;

@@ -1,6 +1,7 @@
 package dev.ritsem.metadata.balance;
 
-import dev.ritsem.metadata.balance.BalancePlan.PlannedMove;
+import dev.ritsem.calls.BalancePlan;
+import dev.ritsem.calls.BalancePlan.PlannedMove;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
 import dev.ritsem.metadata.balance.BalancedPartition.Motion;
 import dev.ritsem.model.BrokerId;

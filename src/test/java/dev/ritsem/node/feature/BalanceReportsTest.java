@@ -3,10 +3,10 @@ package dev.ritsem.node.feature;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.calls.BalanceReport;
-import dev.ritsem.metadata.balance.BalanceRequest.Command;
+import dev.ritsem.calls.BalancerCommand.Command;
+import dev.ritsem.calls.BalancerStatus;
+import dev.ritsem.calls.BalancerStatus.Phase;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
-import dev.ritsem.metadata.balance.BalancerStatus;
-import dev.ritsem.metadata.balance.BalancerStatus.Phase;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.WireException;
 import java.time.Duration;

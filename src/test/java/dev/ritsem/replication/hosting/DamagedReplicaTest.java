@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.ActorRef;
+import dev.ritsem.calls.VerificationStatus;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.config.LogSettings;
@@ -17,7 +18,6 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.replication.DeleteRecordsResult;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.ReplicationSettings;
-import dev.ritsem.replication.VerificationStatus;
 import dev.ritsem.replication.role.AppendOutcomes;
 import dev.ritsem.replication.role.Batches;
 import dev.ritsem.testing.Patience;

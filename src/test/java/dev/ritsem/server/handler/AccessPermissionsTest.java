@@ -16,9 +16,9 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.BalancerCommand;
+import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.calls.RitsemCalls;
-import dev.ritsem.metadata.balance.BalanceRequest.Command;
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.model.SystemTopics;
 import dev.ritsem.protocol.RequestEncoder;
 import dev.ritsem.server.RawClient;
@@ -331,7 +331,7 @@ class AccessPermissionsTest {
     variants.put(describeConfigs(ConfigResource.Type.GROUP), permission(DESCRIBE_CONFIGS, GROUP));
     variants.put(alterConfigs(ConfigResource.Type.GROUP), permission(ALTER_CONFIGS, GROUP));
     variants.put(
-        RitsemCalls.CONTROL_BALANCER.request(new ControlBalancer(Command.RESUME, List.of())),
+        RitsemCalls.CONTROL_BALANCER.request(new BalancerCommand(Command.RESUME, List.of())),
         permission(ALTER, CLUSTER));
     variants.put(
         RitsemCalls.VERIFY_REPLICAS.request(new RitsemCalls.VerifyRequest(null, false)),

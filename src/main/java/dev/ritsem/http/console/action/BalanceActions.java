@@ -1,5 +1,7 @@
 package dev.ritsem.http.console.action;
 
+import dev.ritsem.calls.BalancerCommand;
+import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
@@ -7,8 +9,6 @@ import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
 import dev.ritsem.insight.Balancing;
 import dev.ritsem.insight.ClusterReader;
-import dev.ritsem.metadata.balance.BalanceRequest.Command;
-import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AclOperation;
@@ -48,7 +48,7 @@ final class BalanceActions {
         };
     return new Balancing(
             new ClusterReader(cluster.brokers(), cluster.parts().self(), cluster.parts().threads()))
-        .control(new ControlBalancer(command, List.of()))
+        .control(new BalancerCommand(command, List.of()))
         .thenApply(sent -> Outcome.recorded(done, "balancer", "cluster", name));
   }
 }

@@ -1,4 +1,4 @@
-package dev.ritsem.replication;
+package dev.ritsem.calls;
 
 import dev.ritsem.model.OffsetRange;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.ritsem.metadata.balance;
+package dev.ritsem.calls;
 
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicPartition;
@@ -20,6 +20,6 @@ public record MeasuredLoads(
     Map<BrokerId, String> missing) {
   /** Bytes per second that clients write and read. */
   public record Traffic(double in, double out) {
-    static final Traffic NONE = new Traffic(0, 0);
+    public static final Traffic NONE = new Traffic(0, 0);
   }
 }

@@ -1,4 +1,4 @@
-package dev.ritsem.metadata.balance;
+package dev.ritsem.calls;
 
 /**
  * What the balancer does, for operators.

@@ -1,6 +1,5 @@
-package dev.ritsem.metadata.balance;
+package dev.ritsem.calls;
 
-import dev.ritsem.metadata.topic.NewReassignment;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicPartition;
 import java.util.List;
@@ -20,7 +19,7 @@ public record BalancePlan(
     List<BrokerLoad> before,
     List<BrokerLoad> after) {
   /** So that a response about a large cluster stays small. */
-  static final int OBSTACLES_MAX = 100;
+  public static final int OBSTACLES_MAX = 100;
 
   public BalancePlan {
     moves = List.copyOf(moves);
@@ -70,10 +69,6 @@ public record BalancePlan(
     /** The brokers that copy the partition. */
     public List<BrokerId> targets() {
       return after.stream().filter(broker -> !before.contains(broker)).toList();
-    }
-
-    NewReassignment reassignment() {
-      return new NewReassignment(partition, after.stream().map(BrokerId::value).toList());
     }
 
     /** The bytes that all new replicas copy. */

@@ -1,6 +1,7 @@
 package dev.ritsem.calls;
 
 import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 
 import dev.ritsem.calls.MeasuredLoads.Traffic;
@@ -43,6 +44,12 @@ public final class RitsemCalls {
   /** Verifies the broker's replicas. That loads its disks as much as a move. */
   public static final RitsemCall<VerifyRequest, VerificationStatus> VERIFY_REPLICAS =
       new RitsemCall<>("VerifyReplicas", 0, ALTER, VerifyRequest.class, VerificationStatus.class);
+
+  /**
+   * Stray partitions, open files, remote copies and damage. It needs the ACL of DescribeLogDirs.
+   */
+  public static final RitsemCall<Empty, StorageReport> DESCRIBE_STORAGE =
+      new RitsemCall<>("DescribeStorage", 0, DESCRIBE, Empty.class, StorageReport.class);
 
   /** A message without fields. */
   public record Empty() {}

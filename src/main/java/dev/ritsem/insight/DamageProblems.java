@@ -1,13 +1,13 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.IntegrityReport;
+import dev.ritsem.calls.IntegrityReport.Offsets;
+import dev.ritsem.calls.IntegrityReport.ReplicaLog;
 import dev.ritsem.insight.Health.Problem;
 import dev.ritsem.insight.Health.Status;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
 import dev.ritsem.model.OffsetRange;
-import dev.ritsem.replication.RepairMetrics;
-import dev.ritsem.server.IntegrityReport.Offsets;
-import dev.ritsem.server.IntegrityReport.ReplicaLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -184,7 +184,7 @@ final class DamageProblems {
               Status.HEALTHY,
               "recent-repairs",
               "Node %d has repaired damaged records in the last %d hours"
-                  .formatted(directory.broker(), RepairMetrics.RECENT.toHours()),
+                  .formatted(directory.broker(), IntegrityReport.RECENT.toHours()),
               repairs,
               "Check its disks, because one has lost a file or returned wrong bytes. 'ritsem verify' looks for more damage"));
     }

@@ -1,9 +1,9 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.RemoteCopy;
 import dev.ritsem.insight.Health.Problem;
 import dev.ritsem.insight.Health.Status;
 import dev.ritsem.model.OffsetRange;
-import dev.ritsem.server.RemoteCopy;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;

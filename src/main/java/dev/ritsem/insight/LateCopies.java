@@ -1,8 +1,8 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.RemoteCopy;
 import dev.ritsem.insight.Health.Problem;
 import dev.ritsem.insight.Health.Status;
-import dev.ritsem.server.RemoteCopy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,12 +1,15 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.LogDirectoryDetails;
+import dev.ritsem.calls.LogDirectoryDetails.Stray;
+import dev.ritsem.calls.RemoteCopy;
+import dev.ritsem.calls.RitsemCalls;
+import dev.ritsem.calls.StorageReport;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.insight.ClusterState.Partition;
 import dev.ritsem.insight.ClusterState.Topic;
+import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.server.LogDirectoryDetails;
-import dev.ritsem.server.LogDirectoryDetails.Stray;
-import dev.ritsem.server.RemoteCopy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -17,9 +20,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
@@ -176,13 +181,16 @@ public final class LogDirectoryReader {
             });
   }
 
-  /** Those of one broker; fails if it does not say them. */
+  /** Those of one broker, without details; fails if it does not say them. */
   CompletionStage<List<LogDirectory>> read(int broker) {
-    return known(broker, new DescribeLogDirsRequestData().setTopics(null));
+    return known(
+        broker,
+        new DescribeLogDirsRequestData().setTopics(null),
+        CompletableFuture.completedFuture(StorageReport.NONE));
   }
 
   private CompletionStage<LogDirectories> read(int broker, DescribeLogDirsRequestData request) {
-    return known(broker, request)
+    return known(broker, request, storage(broker))
         .thenApply(known -> new LogDirectories(known, Collections.emptySortedMap()))
         .exceptionally(
             failure ->
@@ -195,18 +203,39 @@ public final class LogDirectoryReader {
   }
 
   private CompletionStage<List<LogDirectory>> known(
-      int broker, DescribeLogDirsRequestData request) {
+      int broker, DescribeLogDirsRequestData request, CompletionStage<StorageReport> details) {
     return reader
         .askOne(broker, ApiKeys.DESCRIBE_LOG_DIRS, request, DescribeLogDirsResponseData.class)
-        .thenApply(
-            response -> {
+        .thenCombine(
+            details,
+            (response, storage) -> {
               ClusterReader.throwIfFailed(response.errorCode(), null);
-              return response.results().stream().map(result -> directory(broker, result)).toList();
+              List<LogDirectory> directories = new ArrayList<>();
+              response
+                  .results()
+                  .forEach(
+                      result ->
+                          directories.add(
+                              directory(broker, result, storage, directories.isEmpty())));
+              return directories;
             });
   }
 
+  private CompletionStage<StorageReport> storage(int broker) {
+    return reader
+        .callOne(broker, RitsemCalls.DESCRIBE_STORAGE, new RitsemCalls.Empty())
+        .exceptionallyCompose(
+            failure ->
+                CompletionCause.of(failure) instanceof UnsupportedVersionException
+                    ? CompletableFuture.completedFuture(StorageReport.NONE)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
   private static LogDirectory directory(
-      int broker, DescribeLogDirsResponseData.DescribeLogDirsResult result) {
+      int broker,
+      DescribeLogDirsResponseData.DescribeLogDirsResult result,
+      StorageReport storage,
+      boolean isFirst) {
     Map<TopicPartition, Long> sizes = new HashMap<>();
     for (var topic : result.topics()) {
       for (var partition : topic.partitions()) {
@@ -222,7 +251,7 @@ public final class LogDirectoryReader {
         result.isCordoned(),
         result.usableBytes(),
         sizes,
-        LogDirectoryDetails.of(result));
+        storage.of(result.logDir(), sizes.keySet(), isFirst));
   }
 
   /** The brokers that get no new replicas, because no log directory is known to take them. */

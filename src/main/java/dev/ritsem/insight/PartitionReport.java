@@ -1,11 +1,11 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.RemoteCopy;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.insight.ClusterState.Located;
 import dev.ritsem.insight.ClusterState.Partition;
 import dev.ritsem.insight.ClusterState.Topic;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
-import dev.ritsem.server.RemoteCopy;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.IntegrityReport.ReplicaLog;
+import dev.ritsem.calls.IntegrityReport.SuspectPartition;
+import dev.ritsem.calls.RemoteCopy;
 import dev.ritsem.insight.ClusterState.Partition;
 import dev.ritsem.insight.ClusterState.Topic;
 import dev.ritsem.insight.DepartureStep.LastCopy;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.model.OffsetRange;
-import dev.ritsem.server.IntegrityReport.ReplicaLog;
-import dev.ritsem.server.IntegrityReport.SuspectPartition;
-import dev.ritsem.server.RemoteCopy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package dev.ritsem.replication;
 
+import dev.ritsem.calls.IntegrityReport;
 import dev.ritsem.metrics.MetricName;
 import dev.ritsem.metrics.MetricTable;
 import dev.ritsem.metrics.RateMeter;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicPartition;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -13,8 +13,6 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of this broker's verifications and repairs, and its latest repairs. Thread-safe. */
 public final class RepairMetrics {
-  /** For how long a repair counts as recent. */
-  public static final Duration RECENT = Duration.ofHours(24);
 
   private static final int REPAIRS_KEPT = 100;
 
@@ -47,9 +45,11 @@ public final class RepairMetrics {
     }
   }
 
-  /** The latest repairs within {@link #RECENT}, the oldest first. */
+  /** The latest repairs within {@link IntegrityReport#RECENT}, the oldest first. */
   public synchronized List<Repair> recent(long nowMs) {
-    return latest.stream().filter(one -> nowMs - one.timeMs() < RECENT.toMillis()).toList();
+    return latest.stream()
+        .filter(one -> nowMs - one.timeMs() < IntegrityReport.RECENT.toMillis())
+        .toList();
   }
 
   void sample(long nanoTime) {

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.calls.BalancerStatus;
+import dev.ritsem.calls.LogDirectoryDetails;
+import dev.ritsem.calls.LogDirectoryDetails.OpenFiles;
+import dev.ritsem.calls.LogDirectoryDetails.Stray;
+import dev.ritsem.calls.RemoteCopy;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.insight.ClusterState.Partition;
 import dev.ritsem.insight.ClusterState.Topic;
@@ -13,10 +17,6 @@ import dev.ritsem.insight.Health.Status;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
 import dev.ritsem.model.OffsetRange;
-import dev.ritsem.server.LogDirectoryDetails;
-import dev.ritsem.server.LogDirectoryDetails.OpenFiles;
-import dev.ritsem.server.LogDirectoryDetails.Stray;
-import dev.ritsem.server.RemoteCopy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +25,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
@@ -245,12 +244,10 @@ class HealthTest {
 
   @Test
   void damagedRemoteSegmentsAreReportedWithTheirOffsets() {
-    DescribeLogDirsPartition sent = new DescribeLogDirsPartition();
-    new RemoteCopy(
-            2_000_000, 0, 0, "", "", List.of(new OffsetRange(100, 120), new OffsetRange(300, 301)))
-        .addTo(sent);
-    LogDirectories directories =
-        withCopy(new TopicPartition("orders", 0), Objects.requireNonNull(RemoteCopy.in(sent)));
+    RemoteCopy sent =
+        new RemoteCopy(
+            2_000_000, 0, 0, "", "", List.of(new OffsetRange(100, 120), new OffsetRange(300, 301)));
+    LogDirectories directories = withCopy(new TopicPartition("orders", 0), sent);
     ClusterState state = cluster(ALL, partition(1, 1, 2, 3));
 
     Health health = Health.of(state, directories, GroupLags.NONE);

@@ -1,5 +1,7 @@
 package dev.ritsem.insight;
 
+import dev.ritsem.calls.RitsemCalls;
+import dev.ritsem.calls.StorageReport;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import java.util.ArrayList;
@@ -60,6 +62,7 @@ final class OneBroker {
             name -> metadata.topics().add(new MetadataResponseTopic().setName(name)));
         yield metadata;
       }
+      case ENVELOPE -> RitsemCalls.DESCRIBE_STORAGE.response(StorageReport.NONE);
       case DESCRIBE_LOG_DIRS -> directories();
       case DESCRIBE_CONFIGS -> new DescribeConfigsResponseData().setResults(configs);
       case DESCRIBE_QUORUM -> new DescribeQuorumResponseData();

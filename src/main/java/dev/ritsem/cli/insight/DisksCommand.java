@@ -1,13 +1,13 @@
 package dev.ritsem.cli.insight;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.ritsem.calls.LogDirectoryDetails.Stray;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
 import dev.ritsem.insight.Quantities;
-import dev.ritsem.server.LogDirectoryDetails.Stray;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.broker.Endpoint;
@@ -9,8 +10,7 @@ import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.Replicas;
-import dev.ritsem.server.IntegrityReport;
-import dev.ritsem.server.RemoteCopy;
+import dev.ritsem.server.StorageReports;
 import dev.ritsem.server.handler.cluster.ChangeVotersHandler;
 import dev.ritsem.server.handler.cluster.DescribeClusterHandler;
 import dev.ritsem.server.handler.cluster.DescribeControllersHandler;
@@ -25,6 +25,7 @@ import dev.ritsem.server.handler.topic.ElectLeadersHandler;
 import dev.ritsem.server.handler.topic.ListPartitionReassignmentsHandler;
 import dev.ritsem.tier.config.TierSettings;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,20 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterFeature implements Feature {
   @Override
   public void start(NodeContext node) {
+    StorageReports storage =
+        new StorageReports(
+            node.nodeId(),
+            node.machine().disk(),
+            NodeIdentity.logDirectories(node.settings()),
+            node.replicas(),
+            node.images(),
+            TierSettings.isEnabled(node.settings()),
+            node.clock());
+    node.handlers()
+        .calls()
+        .addAsync(
+            RitsemCalls.DESCRIBE_STORAGE,
+            (empty, caller) -> CompletableFuture.supplyAsync(storage::read, node.blockingIo()));
     ChangeVotersHandler voters = new ChangeVotersHandler(node.controller(), node.images());
     Supplier<Map<BrokerId, Endpoint>> controllers =
         () ->
@@ -67,15 +82,6 @@ public final class ClusterFeature implements Feature {
                 path -> LogSettings.isCordoned(node.configuration().effective().get(), path),
                 partition -> openLog(node.replicas(), partition),
                 node.replicas()::withoutFiles,
-                TierSettings.isEnabled(node.settings())
-                    ? null
-                    : RemoteCopy.withoutStorage(node.nodeId()),
-                () ->
-                    IntegrityReport.of(
-                        node.nodeId(),
-                        node.images().current(),
-                        node.replicas(),
-                        node.clock().nowMs()),
                 node.images(),
                 node.blockingIo()));
   }

@@ -5,13 +5,9 @@ import dev.ritsem.log.directory.LogDirectoryUsage;
 import dev.ritsem.log.directory.LogDirectoryUsage.OfPartition;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.metadata.image.ImagePublisher;
-import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
-import dev.ritsem.server.IntegrityReport;
-import dev.ritsem.server.LogDirectoryDetails;
-import dev.ritsem.server.RemoteCopy;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
@@ -30,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
@@ -51,16 +46,12 @@ import org.slf4j.LoggerFactory;
 public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogDirsRequestData> {
   private static final Logger log = LoggerFactory.getLogger(DescribeLogDirsHandler.class);
 
-  private static final short TAGGED_FIELDS_SINCE = 2;
-
   private final Disk disk;
   private final List<Path> directories;
   private final Predicate<Path> isOffline;
   private final Predicate<Path> isCordoned;
   private final Function<TopicPartition, @Nullable LogView> openLog;
   private final Function<Path, Collection<TopicPartition>> withoutFiles;
-  private final @Nullable RemoteCopy withoutStorage;
-  private final Supplier<IntegrityReport> integrity;
   private final ImagePublisher images;
   private final Executor blockingIo;
 
@@ -69,7 +60,6 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
    * @param isCordoned whether a directory gets no new replicas (KIP-1066)
    * @param openLog of a replica of this broker; null if there is none
    * @param withoutFiles the replicas of a directory that have no files there yet
-   * @param withoutStorage for tiered partitions; null if this node has a remote storage
    */
   public DescribeLogDirsHandler(
       Disk disk,
@@ -78,8 +68,6 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
       Predicate<Path> isCordoned,
       Function<TopicPartition, @Nullable LogView> openLog,
       Function<Path, Collection<TopicPartition>> withoutFiles,
-      @Nullable RemoteCopy withoutStorage,
-      Supplier<IntegrityReport> integrity,
       ImagePublisher images,
       Executor blockingIo) {
     this.disk = disk;
@@ -88,8 +76,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
     this.isCordoned = isCordoned;
     this.openLog = openLog;
     this.withoutFiles = withoutFiles;
-    this.withoutStorage = withoutStorage;
-    this.integrity = integrity;
+
     this.images = images;
     this.blockingIo = blockingIo;
   }
@@ -100,7 +87,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
     Predicate<TopicPartition> wanted = wanted(request);
     ResponseSender.sendWhenDone(
         CompletableFuture.supplyAsync(
-            () -> describeAll(wanted, context.version() >= TAGGED_FIELDS_SINCE), blockingIo),
+            () -> directories.stream().map(path -> describe(path, wanted)).toList(), blockingIo),
         results -> new DescribeLogDirsResponseData().setResults(results),
         refusal -> new DescribeLogDirsResponseData().setErrorCode(refusal.code()),
         reply);
@@ -122,21 +109,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
     return known.and(requested::contains);
   }
 
-  private List<DescribeLogDirsResult> describeAll(
-      Predicate<TopicPartition> wanted, boolean withDetails) {
-    List<DescribeLogDirsResult> results =
-        directories.stream().map(path -> describe(path, wanted, withDetails)).toList();
-    if (withDetails && !results.isEmpty()) {
-      // Whichever partitions are wanted, and even if the directory has failed.
-      new LogDirectoryDetails(
-              List.of(), LogDirectoryDetails.OpenFiles.UNKNOWN, Map.of(), integrity.get())
-          .addTo(results.get(0));
-    }
-    return results;
-  }
-
-  private DescribeLogDirsResult describe(
-      Path directory, Predicate<TopicPartition> wanted, boolean withDetails) {
+  private DescribeLogDirsResult describe(Path directory, Predicate<TopicPartition> wanted) {
     DescribeLogDirsResult result =
         new DescribeLogDirsResult().setLogDir(directory.toAbsolutePath().toString());
     if (isOffline.test(directory)) {
@@ -149,12 +122,10 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
       List<OfPartition> partitions = new ArrayList<>(usage.partitions());
       partitions.forEach(one -> unused.remove(one.partition()));
       unused.stream().filter(wanted).map(OfPartition::empty).forEach(partitions::add);
-      if (withDetails) {
-        details(usage).addTo(result);
-      }
+
       return result
           .setErrorCode(ErrorCode.NONE.code())
-          .setTopics(topics(partitions, withDetails))
+          .setTopics(topics(partitions))
           .setTotalBytes(usage.space().totalBytes())
           .setUsableBytes(usage.space().usableBytes())
           .setIsCordoned(isCordoned.test(directory));
@@ -162,14 +133,6 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
       log.warn("Log directory {} cannot be described", directory, e);
       return offline(result);
     }
-  }
-
-  private static LogDirectoryDetails details(LogDirectoryUsage usage) {
-    return new LogDirectoryDetails(
-        usage.strays().stream()
-            .map(one -> new LogDirectoryDetails.Stray(one.name(), one.sizeInBytes()))
-            .toList(),
-        LogDirectoryDetails.OpenFiles.now());
   }
 
   private OptionalLong openSize(TopicPartition partition) {
@@ -181,7 +144,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
     return result.setErrorCode(ErrorCode.KAFKA_STORAGE_ERROR.code()).setTopics(List.of());
   }
 
-  private List<DescribeLogDirsTopic> topics(List<OfPartition> partitions, boolean withDetails) {
+  private List<DescribeLogDirsTopic> topics(List<OfPartition> partitions) {
     Map<String, List<OfPartition>> byTopic =
         partitions.stream()
             .collect(
@@ -192,29 +155,16 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
             topic ->
                 new DescribeLogDirsTopic()
                     .setName(topic.getKey())
-                    .setPartitions(
-                        topic.getValue().stream().map(one -> entry(one, withDetails)).toList()))
+                    .setPartitions(topic.getValue().stream().map(this::entry).toList()))
         .toList();
   }
 
-  private DescribeLogDirsPartition entry(OfPartition partition, boolean withDetails) {
-    DescribeLogDirsPartition entry =
-        new DescribeLogDirsPartition()
-            .setPartitionIndex(partition.partition().partition())
-            .setPartitionSize(partition.sizeInBytes())
-            .setOffsetLag(partition.isFuture() ? lag(partition) : 0)
-            .setIsFutureKey(partition.isFuture());
-    LogView log = openLog.apply(partition.partition());
-    if (withDetails && log != null && !partition.isFuture()) {
-      if (withoutStorage != null
-          && TopicImage.isTiered(
-              TopicsImage.of(images.current()).find(partition.partition().topic()))) {
-        withoutStorage.addTo(entry);
-      } else {
-        RemoteCopy.add(log.remote().state(), entry);
-      }
-    }
-    return entry;
+  private DescribeLogDirsPartition entry(OfPartition partition) {
+    return new DescribeLogDirsPartition()
+        .setPartitionIndex(partition.partition().partition())
+        .setPartitionSize(partition.sizeInBytes())
+        .setOffsetLag(partition.isFuture() ? lag(partition) : 0)
+        .setIsFutureKey(partition.isFuture());
   }
 
   /** The copy of a segment counts when the next one has begun. */

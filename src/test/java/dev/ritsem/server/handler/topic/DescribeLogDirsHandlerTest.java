@@ -12,15 +12,9 @@ import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
-import dev.ritsem.server.IntegrityReport;
-import dev.ritsem.server.IntegrityReport.ReplicaLog;
-import dev.ritsem.server.IntegrityReport.SuspectPartition;
-import dev.ritsem.server.LogDirectoryDetails;
-import dev.ritsem.server.LogDirectoryDetails.Stray;
 import dev.ritsem.server.handler.HandlerCalls;
 import dev.ritsem.testing.ManualClock;
 import java.io.IOException;
@@ -48,7 +42,6 @@ class DescribeLogDirsHandlerTest {
   private final CoreController controller = CoreController.ofBrokers(1);
   private Map<TopicPartition, LogView> open = Map.of();
   private List<TopicPartition> unused = List.of();
-  private IntegrityReport integrity = IntegrityReport.NONE;
 
   static Stream<Short> versions() {
     return HandlerCalls.versionsOf(ApiKeys.DESCRIBE_LOG_DIRS);
@@ -76,34 +69,6 @@ class DescribeLogDirsHandlerTest {
         .extracting(
             DescribeLogDirsPartition::partitionIndex, DescribeLogDirsPartition::partitionSize)
         .containsExactlyInAnyOrder(tuple(0, 30L), tuple(1, 5L));
-  }
-
-  @ParameterizedTest
-  @MethodSource("versions")
-  void namesStrayPartitionsWhereTheVersionHasTaggedFields(short version) throws IOException {
-    String stray = "gone-0.0000000000000000000000000000000118bcfe56800-stray";
-    segments(stray, 11, 4);
-
-    DescribeLogDirsResult result = describe(version, null, directory).results().get(0);
-
-    assertThat(LogDirectoryDetails.of(result).strays())
-        .isEqualTo(version < 2 ? List.of() : List.of(new Stray(stray, 15)));
-  }
-
-  @ParameterizedTest
-  @MethodSource("versions")
-  void reportsSuspectPartitionsEvenIfTheFirstDirectoryHasFailed(short version) {
-    OffsetRange offsets = new OffsetRange(20, 40);
-    ReplicaLog log = new ReplicaLog(1, 50, 90, List.of(offsets), null);
-    integrity =
-        new IntegrityReport(
-            List.of(new SuspectPartition("a-b", 1, 7, List.of(log), true, List.of(2), offsets, 10)),
-            List.of(new IntegrityReport.Offsets("a-b", 0, offsets)),
-            List.of());
-
-    assertThat(describe(version, null, directory.resolve("offline"), directory).results())
-        .extracting(result -> LogDirectoryDetails.of(result).integrity())
-        .containsExactly(version < 2 ? IntegrityReport.NONE : integrity, IntegrityReport.NONE);
   }
 
   @Test
@@ -189,8 +154,6 @@ class DescribeLogDirsHandlerTest {
             path -> path.endsWith("cordoned"),
             open::get,
             path -> unused,
-            null,
-            () -> integrity,
             controller.publisher(),
             Runnable::run);
     return HandlerCalls.call(

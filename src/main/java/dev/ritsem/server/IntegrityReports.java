@@ -1,8 +1,11 @@
 package dev.ritsem.server;
 
+import dev.ritsem.calls.IntegrityReport;
+import dev.ritsem.calls.IntegrityReport.Offsets;
+import dev.ritsem.calls.IntegrityReport.ReplicaLog;
+import dev.ritsem.calls.IntegrityReport.SuspectPartition;
 import dev.ritsem.log.LogView;
 import dev.ritsem.metadata.image.ClusterImage;
-import dev.ritsem.metadata.topic.LogReport;
 import dev.ritsem.metadata.topic.PartitionRecovery;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
@@ -15,64 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a broker knows about damage in the partitions of which it has a replica; a part of {@link
- * LogDirectoryDetails}.
- *
- * @param repairs damaged offsets that this broker has recently replaced with an intact copy
- * @param unreadableRemote offsets of the partitions that it leads that are damaged in the remote
- *     storage, and not on its disk
- */
-public record IntegrityReport(
-    List<SuspectPartition> suspects, List<Offsets> repairs, List<Offsets> unreadableRemote) {
-  public static final IntegrityReport NONE = new IntegrityReport(List.of(), List.of(), List.of());
-
+/** Collects what a broker knows about damage. */
+final class IntegrityReports {
   private static final int RANGES_MAX = 100;
 
-  public IntegrityReport {
-    suspects = List.copyOf(suspects);
-    repairs = List.copyOf(repairs);
-    unreadableRemote = List.copyOf(unreadableRemote);
-  }
-
-  /**
-   * A partition that has a suspect log, compares its logs, or has lost records.
-   *
-   * @param partitionEpoch tells which of two brokers has the newer state
-   * @param comparing see {@link PartitionRecovery#comparing}
-   * @param awaited the replicas whose reports the comparison needs
-   * @param lost see {@link PartitionRecovery#lost}
-   * @param tieredEnd the broker's records before this offset have a copy in the remote storage
-   */
-  public record SuspectPartition(
-      String topic,
-      int partition,
-      int partitionEpoch,
-      List<ReplicaLog> logs,
-      boolean comparing,
-      List<Integer> awaited,
-      @Nullable OffsetRange lost,
-      long tieredEnd) {}
-
-  /** The operator's part of a {@link LogReport}. */
-  public record ReplicaLog(
-      int broker,
-      long endOffset,
-      long requiredEnd,
-      List<OffsetRange> damaged,
-      @Nullable OffsetRange diverged) {
-    /** The offsets that a short log has lost; null if it is not short. */
-    public @Nullable OffsetRange missingEnd() {
-      return endOffset < requiredEnd ? new OffsetRange(endOffset, requiredEnd) : null;
-    }
-  }
-
-  /** Some offsets of a partition. */
-  public record Offsets(String topic, int partition, OffsetRange offsets) {}
+  private IntegrityReports() {}
 
   /** The report of a broker. Goes through all partitions of the cluster. */
-  public static IntegrityReport of(
-      BrokerId self, ClusterImage image, Replicas replicas, long nowMs) {
+  static IntegrityReport of(BrokerId self, ClusterImage image, Replicas replicas, long nowMs) {
     List<SuspectPartition> suspects = new ArrayList<>();
     List<Offsets> unreadableRemote = new ArrayList<>();
     for (TopicImage topic : TopicsImage.of(image).all()) {

@@ -1,0 +1,63 @@
+package dev.ritsem.calls;
+
+import dev.ritsem.model.OffsetRange;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a broker knows about damage in the partitions of which it has a replica; a part of {@link
+ * StorageReport}.
+ *
+ * @param repairs damaged offsets that this broker has recently replaced with an intact copy
+ * @param unreadableRemote offsets of the partitions that it leads that are damaged in the remote
+ *     storage, and not on its disk
+ */
+public record IntegrityReport(
+    List<SuspectPartition> suspects, List<Offsets> repairs, List<Offsets> unreadableRemote) {
+  public static final IntegrityReport NONE = new IntegrityReport(List.of(), List.of(), List.of());
+
+  /** For how long a repair counts as recent. */
+  public static final Duration RECENT = Duration.ofHours(24);
+
+  public IntegrityReport {
+    suspects = List.copyOf(suspects);
+    repairs = List.copyOf(repairs);
+    unreadableRemote = List.copyOf(unreadableRemote);
+  }
+
+  /**
+   * A partition that has a suspect log, compares its logs, or has lost records.
+   *
+   * @param partitionEpoch tells which of two brokers has the newer state
+   * @param comparing whether the replicas compare their logs to elect a leader
+   * @param awaited the replicas whose reports the comparison needs
+   * @param lost offsets that no replica has any more, until an operator accepts the loss
+   * @param tieredEnd the broker's records before this offset have a copy in the remote storage
+   */
+  public record SuspectPartition(
+      String topic,
+      int partition,
+      int partitionEpoch,
+      List<ReplicaLog> logs,
+      boolean comparing,
+      List<Integer> awaited,
+      @Nullable OffsetRange lost,
+      long tieredEnd) {}
+
+  /** What a replica has reported about its log. */
+  public record ReplicaLog(
+      int broker,
+      long endOffset,
+      long requiredEnd,
+      List<OffsetRange> damaged,
+      @Nullable OffsetRange diverged) {
+    /** The offsets that a short log has lost; null if it is not short. */
+    public @Nullable OffsetRange missingEnd() {
+      return endOffset < requiredEnd ? new OffsetRange(endOffset, requiredEnd) : null;
+    }
+  }
+
+  /** Some offsets of a partition. */
+  public record Offsets(String topic, int partition, OffsetRange offsets) {}
+}

@@ -1,6 +1,7 @@
 package dev.ritsem.connect;
 
-import dev.ritsem.connect.ConnectorStatus.Part;
+import dev.ritsem.insight.ConnectorStatus;
+import dev.ritsem.insight.ConnectorStatus.Part;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

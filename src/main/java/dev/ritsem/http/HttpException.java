@@ -3,7 +3,7 @@ package dev.ritsem.http;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ShellWords;
 import dev.ritsem.model.WireException;
-import dev.ritsem.registry.RegistryException;
+import dev.ritsem.registryclient.RegistryException;
 import dev.ritsem.security.access.RequestAccess;
 import java.util.List;
 import java.util.Map;

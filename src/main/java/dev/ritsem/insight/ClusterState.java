@@ -228,7 +228,7 @@ public record ClusterState(
   }
 
   /** All partitions of some topics. */
-  static List<TopicPartition> partitionsOf(Collection<Topic> topics) {
+  public static List<TopicPartition> partitionsOf(Collection<Topic> topics) {
     List<TopicPartition> all = new ArrayList<>(topics.size());
     for (Topic topic : topics) {
       for (Partition partition : topic.partitions()) {

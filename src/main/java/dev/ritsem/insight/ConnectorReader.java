@@ -2,9 +2,8 @@ package dev.ritsem.insight;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.ritsem.connect.ConnectorStatus;
-import dev.ritsem.connect.ConnectorStatus.Part;
 import dev.ritsem.insight.ClusterState.Topic;
+import dev.ritsem.insight.ConnectorStatus.Part;
 import dev.ritsem.insight.RecordFetch.Fetched;
 import dev.ritsem.insight.RecordFetch.Source;
 import dev.ritsem.model.CompletionCause;

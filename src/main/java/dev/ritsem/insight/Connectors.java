@@ -1,6 +1,5 @@
 package dev.ritsem.insight;
 
-import dev.ritsem.connect.ConnectorStatus;
 import java.util.List;
 
 /**

@@ -196,7 +196,7 @@ public final class GroupReader {
   }
 
   /** Why a partition's leader has not said its end offset. */
-  static String unknownEnd(ClusterState state, TopicPartition partition) {
+  public static String unknownEnd(ClusterState state, TopicPartition partition) {
     int leader = state.leaderOf(partition);
     return leader == ClusterState.NONE
         ? partition + " has no leader"

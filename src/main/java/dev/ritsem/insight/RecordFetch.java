@@ -56,14 +56,14 @@ public final class RecordFetch {
   }
 
   /** The request, for which {@link #copy} reads the response. */
-  static FetchRequestData request(
+  public static FetchRequestData request(
       Source source, long offset, int maxBytes, IsolationLevel isolation) {
     return new RecordRequests(source.topic(), source.topicId())
         .fetch(source.partition(), offset, maxBytes, isolation);
   }
 
   /** The batches of a response, whose memory is used again. */
-  static Fetched copy(FetchResponseData response) {
+  public static Fetched copy(FetchResponseData response) {
     try {
       if (response.errorCode() != Errors.NONE.code()) {
         throw Errors.forCode(response.errorCode()).exception();

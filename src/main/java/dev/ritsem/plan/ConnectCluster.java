@@ -2,7 +2,7 @@ package dev.ritsem.plan;
 
 import dev.ritsem.connect.ConnectRest;
 import dev.ritsem.connect.ConnectRestException;
-import dev.ritsem.connect.ConnectorStatus;
+import dev.ritsem.insight.ConnectorStatus;
 import dev.ritsem.plan.WantedConnector.State;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.registry.RegistryEvent.SettingKind;
+import dev.ritsem.registryclient.RegistryException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.ritsem.registry;
 
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.security.access.RequestAccess;
 import java.util.concurrent.CompletionStage;
 

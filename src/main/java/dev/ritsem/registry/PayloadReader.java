@@ -14,6 +14,7 @@ import dev.ritsem.record.RecordError;
 import dev.ritsem.record.RecordIterator;
 import dev.ritsem.record.SchemaPayload;
 import dev.ritsem.record.ValidatedBatches;
+import dev.ritsem.registryclient.RemoteRegistry;
 import dev.ritsem.schema.InvalidSchemaException;
 import dev.ritsem.schema.ParsedSchema;
 import dev.ritsem.schema.ReferencedSchema;

@@ -1,6 +1,7 @@
 package dev.ritsem.registry;
 
 import dev.ritsem.model.Clock;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.security.access.RequestAccess;
 import java.net.InetAddress;
 import java.time.Duration;

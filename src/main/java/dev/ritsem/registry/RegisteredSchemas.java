@@ -5,6 +5,7 @@ import dev.ritsem.model.Clock;
 import dev.ritsem.record.NamedSchema;
 import dev.ritsem.record.RecordError;
 import dev.ritsem.record.ValidatedBatches;
+import dev.ritsem.registryclient.RemoteRegistry;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.handler.record.TopicSchemas;
 import java.time.Duration;

@@ -9,7 +9,6 @@ import dev.ritsem.server.forwarding.EnvelopeUser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.EnvelopeRequestData;
-import org.apache.kafka.common.message.EnvelopeResponseData;
 
 /**
  * Calls of the registry in Kafka's protocol: Kafka's Envelope request, in which brokers pass on a
@@ -75,29 +74,5 @@ public final class RegistryEnvelope {
         : new RequestAccess(
             new ForwardedUser(sender.request(), user.principal(), user.address()),
             sender.authorizer());
-  }
-
-  static EnvelopeResponseData response(RegistryReply reply) {
-    ByteBuffer data = ByteBuffer.allocate(Integer.BYTES + reply.body().remaining());
-    data.putInt(reply.status()).put(reply.body().duplicate()).flip();
-    return new EnvelopeResponseData().setResponseData(data);
-  }
-
-  /**
-   * Reads a response.
-   *
-   * @throws WireException if there is none
-   */
-  public static RegistryReply reply(EnvelopeResponseData response) {
-    ErrorCode error = ErrorCode.of(response.errorCode());
-    ByteBuffer data = response.responseData();
-    if (data == null) {
-      throw new WireException(error);
-    }
-    ByteBuffer rest = data.duplicate();
-    int status = rest.getInt();
-    // The response's memory is used again.
-    return new RegistryReply(
-        status, ByteBuffer.allocate(rest.remaining()).put(rest).flip().asReadOnlyBuffer());
   }
 }

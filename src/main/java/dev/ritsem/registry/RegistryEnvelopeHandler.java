@@ -3,6 +3,7 @@ package dev.ritsem.registry;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
@@ -49,7 +50,7 @@ public final class RegistryEnvelopeHandler implements RequestHandler<EnvelopeReq
   private static EnvelopeResponseData response(
       @Nullable RegistryReply answered, @Nullable Throwable failure) {
     if (answered != null) {
-      return RegistryEnvelope.response(answered);
+      return answered.toEnvelope();
     }
     ErrorCode error =
         CompletionCause.ofNullable(failure) instanceof WireException refusal

@@ -1,5 +1,6 @@
 package dev.ritsem.registry;
 
+import dev.ritsem.registryclient.RegistryException;
 import java.util.Locale;
 
 /** What may be done with the schemas of a subject. */

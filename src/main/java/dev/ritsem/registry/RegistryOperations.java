@@ -1,5 +1,6 @@
 package dev.ritsem.registry;
 
+import dev.ritsem.registryclient.RegistryReply;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

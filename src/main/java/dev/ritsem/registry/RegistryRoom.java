@@ -2,6 +2,7 @@ package dev.ritsem.registry;
 
 import dev.ritsem.registry.RegistryEvent.SettingKind;
 import dev.ritsem.registry.RegistryState.Setting;
+import dev.ritsem.registryclient.RegistryException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package dev.ritsem.registry;
 
+import dev.ritsem.registryclient.RegistryReply;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;

@@ -4,6 +4,7 @@ import dev.ritsem.coordinator.CoordinatorStateMachine;
 import dev.ritsem.coordinator.StateMachineOutput;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.registryclient.RegistryException;
 import java.util.concurrent.CompletableFuture;
 
 /**

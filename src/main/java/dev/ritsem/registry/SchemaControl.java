@@ -6,6 +6,7 @@ import dev.ritsem.registry.RegistryEvent.SchemaStored;
 import dev.ritsem.registry.RegistryEvent.SettingKind;
 import dev.ritsem.registry.RegistryEvent.SettingRemoved;
 import dev.ritsem.registry.RegistryEvent.SubjectDeleted;
+import dev.ritsem.registryclient.RegistryException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -168,8 +169,8 @@ final class SchemaControl {
     }
     if (version.deleted() != permanent) {
       throw permanent
-          ? RegistryException.versionNotDeleted(version)
-          : RegistryException.versionDeleted(version);
+          ? RegistryException.versionNotDeleted(version.subject(), version.version())
+          : RegistryException.versionDeleted(version.subject(), version.version());
     }
     checkUnused(state, List.of(version), permanent);
     return new Decision<>(
@@ -231,7 +232,7 @@ final class SchemaControl {
                       .filter(one -> user.usesOneOf(Set.of(one.place())))
                       .findFirst()
                       .orElseThrow();
-              throw RegistryException.stillUsed(used, user);
+              throw RegistryException.stillUsed(used.subject(), used.version(), user.id());
             });
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.registryclient.RegistryException;
 import dev.ritsem.schema.ParsedSchema;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.ritsem.registry;
 
+import dev.ritsem.registryclient.RegistryException;
 import dev.ritsem.schema.InvalidSchemaException;
 import dev.ritsem.schema.ParsedSchema;
 import dev.ritsem.schema.ReferencedSchema;

@@ -2,6 +2,8 @@ package dev.ritsem.registry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.registry.SchemaIds.Registered;
+import dev.ritsem.registryclient.RegistryException;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.schema.SchemaType;
 import java.util.List;
 import java.util.Map;

@@ -14,6 +14,8 @@ import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.WireException;
+import dev.ritsem.registryclient.RegistryException;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.security.access.RequestAccess;
 import java.time.Duration;
@@ -219,7 +221,7 @@ public final class SchemaRegistry {
                     .send(leader, ApiKeys.ENVELOPE, RegistryEnvelope.of(open.call(), open.user())))
         .thenApply(
             response -> {
-              RegistryReply reply = RegistryEnvelope.reply((EnvelopeResponseData) response);
+              RegistryReply reply = RegistryReply.from((EnvelopeResponseData) response);
               recent.add(open.call(), open.user(), acls, reply);
               return reply;
             });

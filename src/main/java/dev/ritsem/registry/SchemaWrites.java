@@ -3,6 +3,8 @@ package dev.ritsem.registry;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.registry.SubjectRules.Comparison;
+import dev.ritsem.registryclient.RegistryException;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.schema.ParsedSchema;
 import java.util.List;
 import java.util.NavigableMap;

@@ -5,6 +5,7 @@ import dev.ritsem.registry.RegistryEvent.SettingKind;
 import dev.ritsem.registry.RegistryEvent.SettingRemoved;
 import dev.ritsem.registry.RegistryEvent.SettingStored;
 import dev.ritsem.registry.RegistryState.Setting;
+import dev.ritsem.registryclient.RegistryException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.registry.RegistryEvent.SettingKind;
 import dev.ritsem.registry.RegistryState.Setting;
+import dev.ritsem.registryclient.RegistryException;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.schema.CompatibilityLevel;
 import java.util.Iterator;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.ritsem.registry;
 
 import dev.ritsem.model.ShellWords;
+import dev.ritsem.registryclient.RegistryException;
 import dev.ritsem.security.access.RequestAccess;
 import java.util.List;
 import java.util.Locale;

@@ -2,6 +2,7 @@ package dev.ritsem.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.registry.RegistryEvent.SettingKind;
+import dev.ritsem.registryclient.RegistryException;
 import dev.ritsem.schema.CompatibilityLevel;
 import dev.ritsem.schema.CompatibilityPolicy;
 import java.util.List;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.log.config.SchemaValidation.Subjects;
 import dev.ritsem.registry.SchemaIds.Registered;
+import dev.ritsem.registryclient.RegistryException;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.schema.RecordNames;
 import dev.ritsem.schema.SchemaType;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package dev.ritsem.registry;
 
+import dev.ritsem.registryclient.RegistryException;
 import dev.ritsem.schema.ParsedSchema;
 import java.util.ArrayList;
 import java.util.Collections;

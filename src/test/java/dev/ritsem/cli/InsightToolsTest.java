@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.insight.schema.TestRegistry;
+import dev.ritsem.registryclient.TestRegistry;
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.FreePorts;

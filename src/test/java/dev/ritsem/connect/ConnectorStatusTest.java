@@ -2,6 +2,7 @@ package dev.ritsem.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.insight.ConnectorStatus;
 import org.junit.jupiter.api.Test;
 
 class ConnectorStatusTest {

@@ -4,9 +4,10 @@ import static dev.ritsem.connect.FailedTaskRestarts.FIRST_PAUSE;
 import static dev.ritsem.connect.FailedTaskRestarts.LONGEST_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.connect.ConnectorStatus.Part;
 import dev.ritsem.connect.FailedTaskRestarts.Place;
 import dev.ritsem.connect.FailedTaskRestarts.Restart;
+import dev.ritsem.insight.ConnectorStatus;
+import dev.ritsem.insight.ConnectorStatus.Part;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.registry.RemoteRegistry;
+import dev.ritsem.registryclient.RemoteRegistry;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -4,6 +4,7 @@ import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.record.NamedSchema;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.security.access.SomeRequest;
 import java.nio.charset.StandardCharsets;
@@ -81,15 +82,13 @@ class ForwardedCallsTest {
     CompletionStage<RegistryReply> other =
         registry.answer(SUBJECTS, new RequestAccess(new SomeRequest("bob"), null));
     assertThat(waiting).hasSize(ForwardLimiter.CALLS_MAX + 1);
-    waiting
-        .get(ForwardLimiter.CALLS_MAX)
-        .complete(RegistryEnvelope.response(RegistryReply.text("for bob")));
+    waiting.get(ForwardLimiter.CALLS_MAX).complete(RegistryReply.text("for bob").toEnvelope());
     assertThat(text(other)).isEqualTo("for bob");
 
     for (int i = 0; i < 51; i++) {
       int next = i;
       awaitAsserted(() -> assertThat(waiting).hasSizeGreaterThan(next));
-      waiting.get(i).complete(RegistryEnvelope.response(RegistryReply.text("for ada")));
+      waiting.get(i).complete(RegistryReply.text("for ada").toEnvelope());
     }
     for (CompletionStage<RegistryReply> one : many) {
       assertThat(text(one)).isEqualTo("for ada");

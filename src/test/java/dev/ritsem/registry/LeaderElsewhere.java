@@ -16,6 +16,7 @@ import dev.ritsem.metadata.topic.TopicEvent;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicId;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.testing.ManualClock;
 import java.time.Duration;
@@ -72,7 +73,7 @@ final class LeaderElsewhere {
           return failures-- > 0
               ? CompletableFuture.failedFuture(new DisconnectException("it has gone"))
               : CompletableFuture.completedFuture(
-                  RegistryEnvelope.response(RegistryReply.text(reply.apply(asked.size()))));
+                  RegistryReply.text(reply.apply(asked.size())).toEnvelope());
         };
     return new SchemaRegistry(
         new SchemaRegistry.Parts(

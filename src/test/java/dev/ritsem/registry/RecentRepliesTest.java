@@ -2,6 +2,8 @@ package dev.ritsem.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.registryclient.RegistryException;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.security.access.SomeRequest;
 import dev.ritsem.testing.ManualClock;

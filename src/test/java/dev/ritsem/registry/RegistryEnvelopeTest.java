@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
+import dev.ritsem.registryclient.RegistryException;
 import dev.ritsem.security.access.AllowedOperations;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.security.access.SomeRequest;

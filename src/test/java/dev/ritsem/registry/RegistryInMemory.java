@@ -3,6 +3,8 @@ package dev.ritsem.registry;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.registryclient.RegistryException;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.security.access.SomeRequest;
 import java.nio.ByteBuffer;

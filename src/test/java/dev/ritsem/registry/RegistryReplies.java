@@ -1,5 +1,6 @@
 package dev.ritsem.registry;
 
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.routing.BrokerClient;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -20,7 +21,7 @@ public final class RegistryReplies {
                     RequestUtils.serialize(
                         new ResponseHeaderData(),
                         ApiKeys.ENVELOPE.responseHeaderVersion(version),
-                        RegistryEnvelope.response(RegistryReply.text(json)),
+                        RegistryReply.text(json).toEnvelope(),
                         version)));
   }
 }

@@ -5,7 +5,7 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connect.ConnectRest;
-import dev.ritsem.connect.ConnectorStatus;
+import dev.ritsem.insight.ConnectorStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.ritsem.cli.insight;
 
+import dev.ritsem.browse.RecordPlace;
+import dev.ritsem.browse.RecordResender;
+import dev.ritsem.browse.RecordResender.Resent;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.insight.RecordPlace;
-import dev.ritsem.insight.RecordResender;
-import dev.ritsem.insight.RecordResender.Resent;
 import dev.ritsem.model.SystemClock;
 import java.util.HashSet;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.ritsem.cli.insight;
 
+import dev.ritsem.browse.FoundRecord;
+import dev.ritsem.browse.RecordFilter;
+import dev.ritsem.browse.RecordSearch;
+import dev.ritsem.browse.RecordSearch.Step;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.SchemaOption;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.insight.FoundRecord;
-import dev.ritsem.insight.RecordFilter;
-import dev.ritsem.insight.RecordSearch;
-import dev.ritsem.insight.RecordSearch.Step;
 import dev.ritsem.model.SystemClock;
 import java.time.Duration;
 import java.time.Instant;

@@ -11,7 +11,7 @@ import dev.ritsem.client.transport.ConnectedBrokers;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.model.CompletionCause;
-import dev.ritsem.registry.RemoteRegistry;
+import dev.ritsem.registryclient.RemoteRegistry;
 import dev.ritsem.routing.ClusterClient;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

@@ -2,9 +2,9 @@ package dev.ritsem.cli.tool;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.ritsem.insight.schema.SchemaDecoder;
-import dev.ritsem.insight.schema.SchemaDecoder.Decoded;
-import dev.ritsem.insight.schema.SchemaSettings;
+import dev.ritsem.registryclient.SchemaDecoder;
+import dev.ritsem.registryclient.SchemaDecoder.Decoded;
+import dev.ritsem.registryclient.SchemaSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,10 +1,10 @@
 package dev.ritsem.cli.tool;
 
 import dev.ritsem.config.SettingsException;
-import dev.ritsem.insight.schema.SchemaDecoder;
-import dev.ritsem.insight.schema.SchemaSettings;
 import dev.ritsem.model.SystemClock;
-import dev.ritsem.registry.RemoteRegistry;
+import dev.ritsem.registryclient.RemoteRegistry;
+import dev.ritsem.registryclient.SchemaDecoder;
+import dev.ritsem.registryclient.SchemaSettings;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import dev.ritsem.client.transport.ConnectedBrokers;
 import dev.ritsem.client.transport.PropertiesConnector;
 import dev.ritsem.client.transport.Transport;
 import dev.ritsem.model.SystemClock;
-import dev.ritsem.registry.RemoteRegistry;
+import dev.ritsem.registryclient.RemoteRegistry;
 import dev.ritsem.transport.EventLoops;
 import dev.ritsem.transport.TransportOptions;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package dev.ritsem.http.console;
 
+import dev.ritsem.browse.RecordFilter;
+import dev.ritsem.browse.RecordSearch;
+import dev.ritsem.browse.RecordSearch.Step;
 import dev.ritsem.http.EventStream;
 import dev.ritsem.http.FairLimit;
 import dev.ritsem.http.HttpCall;
@@ -7,13 +10,10 @@ import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.insight.ClusterReader;
-import dev.ritsem.insight.RecordFilter;
-import dev.ritsem.insight.RecordSearch;
-import dev.ritsem.insight.RecordSearch.Step;
-import dev.ritsem.insight.schema.SchemaDecoder;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ShellWords;
+import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.security.access.RequestAccess;
 import java.time.Duration;
 import java.util.Map;

@@ -6,8 +6,8 @@ import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.registry.RegistryCall;
 import dev.ritsem.registry.RegistryOperation;
-import dev.ritsem.registry.RegistryReply;
 import dev.ritsem.registry.SchemaRegistry;
+import dev.ritsem.registryclient.RegistryReply;
 import java.util.List;
 import java.util.Map;
 

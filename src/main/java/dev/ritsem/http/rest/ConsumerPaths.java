@@ -11,7 +11,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.registry.RegistryCall;
 import dev.ritsem.registry.RegistryEnvelope;
-import dev.ritsem.registry.RegistryReply;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.security.access.RequestAccess;
 import java.nio.charset.StandardCharsets;
@@ -135,7 +135,7 @@ final class ConsumerPaths {
         : parts
             .brokers()
             .send(node, ApiKeys.ENVELOPE, RegistryEnvelope.of(call, user))
-            .thenApply(response -> RegistryEnvelope.reply((EnvelopeResponseData) response));
+            .thenApply(response -> RegistryReply.from((EnvelopeResponseData) response));
   }
 
   /** Asks one node after the other until one has the consumer. */

@@ -1,5 +1,6 @@
 package dev.ritsem.http.rest;
 
+import dev.ritsem.browse.RecordFilter;
 import dev.ritsem.http.EventStream;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
@@ -7,9 +8,8 @@ import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.http.UserLimit;
 import dev.ritsem.insight.ClusterReader;
-import dev.ritsem.insight.RecordFilter;
-import dev.ritsem.insight.schema.SchemaDecoder;
 import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.security.access.RequestAccess;
 import java.time.DateTimeException;
 import java.time.Instant;

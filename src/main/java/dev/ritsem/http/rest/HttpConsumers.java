@@ -12,7 +12,7 @@ import dev.ritsem.model.PatternThread;
 import dev.ritsem.model.ShellWords;
 import dev.ritsem.registry.ForwardedCalls;
 import dev.ritsem.registry.RegistryCall;
-import dev.ritsem.registry.RegistryReply;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.security.access.RequestAccess;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.ritsem.http.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.ritsem.insight.DecodedBytes;
-import dev.ritsem.insight.FoundRecord;
+import dev.ritsem.browse.DecodedBytes;
+import dev.ritsem.browse.FoundRecord;
 import dev.ritsem.record.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;

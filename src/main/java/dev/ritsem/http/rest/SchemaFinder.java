@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.http.HttpException;
-import dev.ritsem.registry.RemoteRegistry;
+import dev.ritsem.registryclient.RemoteRegistry;
 import dev.ritsem.schema.RecordNames;
 import dev.ritsem.schema.SchemaType;
 import java.util.Map;

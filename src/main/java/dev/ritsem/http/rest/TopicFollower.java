@@ -2,15 +2,15 @@ package dev.ritsem.http.rest;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.ritsem.browse.FoundRecord;
+import dev.ritsem.browse.RecordFilter;
 import dev.ritsem.http.EventStream;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.http.rest.ReadRecords.ReadRecord;
-import dev.ritsem.insight.FoundRecord;
-import dev.ritsem.insight.RecordFilter;
-import dev.ritsem.insight.schema.SchemaDecoder;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.record.LogRecord;
+import dev.ritsem.registryclient.SchemaDecoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package dev.ritsem.node.feature;
 
-import dev.ritsem.insight.schema.SchemaDecoder;
-import dev.ritsem.insight.schema.SchemaSettings;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.registry.RemoteRegistry;
+import dev.ritsem.registryclient.RemoteRegistry;
+import dev.ritsem.registryclient.SchemaDecoder;
+import dev.ritsem.registryclient.SchemaSettings;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.forwarding.UserBrokers;

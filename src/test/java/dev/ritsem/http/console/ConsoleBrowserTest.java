@@ -3,7 +3,7 @@ package dev.ritsem.http.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.ritsem.insight.schema.TestRegistry;
+import dev.ritsem.registryclient.TestRegistry;
 import dev.ritsem.testkit.ClusterPlan;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.RitsemCluster;

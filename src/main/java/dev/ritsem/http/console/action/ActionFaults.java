@@ -5,7 +5,7 @@ import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.WireException;
-import dev.ritsem.registry.RegistryException;
+import dev.ritsem.registryclient.RegistryException;
 import java.util.Map;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;

@@ -2,12 +2,12 @@ package dev.ritsem.http.console.action;
 
 import dev.ritsem.connect.ConnectRest;
 import dev.ritsem.connect.ConnectRestException;
-import dev.ritsem.connect.ConnectorStatus;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
+import dev.ritsem.insight.ConnectorStatus;
 import dev.ritsem.insight.Connectors;
 import dev.ritsem.model.ShellWords;
 import java.io.IOException;

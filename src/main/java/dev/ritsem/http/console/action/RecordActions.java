@@ -1,15 +1,15 @@
 package dev.ritsem.http.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.browse.RecordPlace;
+import dev.ritsem.browse.RecordResender;
+import dev.ritsem.browse.RecordResender.Resent;
+import dev.ritsem.browse.RecordWriter.Content;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
-import dev.ritsem.insight.RecordPlace;
-import dev.ritsem.insight.RecordResender;
-import dev.ritsem.insight.RecordResender.Resent;
-import dev.ritsem.insight.RecordWriter.Content;
 import dev.ritsem.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

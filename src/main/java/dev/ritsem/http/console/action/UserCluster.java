@@ -1,11 +1,11 @@
 package dev.ritsem.http.console.action;
 
+import dev.ritsem.browse.RecordResender;
+import dev.ritsem.browse.RecordWriter;
 import dev.ritsem.client.Admin;
 import dev.ritsem.http.console.action.ConsoleActions.Parts;
-import dev.ritsem.insight.RecordResender;
-import dev.ritsem.insight.RecordWriter;
-import dev.ritsem.insight.schema.ValueEncoder;
-import dev.ritsem.registry.RemoteRegistry;
+import dev.ritsem.registryclient.RemoteRegistry;
+import dev.ritsem.registryclient.ValueEncoder;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.routing.ClusterClient;
 import dev.ritsem.security.access.RequestAccess;

@@ -1,11 +1,14 @@
-package dev.ritsem.registry;
+package dev.ritsem.registryclient;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.WireException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.apache.kafka.common.message.EnvelopeResponseData;
 
 /**
  * What the registry responds.
@@ -20,18 +23,18 @@ public record RegistryReply(int status, ByteBuffer body) {
       JsonMapper.builder().serializationInclusion(JsonInclude.Include.NON_NULL).build();
 
   /** There is nothing to say. */
-  static final RegistryReply DONE = new RegistryReply(NO_CONTENT, ByteBuffer.allocate(0));
+  public static final RegistryReply DONE = new RegistryReply(NO_CONTENT, ByteBuffer.allocate(0));
 
-  static RegistryReply json(Object value) {
+  public static RegistryReply json(Object value) {
     return json(OK, value);
   }
 
-  static RegistryReply text(String text) {
+  public static RegistryReply text(String text) {
     return new RegistryReply(OK, StandardCharsets.UTF_8.encode(text));
   }
 
   /** The response that clients of the registry understand as this fault. */
-  static RegistryReply of(RegistryException fault) {
+  public static RegistryReply of(RegistryException fault) {
     return json(
         fault.status(),
         JsonNodeFactory.instance
@@ -46,5 +49,30 @@ public record RegistryReply(int status, ByteBuffer body) {
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("a response cannot be written as JSON", e);
     }
+  }
+
+  /** Encodes this reply for Kafka's Envelope response. */
+  public EnvelopeResponseData toEnvelope() {
+    ByteBuffer data = ByteBuffer.allocate(Integer.BYTES + body.remaining());
+    data.putInt(status).put(body.duplicate()).flip();
+    return new EnvelopeResponseData().setResponseData(data);
+  }
+
+  /**
+   * Reads a response.
+   *
+   * @throws WireException if there is none
+   */
+  public static RegistryReply from(EnvelopeResponseData response) {
+    ErrorCode error = ErrorCode.of(response.errorCode());
+    ByteBuffer data = response.responseData();
+    if (data == null) {
+      throw new WireException(error);
+    }
+    ByteBuffer rest = data.duplicate();
+    int status = rest.getInt();
+    // The response's memory is used again.
+    return new RegistryReply(
+        status, ByteBuffer.allocate(rest.remaining()).put(rest).flip().asReadOnlyBuffer());
   }
 }

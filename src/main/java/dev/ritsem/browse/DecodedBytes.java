@@ -1,6 +1,6 @@
-package dev.ritsem.insight;
+package dev.ritsem.browse;
 
-import dev.ritsem.insight.schema.SchemaDecoder;
+import dev.ritsem.registryclient.SchemaDecoder;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;

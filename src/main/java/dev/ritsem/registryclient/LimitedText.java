@@ -1,4 +1,4 @@
-package dev.ritsem.insight.schema;
+package dev.ritsem.registryclient;
 
 import java.io.IOException;
 import java.io.Writer;

@@ -1,4 +1,4 @@
-package dev.ritsem.insight;
+package dev.ritsem.browse;
 
 import java.util.function.Predicate;
 import org.apache.kafka.common.errors.InvalidRequestException;

@@ -1,10 +1,8 @@
-package dev.ritsem.insight.schema;
+package dev.ritsem.registryclient;
 
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
-import dev.ritsem.registry.RegistryException;
-import dev.ritsem.registry.RemoteRegistry;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

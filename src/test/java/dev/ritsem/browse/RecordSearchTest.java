@@ -1,9 +1,10 @@
-package dev.ritsem.insight;
+package dev.ritsem.browse;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.insight.RecordSearch.Step;
+import dev.ritsem.browse.RecordSearch.Step;
+import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.testing.ManualClock;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.ritsem.insight.schema;
+package dev.ritsem.registryclient;
 
 import dev.ritsem.model.Clock;
 import dev.ritsem.schema.ParsedSchema;

@@ -1,4 +1,4 @@
-package dev.ritsem.insight.schema;
+package dev.ritsem.registryclient;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.ritsem.config.SettingsException;
-import dev.ritsem.insight.schema.SchemaDecoder.Decoded;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.registryclient.SchemaDecoder.Decoded;
 import dev.ritsem.schema.InvalidSchemaException;
 import dev.ritsem.schema.SchemaType;
 import dev.ritsem.security.TestCertificate;

@@ -1,4 +1,4 @@
-package dev.ritsem.insight.schema;
+package dev.ritsem.registryclient;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.StreamWriteConstraints;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.IdleThreads;
-import dev.ritsem.registry.RemoteRegistry;
 import dev.ritsem.schema.ParsedSchema;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package dev.ritsem.insight.schema;
+package dev.ritsem.registryclient;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;

@@ -1,13 +1,17 @@
-package dev.ritsem.insight;
+package dev.ritsem.browse;
 
+import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.ClusterState.Topic;
-import dev.ritsem.insight.schema.SchemaDecoder;
+import dev.ritsem.insight.GroupReader;
+import dev.ritsem.insight.RecordFetch;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
+import dev.ritsem.registryclient.SchemaDecoder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

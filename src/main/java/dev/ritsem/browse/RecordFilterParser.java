@@ -1,6 +1,6 @@
-package dev.ritsem.insight;
+package dev.ritsem.browse;
 
-import dev.ritsem.insight.FilteredRecord.Part;
+import dev.ritsem.browse.FilteredRecord.Part;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;

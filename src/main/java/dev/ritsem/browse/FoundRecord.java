@@ -1,7 +1,7 @@
-package dev.ritsem.insight;
+package dev.ritsem.browse;
 
-import dev.ritsem.insight.schema.SchemaDecoder;
 import dev.ritsem.record.LogRecord;
+import dev.ritsem.registryclient.SchemaDecoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;

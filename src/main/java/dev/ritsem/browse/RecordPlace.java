@@ -1,4 +1,4 @@
-package dev.ritsem.insight;
+package dev.ritsem.browse;
 
 import org.apache.kafka.common.TopicPartition;
 

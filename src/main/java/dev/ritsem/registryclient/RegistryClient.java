@@ -1,4 +1,4 @@
-package dev.ritsem.insight.schema;
+package dev.ritsem.registryclient;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

@@ -1,4 +1,4 @@
-package dev.ritsem.insight;
+package dev.ritsem.browse;
 
 import dev.ritsem.model.Clock;
 import dev.ritsem.record.BatchBuilder;

@@ -1,4 +1,4 @@
-package dev.ritsem.connect;
+package dev.ritsem.insight;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ public record ConnectorStatus(String name, String type, List<Part> parts) {
   }
 
   /** Reads the response of {@code /connectors/NAME/status}. */
-  static ConnectorStatus of(JsonNode status) {
+  public static ConnectorStatus of(JsonNode status) {
     List<Part> parts = new ArrayList<>(List.of(Part.of(null, status.path("connector"))));
     for (JsonNode task : status.path("tasks")) {
       parts.add(Part.of(task.path("id").asInt(), task));

@@ -1,4 +1,4 @@
-package dev.ritsem.insight;
+package dev.ritsem.browse;
 
 import dev.ritsem.record.RecordHeader;
 import java.nio.ByteBuffer;

@@ -1,16 +1,18 @@
-package dev.ritsem.registry;
+package dev.ritsem.registryclient;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.routing.BrokerClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -50,15 +52,20 @@ public final class RemoteRegistry {
    */
   public CompletionStage<JsonNode> call(
       String operation, Map<String, String> values, Map<String, String> parameters, JsonNode body) {
-    Map<String, List<String>> query = new TreeMap<>();
-    parameters.forEach((name, value) -> query.put(name, List.of(value)));
+    ObjectNode call = JsonNodeFactory.instance.objectNode().put("operation", operation);
+    values.forEach(call.putObject("values")::put);
+    ObjectNode query = call.putObject("parameters");
+    parameters.forEach((name, value) -> query.putArray(name).add(value));
+    call.put("body", body.isNull() ? "" : body.toString());
     return brokers
         .send(
             any,
             ApiKeys.ENVELOPE,
-            RegistryEnvelope.of(
-                new RegistryCall(operation, values, query, body.isNull() ? "" : body.toString())))
-        .thenApply(response -> read(RegistryEnvelope.reply((EnvelopeResponseData) response)));
+            new EnvelopeRequestData()
+                .setRequestData(StandardCharsets.UTF_8.encode(call.toString()))
+                .setRequestPrincipal(null)
+                .setClientHostAddress(new byte[0]))
+        .thenApply(response -> read(RegistryReply.from((EnvelopeResponseData) response)));
   }
 
   /**
@@ -66,7 +73,7 @@ public final class RemoteRegistry {
    *
    * @throws RegistryException if it is a refusal
    */
-  static JsonNode read(RegistryReply reply) {
+  public static JsonNode read(RegistryReply reply) {
     JsonNode body = tree(reply);
     if (reply.status() >= ERRORS) {
       throw new RegistryException(

@@ -1,4 +1,4 @@
-package dev.ritsem.registry;
+package dev.ritsem.registryclient;
 
 import dev.ritsem.schema.CompatibilityLevel;
 import dev.ritsem.schema.CompatibilityPolicy;
@@ -21,7 +21,7 @@ public final class RegistryException extends RuntimeException {
   private final int status;
   private final int code;
 
-  RegistryException(int status, int code, String message) {
+  public RegistryException(int status, int code, String message) {
     super(message, null, false, false);
     this.status = status;
     this.code = code;
@@ -38,28 +38,28 @@ public final class RegistryException extends RuntimeException {
   }
 
   /** The body or a parameter makes no sense. */
-  static RegistryException badRequest(String reason) {
+  public static RegistryException badRequest(String reason) {
     return new RegistryException(BAD_REQUEST, BAD_REQUEST, reason);
   }
 
-  static RegistryException forbidden(String reason) {
+  public static RegistryException forbidden(String reason) {
     return new RegistryException(FORBIDDEN, 40301, reason);
   }
 
-  static RegistryException noSubject(String subject) {
+  public static RegistryException noSubject(String subject) {
     return new RegistryException(NOT_FOUND, 40401, "Subject '%s' not found.".formatted(subject));
   }
 
-  static RegistryException noVersion(String subject, int version) {
+  public static RegistryException noVersion(String subject, int version) {
     return new RegistryException(
         NOT_FOUND, 40402, "Version %d of subject '%s' not found.".formatted(version, subject));
   }
 
-  static RegistryException noSchema(String what) {
+  public static RegistryException noSchema(String what) {
     return new RegistryException(NOT_FOUND, 40403, "Schema not found: %s.".formatted(what));
   }
 
-  static RegistryException subjectDeleted(String subject) {
+  public static RegistryException subjectDeleted(String subject) {
     return new RegistryException(
         NOT_FOUND,
         40404,
@@ -67,30 +67,30 @@ public final class RegistryException extends RuntimeException {
             .formatted(subject));
   }
 
-  static RegistryException subjectNotDeleted(String subject) {
+  public static RegistryException subjectNotDeleted(String subject) {
     return new RegistryException(
         NOT_FOUND,
         40405,
         "Subject '%s' is in use: first delete it without permanent=true.".formatted(subject));
   }
 
-  static RegistryException versionDeleted(SchemaVersion version) {
+  public static RegistryException versionDeleted(String subject, int version) {
     return new RegistryException(
         NOT_FOUND,
         40406,
         "Version %d of subject '%s' is deleted already. To remove it for good, repeat the request with permanent=true."
-            .formatted(version.version(), version.subject()));
+            .formatted(version, subject));
   }
 
-  static RegistryException versionNotDeleted(SchemaVersion version) {
+  public static RegistryException versionNotDeleted(String subject, int version) {
     return new RegistryException(
         NOT_FOUND,
         40407,
         "Version %d of subject '%s' is in use: first delete it without permanent=true."
-            .formatted(version.version(), version.subject()));
+            .formatted(version, subject));
   }
 
-  static RegistryException noConfig(String subject) {
+  public static RegistryException noConfig(String subject) {
     return new RegistryException(
         NOT_FOUND,
         40408,
@@ -98,7 +98,7 @@ public final class RegistryException extends RuntimeException {
             .formatted(subject));
   }
 
-  static RegistryException noMode(String subject) {
+  public static RegistryException noMode(String subject) {
     return new RegistryException(
         NOT_FOUND,
         40409,
@@ -106,24 +106,24 @@ public final class RegistryException extends RuntimeException {
             .formatted(subject));
   }
 
-  static RegistryException incompatible(String subject, String reasons) {
+  public static RegistryException incompatible(String subject, String reasons) {
     return new RegistryException(
         CONFLICT,
         CONFLICT,
         "The schema is not compatible with subject '%s': %s".formatted(subject, reasons));
   }
 
-  static RegistryException badSchema(String reason) {
+  public static RegistryException badSchema(String reason) {
     return new RegistryException(
         UNUSABLE, 42201, "The schema cannot be used: %s".formatted(reason));
   }
 
-  static RegistryException badVersion(String text) {
+  public static RegistryException badVersion(String text) {
     return new RegistryException(
         UNUSABLE, 42202, "The version '%s' must be a number from 1, or latest.".formatted(text));
   }
 
-  static RegistryException badLevel(String text) {
+  public static RegistryException badLevel(String text) {
     return new RegistryException(
         UNUSABLE,
         42203,
@@ -131,7 +131,7 @@ public final class RegistryException extends RuntimeException {
             .formatted(text, List.of(CompatibilityLevel.values())));
   }
 
-  static RegistryException badPolicy(String text) {
+  public static RegistryException badPolicy(String text) {
     return new RegistryException(
         UNUSABLE,
         42203,
@@ -139,59 +139,59 @@ public final class RegistryException extends RuntimeException {
             .formatted(text, List.of(CompatibilityPolicy.values())));
   }
 
-  static RegistryException badMode(String text) {
+  public static RegistryException badMode(String text) {
     return new RegistryException(
         UNUSABLE,
         42204,
         "The mode '%s' must be READWRITE, READONLY, READONLY_OVERRIDE or IMPORT.".formatted(text));
   }
 
-  static RegistryException notPermitted(String reason) {
+  public static RegistryException notPermitted(String reason) {
     return new RegistryException(UNUSABLE, 42205, reason);
   }
 
   /** Names the other schema by its id only, because the user may not know its subject. */
-  static RegistryException stillUsed(SchemaVersion used, SchemaVersion user) {
+  public static RegistryException stillUsed(String subject, int version, int userId) {
     return new RegistryException(
         UNUSABLE,
         42206,
         "Version %d of subject '%s' is used by the schema with the id %d."
-            .formatted(used.version(), used.subject(), user.id()));
+            .formatted(version, subject, userId));
   }
 
-  static RegistryException idInUse(int id) {
+  public static RegistryException idInUse(int id) {
     return new RegistryException(
         UNUSABLE, 42207, "The id %d belongs to another schema.".formatted(id));
   }
 
-  static RegistryException badSubject(String name) {
+  public static RegistryException badSubject(String name) {
     return new RegistryException(
         UNUSABLE, 42208, "'%s' cannot be the name of a subject.".formatted(name));
   }
 
-  static RegistryException tooLarge(String reason) {
+  public static RegistryException tooLarge(String reason) {
     return new RegistryException(UNUSABLE, 42209, reason);
   }
 
   /** Clients try again after this status. */
-  static RegistryException busy() {
+  public static RegistryException busy() {
     return new RegistryException(
         TOO_MANY, TOO_MANY, "The registry has too many requests, or you have; try again.");
   }
 
-  static RegistryException notStored(String reason) {
+  public static RegistryException notStored(String reason) {
     return new RegistryException(FAILED, 50001, reason);
   }
 
-  static RegistryException timedOut(String reason) {
+  public static RegistryException timedOut(String reason) {
     return new RegistryException(FAILED, 50002, reason);
   }
 
-  static RegistryException notForwarded(String reason) {
+  public static RegistryException notForwarded(String reason) {
     return new RegistryException(FAILED, 50003, reason);
   }
 
-  static RegistryException noLeader(String reason) {
+  public static RegistryException noLeader(String reason) {
     return new RegistryException(FAILED, 50004, reason);
   }
 }

@@ -1,8 +1,9 @@
-package dev.ritsem.insight;
+package dev.ritsem.browse;
 
+import dev.ritsem.browse.RecordWriter.Content;
+import dev.ritsem.insight.RecordFetch;
 import dev.ritsem.insight.RecordFetch.Fetched;
 import dev.ritsem.insight.RecordFetch.Source;
-import dev.ritsem.insight.RecordWriter.Content;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;

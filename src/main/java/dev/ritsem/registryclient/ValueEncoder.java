@@ -1,4 +1,4 @@
-package dev.ritsem.insight.schema;
+package dev.ritsem.registryclient;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -7,8 +7,6 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.model.CompletionCause;
-import dev.ritsem.registry.RegistryException;
-import dev.ritsem.registry.RemoteRegistry;
 import dev.ritsem.schema.ParsedSchema;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package dev.ritsem.insight;
+package dev.ritsem.browse;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;

@@ -145,7 +145,7 @@ public final class Admin implements AutoCloseable {
   /** Changes single values in the configuration of a topic, broker or group. */
   public CompletionStage<Done> incrementalAlterConfig(
       ConfigResource resource, Collection<AlterConfigOp> operations) {
-    return topics.alterConfig(resource, operations);
+    return topics.alterConfig(resource, operations, /* validateOnly= */ false);
   }
 
   /**

@@ -13,6 +13,7 @@ import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.routing.ClusterClient;
+import dev.ritsem.routing.ConfigRequests;
 import dev.ritsem.routing.Responses;
 import dev.ritsem.routing.TimeLimitedBrokers;
 import java.util.Collection;
@@ -35,8 +36,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -265,15 +264,12 @@ public final class ClusterReader {
 
   /** Some settings of a node by their names; null for all. */
   CompletionStage<Map<String, String>> settings(int node, @Nullable List<String> names) {
-    DescribeConfigsResource resource =
-        new DescribeConfigsResource()
-            .setResourceType(ConfigResource.Type.BROKER.id())
-            .setResourceName(Integer.toString(node))
-            .setConfigurationKeys(names);
+
     return askOne(
             node,
             ApiKeys.DESCRIBE_CONFIGS,
-            new DescribeConfigsRequestData().setResources(List.of(resource)),
+            ConfigRequests.describe(
+                ConfigResource.Type.BROKER, List.of(Integer.toString(node)), names),
             DescribeConfigsResponseData.class)
         .thenApply(
             response -> {

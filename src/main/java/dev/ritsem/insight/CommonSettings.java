@@ -1,6 +1,7 @@
 package dev.ritsem.insight;
 
 import dev.ritsem.protocol.WireConfigSource;
+import dev.ritsem.routing.ConfigRequests;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -8,8 +9,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
@@ -28,17 +27,13 @@ public record CommonSettings(Map<String, String> values, Set<String> secrets) {
 
   /** Reads those of a node that runs. The stage fails without the DescribeConfigs permission. */
   public static CompletionStage<CommonSettings> read(ClusterReader cluster, int node) {
-    DescribeConfigsResource resource =
-        new DescribeConfigsResource()
-            .setResourceType(ConfigResource.Type.BROKER.id())
-            .setResourceName(Integer.toString(node))
-            .setConfigurationKeys(null);
+
     return cluster
         .askOne(
             node,
             ApiKeys.DESCRIBE_CONFIGS,
-            new DescribeConfigsRequestData()
-                .setResources(List.of(resource))
+            ConfigRequests.describe(
+                    ConfigResource.Type.BROKER, List.of(Integer.toString(node)), null)
                 .setIncludeSynonyms(true),
             DescribeConfigsResponseData.class)
         .thenApply(response -> of(response.results().get(0)));

@@ -1,21 +1,19 @@
 package dev.ritsem.insight;
 
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.routing.ConfigRequests;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits how fast brokers copy topics, with the same settings as Kafka's tool for reassignments.
@@ -53,20 +51,12 @@ public final class CopyThrottle {
   }
 
   private CompletionStage<Boolean> limitsOthers(ClusterState state, Collection<String> topics) {
-    List<DescribeConfigsResource> others =
-        state.topics().keySet().stream()
-            .filter(topic -> !topics.contains(topic))
-            .map(
-                topic ->
-                    new DescribeConfigsResource()
-                        .setResourceType(ConfigResource.Type.TOPIC.id())
-                        .setResourceName(topic)
-                        .setConfigurationKeys(REPLICAS))
-            .toList();
+    List<String> others =
+        state.topics().keySet().stream().filter(topic -> !topics.contains(topic)).toList();
     return cluster
         .askAny(
             ApiKeys.DESCRIBE_CONFIGS,
-            new DescribeConfigsRequestData().setResources(others),
+            ConfigRequests.describe(ConfigResource.Type.TOPIC, others, REPLICAS),
             DescribeConfigsResponseData.class)
         .thenApply(response -> response.results().stream().anyMatch(CopyThrottle::mayBeLimited));
   }
@@ -92,43 +82,26 @@ public final class CopyThrottle {
   private CompletionStage<Void> alter(
       Collection<String> topics, long bytesPerSecond, boolean withRate) {
     boolean limited = bytesPerSecond > 0;
-    IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
+    Map<ConfigResource, List<AlterConfigOp>> changes = new LinkedHashMap<>();
     if (withRate) {
-      request
-          .resources()
-          .add(
-              resource(
-                  ConfigResource.Type.BROKER, "", RATES, limited, Long.toString(bytesPerSecond)));
+      changes.put(
+          new ConfigResource(ConfigResource.Type.BROKER, ""),
+          all(RATES, limited ? Long.toString(bytesPerSecond) : null));
     }
     topics.forEach(
         topic ->
-            request
-                .resources()
-                .add(resource(ConfigResource.Type.TOPIC, topic, REPLICAS, limited, ALL)));
+            changes.put(
+                new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                all(REPLICAS, limited ? ALL : null)));
     return cluster
         .askAny(
-            ApiKeys.INCREMENTAL_ALTER_CONFIGS, request, IncrementalAlterConfigsResponseData.class)
-        .thenAccept(
-            response ->
-                response
-                    .responses()
-                    .forEach(
-                        one -> ClusterReader.throwIfFailed(one.errorCode(), one.errorMessage())));
+            ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+            ConfigRequests.alter(changes),
+            IncrementalAlterConfigsResponseData.class)
+        .thenAccept(ConfigRequests::check);
   }
 
-  private static AlterConfigsResource resource(
-      ConfigResource.Type type, String name, List<String> settings, boolean set, String value) {
-    AlterableConfigCollection configs = new AlterableConfigCollection();
-    for (String setting : settings) {
-      configs.add(
-          new AlterableConfig()
-              .setName(setting)
-              .setConfigOperation((set ? OpType.SET : OpType.DELETE).id())
-              .setValue(set ? value : null));
-    }
-    return new AlterConfigsResource()
-        .setResourceType(type.id())
-        .setResourceName(name)
-        .setConfigs(configs);
+  private static List<AlterConfigOp> all(List<String> names, @Nullable String value) {
+    return names.stream().map(name -> ConfigRequests.setOrDelete(name, value)).toList();
   }
 }

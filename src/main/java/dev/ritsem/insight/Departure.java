@@ -15,6 +15,7 @@ import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.Quorum.Member;
 import dev.ritsem.insight.ReplicaMover.Ongoing;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.routing.ConfigRequests;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,13 +23,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
@@ -174,30 +170,15 @@ public final class Departure {
   }
 
   private CompletionStage<Void> cordon(boolean closed) {
-    AlterableConfig config =
-        new AlterableConfig()
-            .setName(CORDONED)
-            .setConfigOperation((closed ? OpType.SET : OpType.DELETE).id())
-            .setValue(closed ? ALL : null);
-    AlterConfigsResource resource =
-        new AlterConfigsResource()
-            .setResourceType(ConfigResource.Type.BROKER.id())
-            .setResourceName(Integer.toString(node))
-            .setConfigs(new AlterableConfigCollection(List.of(config).iterator()));
-    IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(resource);
+    ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(node));
     return cluster
         .ask(
             node,
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-            request,
+            ConfigRequests.alter(
+                Map.of(broker, List.of(ConfigRequests.setOrDelete(CORDONED, closed ? ALL : null)))),
             IncrementalAlterConfigsResponseData.class)
-        .thenAccept(
-            response ->
-                response
-                    .responses()
-                    .forEach(
-                        one -> ClusterReader.throwIfFailed(one.errorCode(), one.errorMessage())));
+        .thenAccept(ConfigRequests::check);
   }
 
   private CompletionStage<Void> unregister() {

@@ -5,6 +5,7 @@ import dev.ritsem.insight.ClusterState.Partition;
 import dev.ritsem.insight.ClusterState.Topic;
 import dev.ritsem.insight.ClusterState.Voter;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.routing.ConfigRequests;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,8 +19,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -138,15 +137,10 @@ final class StateReader {
 
   /** Only topics with several replicas can have fewer than they need. */
   private CompletionStage<Map<String, Integer>> minIsr(MetadataResponseData metadata) {
-    List<DescribeConfigsResource> resources =
+    List<String> resources =
         metadata.topics().stream()
             .filter(StateReader::hasSeveralReplicas)
-            .map(
-                topic ->
-                    new DescribeConfigsResource()
-                        .setResourceType(ConfigResource.Type.TOPIC.id())
-                        .setResourceName(topic.name())
-                        .setConfigurationKeys(List.of(MIN_ISR)))
+            .map(MetadataResponseTopic::name)
             .toList();
     if (resources.isEmpty()) {
       return CompletableFuture.completedFuture(Map.of());
@@ -154,7 +148,7 @@ final class StateReader {
     return reader
         .askAny(
             ApiKeys.DESCRIBE_CONFIGS,
-            new DescribeConfigsRequestData().setResources(resources),
+            ConfigRequests.describe(ConfigResource.Type.TOPIC, resources, List.of(MIN_ISR)),
             DescribeConfigsResponseData.class)
         .thenApply(
             response -> {

@@ -1,10 +1,7 @@
 package dev.ritsem.client.internal.admin;
 
-import java.util.Collection;
 import java.util.List;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopicCollection;
@@ -15,13 +12,6 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCol
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
 
 /** Creates requests for which Kafka's admin client has no operation of its own. */
 final class AdminRequests {
@@ -80,43 +70,5 @@ final class AdminRequests {
     topics.add(
         new CreatePartitionsTopic().setName(topic).setCount(totalCount).setAssignments(null));
     return new CreatePartitionsRequestData().setTopics(topics).setTimeoutMs(timeoutMs);
-  }
-
-  /**
-   * @param documented whether the documentation of each config is wanted, which is most of the
-   *     response
-   */
-  static DescribeConfigsRequestData describeConfigs(
-      Collection<ConfigResource> resources, boolean documented) {
-    return new DescribeConfigsRequestData()
-        .setIncludeDocumentation(documented)
-        .setResources(
-            resources.stream()
-                .map(
-                    resource ->
-                        new DescribeConfigsResource()
-                            .setResourceType(resource.type().id())
-                            .setResourceName(resource.name())
-                            .setConfigurationKeys(null))
-                .toList());
-  }
-
-  static IncrementalAlterConfigsRequestData alterConfig(
-      ConfigResource resource, Collection<AlterConfigOp> operations) {
-    AlterableConfigCollection configs = new AlterableConfigCollection();
-    for (AlterConfigOp operation : operations) {
-      configs.add(
-          new AlterableConfig()
-              .setName(operation.configEntry().name())
-              .setValue(operation.configEntry().value())
-              .setConfigOperation(operation.opType().id()));
-    }
-    AlterConfigsResourceCollection resources = new AlterConfigsResourceCollection();
-    resources.add(
-        new AlterConfigsResource()
-            .setResourceType(resource.type().id())
-            .setResourceName(resource.name())
-            .setConfigs(configs));
-    return new IncrementalAlterConfigsRequestData().setResources(resources);
   }
 }

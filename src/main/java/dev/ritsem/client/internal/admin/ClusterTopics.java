@@ -6,6 +6,7 @@ import dev.ritsem.client.OffsetQuery;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.protocol.WireConfigSource;
 import dev.ritsem.routing.ClusterClient;
+import dev.ritsem.routing.ConfigRequests;
 import dev.ritsem.routing.Retries;
 import java.util.Collection;
 import java.util.HashMap;
@@ -149,7 +150,8 @@ public final class ClusterTopics {
             toResource(
                     resource,
                     ApiKeys.DESCRIBE_CONFIGS,
-                    AdminRequests.describeConfigs(List.of(resource), true),
+                    ConfigRequests.describe(resource.type(), List.of(resource.name()), null)
+                        .setIncludeDocumentation(true),
                     DescribeConfigsResponseData.class)
                 .thenApply(
                     response -> {
@@ -161,15 +163,14 @@ public final class ClusterTopics {
 
   /** By name; unknown topics are missing. */
   public CompletionStage<Map<String, Config>> describeConfigs(Collection<String> topics) {
-    List<ConfigResource> resources =
-        topics.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name)).toList();
+
     return retries.run(
         "Describing the configuration of topics",
         () ->
             cluster
                 .atAny(
                     ApiKeys.DESCRIBE_CONFIGS,
-                    AdminRequests.describeConfigs(resources, false),
+                    ConfigRequests.describe(ConfigResource.Type.TOPIC, topics, null),
                     DescribeConfigsResponseData.class)
                 .thenApply(
                     response -> {
@@ -185,19 +186,20 @@ public final class ClusterTopics {
   }
 
   public CompletionStage<Done> alterConfig(
-      ConfigResource resource, Collection<AlterConfigOp> operations) {
+      ConfigResource resource, Collection<AlterConfigOp> operations, boolean validateOnly) {
     return retries.run(
         "Changing the configuration of " + resource,
         () ->
             toResource(
                     resource,
                     ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                    AdminRequests.alterConfig(resource, operations),
+                    ConfigRequests.alter(Map.of(resource, operations))
+                        .setValidateOnly(validateOnly),
                     IncrementalAlterConfigsResponseData.class)
                 .thenApply(
                     response -> {
-                      var result = only(response.responses(), resource.name());
-                      return check(result.errorCode(), resource.name(), result.errorMessage());
+                      ConfigRequests.check(response);
+                      return Done.getInstance();
                     }));
   }
 

@@ -9,6 +9,9 @@
 
   <patternset id="ritsem-client.files">
     <include name="dev/ritsem/client/**"/>
+    <include name="dev/ritsem/insight/**"/>
+    <include name="dev/ritsem/calls/**"/>
+    <include name="dev/ritsem/placement/**"/>
     <include name="dev/ritsem/routing/**"/>
     <include name="dev/ritsem/transport/**"/>
     <include name="dev/ritsem/protocol/**"/>

@@ -2,19 +2,34 @@ package dev.ritsem.client;
 
 import akka.Done;
 import akka.actor.ClassicActorSystemProvider;
+import dev.ritsem.calls.BalanceReport;
+import dev.ritsem.calls.BalancerCommand;
 import dev.ritsem.client.internal.ClientThreads;
 import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.admin.AdminConnection;
+import dev.ritsem.client.internal.admin.ClusterCredentials;
 import dev.ritsem.client.internal.admin.ClusterGroups;
+import dev.ritsem.client.internal.admin.ClusterPermissions;
+import dev.ritsem.client.internal.admin.ClusterReplicas;
 import dev.ritsem.client.internal.admin.ClusterTopics;
 import dev.ritsem.client.internal.admin.ClusterTransactions;
+import dev.ritsem.insight.Health;
+import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
+import dev.ritsem.insight.ReplicaMover.Elected;
+import dev.ritsem.insight.ReplicaMover.Move;
+import dev.ritsem.insight.ReplicaMover.Ongoing;
 import dev.ritsem.routing.ClusterClient;
 import dev.ritsem.routing.Retries;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -24,19 +39,32 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.token.delegation.DelegationToken;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A client that manages topics, configurations, groups and transactions. Thread-safe.
+ * A client that administers a cluster: topics, configs, groups, transactions, users, ACLs, quotas,
+ * replicas, health and balance. Thread-safe.
  *
  * <p>Each returned stage completes with the result, or fails with the exception of {@link
  * org.apache.kafka.common.errors} that Kafka's admin client would throw. Retriable errors (no
@@ -48,12 +76,26 @@ public final class Admin implements AutoCloseable {
   private final ClusterTopics topics;
   private final ClusterGroups groups;
   private final ClusterTransactions transactions;
+  private final ClusterCredentials credentials;
+  private final ClusterPermissions permissions;
+
+  /** Null until it is used, so that short-lived programs load none of its classes. */
+  private @Nullable ClusterReplicas replicas;
 
   private Admin(AdminConnection connection) {
     this.connection = connection;
     this.topics = new ClusterTopics(connection);
     this.groups = new ClusterGroups(connection);
     this.transactions = new ClusterTransactions(connection);
+    this.credentials = new ClusterCredentials(connection);
+    this.permissions = new ClusterPermissions(connection);
+  }
+
+  private synchronized ClusterReplicas replicas() {
+    if (replicas == null) {
+      replicas = new ClusterReplicas(connection);
+    }
+    return replicas;
   }
 
   /** Creates a client with its own thread, which stops when the client is closed. */
@@ -103,6 +145,20 @@ public final class Admin implements AutoCloseable {
     return topics.create(topic);
   }
 
+  /**
+   * Fails as {@link #createTopic} would, and changes nothing.
+   *
+   * @return the topic with the numbers of partitions and replicas that it would get
+   */
+  public CompletionStage<NewTopic> validateTopic(NewTopic topic) {
+    return topics.validate(topic);
+  }
+
+  /** Deletes the topic with this id, and never a newer one with the same name. */
+  public CompletionStage<Done> deleteTopic(Uuid id) {
+    return topics.delete(id);
+  }
+
   /** Deletes a topic with its records. */
   public CompletionStage<Done> deleteTopic(String topic) {
     return topics.delete(topic);
@@ -129,7 +185,12 @@ public final class Admin implements AutoCloseable {
    * @param totalCount the number of partitions afterwards
    */
   public CompletionStage<Done> createPartitions(String topic, int totalCount) {
-    return topics.createPartitions(topic, totalCount);
+    return topics.createPartitions(topic, totalCount, /* validateOnly= */ false);
+  }
+
+  /** Fails as {@link #createPartitions} would, and changes nothing. */
+  public CompletionStage<Done> validatePartitions(String topic, int totalCount) {
+    return topics.createPartitions(topic, totalCount, /* validateOnly= */ true);
   }
 
   /** The configuration of a topic, broker or group, with the source of each value. */
@@ -146,6 +207,12 @@ public final class Admin implements AutoCloseable {
   public CompletionStage<Done> incrementalAlterConfig(
       ConfigResource resource, Collection<AlterConfigOp> operations) {
     return topics.alterConfig(resource, operations, /* validateOnly= */ false);
+  }
+
+  /** Fails as {@link #incrementalAlterConfig} would, and changes nothing. */
+  public CompletionStage<Done> validateConfig(
+      ConfigResource resource, Collection<AlterConfigOp> operations) {
+    return topics.alterConfig(resource, operations, /* validateOnly= */ true);
   }
 
   /**
@@ -314,6 +381,167 @@ public final class Admin implements AutoCloseable {
    */
   public CompletionStage<Done> terminateTransaction(String transactionalId) {
     return transactions.terminate(transactionalId);
+  }
+
+  /** All users that have a password, with their SCRAM mechanisms (KIP-554). */
+  public CompletionStage<SortedMap<String, Set<ScramMechanism>>> listUsers() {
+    return credentials.users(null);
+  }
+
+  /** The SCRAM mechanisms of some users; those without a password are missing. */
+  public CompletionStage<SortedMap<String, Set<ScramMechanism>>> describeUsers(
+      Collection<String> names) {
+    return names.isEmpty()
+        ? CompletableFuture.completedFuture(new TreeMap<>())
+        : credentials.users(names);
+  }
+
+  /**
+   * Creates a user or changes the password, for SCRAM-SHA-256 and SCRAM-SHA-512. The calling thread
+   * hashes the password, which takes milliseconds; only the hash is sent. Open connections stay.
+   */
+  public CompletionStage<Done> setPassword(String user, String password) {
+    return setPassword(
+        user, password, Set.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512));
+  }
+
+  /** The same for some mechanisms. The user's others keep their password. */
+  public CompletionStage<Done> setPassword(
+      String user, String password, Set<ScramMechanism> mechanisms) {
+    return credentials.setPassword(user, password, mechanisms);
+  }
+
+  /**
+   * Deletes the passwords of a user. ACLs and quotas stay.
+   *
+   * @return false if the user had none
+   */
+  public CompletionStage<Boolean> deleteUser(String user) {
+    return credentials.deleteUser(user);
+  }
+
+  /**
+   * Creates a delegation token (KIP-48).
+   *
+   * @param owner as whom the token acts; null for the caller
+   * @param lifetime after which it cannot be renewed; null for the cluster's default
+   */
+  public CompletionStage<DelegationToken> createDelegationToken(
+      @Nullable KafkaPrincipal owner, List<KafkaPrincipal> renewers, @Nullable Duration lifetime) {
+    return credentials.createToken(owner, renewers, lifetime);
+  }
+
+  /** The delegation tokens that the caller may see. */
+  public CompletionStage<List<DelegationToken>> listDelegationTokens() {
+    return credentials.tokens();
+  }
+
+  /** Renews a delegation token, and returns when it expires now. */
+  public CompletionStage<Instant> renewDelegationToken(byte[] hmac) {
+    return credentials.renewToken(hmac);
+  }
+
+  /** Ends a delegation token at once. */
+  public CompletionStage<Done> expireDelegationToken(byte[] hmac) {
+    return credentials.expireToken(hmac);
+  }
+
+  /**
+   * The ACLs that match a filter. Fails with {@link
+   * org.apache.kafka.common.errors.SecurityDisabledException} if the cluster has no authorizer.
+   */
+  public CompletionStage<List<AclBinding>> describeAcls(AclBindingFilter filter) {
+    return permissions.acls(filter);
+  }
+
+  /** Creates ACLs. If one is refused, others may have been created. */
+  public CompletionStage<Done> createAcls(Collection<AclBinding> acls) {
+    return permissions.createAcls(acls);
+  }
+
+  /** Deletes the ACLs that match any of the filters, and returns them. */
+  public CompletionStage<List<AclBinding>> deleteAcls(Collection<AclBindingFilter> filters) {
+    return permissions.deleteAcls(filters);
+  }
+
+  /** What the caller may do on the cluster; empty without the Describe ACL. */
+  public CompletionStage<Set<AclOperation>> describeClusterOperations() {
+    return permissions.clusterOperations();
+  }
+
+  /** The quotas of the users, clients and addresses that match a filter (KIP-546). */
+  public CompletionStage<Map<ClientQuotaEntity, Map<String, Double>>> describeClientQuotas(
+      ClientQuotaFilter filter) {
+    return permissions.quotas(filter);
+  }
+
+  /** Sets and removes quotas of one user, client or address. */
+  public CompletionStage<Done> alterClientQuotas(ClientQuotaAlteration change) {
+    return permissions.alterQuotas(change, /* validateOnly= */ false);
+  }
+
+  /** Fails as {@link #alterClientQuotas} would, and changes nothing. */
+  public CompletionStage<Done> validateClientQuotas(ClientQuotaAlteration change) {
+    return permissions.alterQuotas(change, /* validateOnly= */ true);
+  }
+
+  /** The partitions whose replicas are moving between brokers (KIP-455). */
+  public CompletionStage<List<Ongoing>> listReassignments() {
+    return replicas().moves();
+  }
+
+  /**
+   * Starts to move replicas, and completes before they are copied.
+   *
+   * @return the partitions that were refused, with the reason
+   */
+  public CompletionStage<Map<TopicPartition, String>> reassignPartitions(List<Move> moves) {
+    return replicas().move(moves);
+  }
+
+  /**
+   * Stops moves; the partitions keep the replicas that they had before.
+   *
+   * @return the partitions that were refused, with the reason
+   */
+  public CompletionStage<Map<TopicPartition, String>> cancelReassignments(
+      Collection<TopicPartition> partitions) {
+    return replicas().cancel(partitions);
+  }
+
+  /** Elects leaders (KIP-460). An unclean election can lose records. */
+  public CompletionStage<Elected> electLeaders(
+      ElectionType type, Collection<TopicPartition> partitions) {
+    return replicas().elect(type, partitions);
+  }
+
+  /**
+   * The log directories of all running brokers. The result names the brokers that did not tell
+   * them.
+   */
+  public CompletionStage<LogDirectories> describeLogDirs() {
+    return replicas().logDirectories();
+  }
+
+  /** The problems of the cluster, each with a next step, as {@code ritsem health} shows them. */
+  public CompletionStage<Health> describeHealth() {
+    return replicas().health();
+  }
+
+  /**
+   * What the balancer does and would move. Fails with {@link
+   * org.apache.kafka.common.errors.UnsupportedVersionException} on Apache Kafka.
+   *
+   * @param command whose plan is wanted, without running it; null for what the balancer does by
+   *     itself
+   */
+  public CompletionStage<BalanceReport> planBalance(@Nullable BalancerCommand command) {
+    return replicas().balance(command);
+  }
+
+  /** Starts, pauses or resumes the balancer, or has it fill or empty brokers. */
+  public CompletionStage<Done> controlBalancer(BalancerCommand command) {
+    return replicas().control(command);
   }
 
   /** The id, brokers and controller of the cluster. */

@@ -62,6 +62,16 @@ public final class ClusterClient {
     this.any = any;
   }
 
+  /** The brokers that this client sends to. */
+  public BrokerClient brokers() {
+    return brokers;
+  }
+
+  /** The broker for what every broker can answer. */
+  public BrokerId any() {
+    return any;
+  }
+
   /** Sends a request to a broker, and casts the response to the class that belongs to the API. */
   public <T extends ApiMessage> CompletionStage<T> at(
       BrokerId broker, ApiKeys api, ApiMessage request, Class<T> response) {

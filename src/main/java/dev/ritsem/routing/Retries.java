@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Repeats calls while their errors can pass, with growing pauses until a timeout. Thread-safe. */
@@ -84,6 +85,11 @@ public final class Retries implements AutoCloseable {
             });
   }
 
+  /** The clock of the timeouts. */
+  public Clock clock() {
+    return clock;
+  }
+
   private long passedMs(long beganAt) {
     return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - beganAt);
   }
@@ -91,7 +97,8 @@ public final class Retries implements AutoCloseable {
   /** Whether an error can pass, and the caller does not expect it at once. */
   public static boolean isRetriable(Throwable cause) {
     return cause instanceof RetriableException
-        && !(cause instanceof UnknownTopicOrPartitionException);
+        && !(cause instanceof UnknownTopicOrPartitionException)
+        && !(cause instanceof UnknownTopicIdException);
   }
 
   /** Responses come on several threads; the random generator is not thread-safe. */

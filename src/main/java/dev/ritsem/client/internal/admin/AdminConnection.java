@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /** What an admin client sends its requests with: a transport with suitable threads, and retries. */
 public final class AdminConnection {
@@ -119,6 +122,14 @@ public final class AdminConnection {
           threads.shutdownNow();
           return done();
         });
+  }
+
+  /**
+   * Sends a request to any broker and reads the response, again after a retriable error of either.
+   */
+  <T extends ApiMessage, R> CompletionStage<R> atAny(
+      String what, ApiKeys api, ApiMessage request, Class<T> response, Function<T, R> read) {
+    return retries.run(what, () -> cluster.atAny(api, request, response).thenApply(read));
   }
 
   ClusterClient cluster() {

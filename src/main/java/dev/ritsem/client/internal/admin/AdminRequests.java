@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.admin;
 
 import java.util.List;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopicCollection;
@@ -62,6 +63,12 @@ final class AdminRequests {
     return new DeleteTopicsRequestData()
         .setTopics(List.of(new DeleteTopicState().setName(topic)))
         .setTopicNames(List.of(topic))
+        .setTimeoutMs(timeoutMs);
+  }
+
+  DeleteTopicsRequestData deleteTopic(Uuid id) {
+    return new DeleteTopicsRequestData()
+        .setTopics(List.of(new DeleteTopicState().setTopicId(id)))
         .setTimeoutMs(timeoutMs);
   }
 

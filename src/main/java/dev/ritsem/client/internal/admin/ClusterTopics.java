@@ -26,9 +26,11 @@ import org.apache.kafka.clients.admin.internals.ListOffsetsHandler;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -77,15 +79,39 @@ public final class ClusterTopics {
                     }));
   }
 
+  public CompletionStage<NewTopic> validate(NewTopic topic) {
+    return retries.run(
+        "Checking topic " + topic.name(),
+        () ->
+            cluster
+                .atController(
+                    ApiKeys.CREATE_TOPICS,
+                    requests.createTopic(topic).setValidateOnly(true),
+                    CreateTopicsResponseData.class)
+                .thenApply(
+                    response -> {
+                      var result = only(response.topics(), topic.name());
+                      check(result.errorCode(), topic.name(), result.errorMessage());
+                      return new NewTopic(
+                              topic.name(), result.numPartitions(), result.replicationFactor())
+                          .configs(topic.configs());
+                    }));
+  }
+
   public CompletionStage<Done> delete(String topic) {
+    return delete(topic, requests.deleteTopic(topic));
+  }
+
+  public CompletionStage<Done> delete(Uuid id) {
+    return delete(id.toString(), requests.deleteTopic(id));
+  }
+
+  private CompletionStage<Done> delete(String topic, DeleteTopicsRequestData request) {
     return retries.run(
         "Deleting topic " + topic,
         () ->
             cluster
-                .atController(
-                    ApiKeys.DELETE_TOPICS,
-                    requests.deleteTopic(topic),
-                    DeleteTopicsResponseData.class)
+                .atController(ApiKeys.DELETE_TOPICS, request, DeleteTopicsResponseData.class)
                 .thenApply(
                     response -> {
                       var result = only(response.responses(), topic);
@@ -127,14 +153,15 @@ public final class ClusterTopics {
         "Listing topics", () -> cluster.metadata(all).thenApply(TopicDescriptions::list));
   }
 
-  public CompletionStage<Done> createPartitions(String topic, int totalCount) {
+  public CompletionStage<Done> createPartitions(
+      String topic, int totalCount, boolean validateOnly) {
     return retries.run(
         "Adding partitions to topic " + topic,
         () ->
             cluster
                 .atController(
                     ApiKeys.CREATE_PARTITIONS,
-                    requests.createPartitions(topic, totalCount),
+                    requests.createPartitions(topic, totalCount).setValidateOnly(validateOnly),
                     CreatePartitionsResponseData.class)
                 .thenApply(
                     response -> {

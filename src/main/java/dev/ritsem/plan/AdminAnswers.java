@@ -1,12 +1,12 @@
 package dev.ritsem.plan;
 
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InterruptException;
 
-/** Waits for responses of Kafka's admin client, which has a time limit itself. */
+/** Waits for responses of the admin client, which has a time limit itself. */
 final class AdminAnswers {
   private AdminAnswers() {}
 
@@ -15,9 +15,9 @@ final class AdminAnswers {
    *
    * @throws RuntimeException what the request has failed with
    */
-  static <T> T get(KafkaFuture<T> response) {
+  static <T> T get(CompletionStage<T> response) {
     try {
-      return response.get();
+      return response.toCompletableFuture().get();
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
     } catch (InterruptedException e) {
@@ -31,7 +31,7 @@ final class AdminAnswers {
    * @param what it is, for the error of a user who may not see it
    * @param needed what that user needs
    */
-  static <T> T read(String what, String needed, KafkaFuture<T> response) {
+  static <T> T read(String what, String needed, CompletionStage<T> response) {
     try {
       return get(response);
     } catch (AuthorizationException e) {

@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.kafka.common.KafkaFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ public record Change(
     Set<Deletion> deletes,
     @Nullable String warning,
     @Nullable FileLine place,
-    Function<ClusterWriter, KafkaFuture<?>> command) {
+    Function<ClusterWriter, CompletionStage<?>> command) {
   /** In the order of the changes: what others need comes first, and deletions last. */
   static final Comparator<Change> ORDER =
       Comparator.comparing(Change::step)

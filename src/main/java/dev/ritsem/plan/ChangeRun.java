@@ -3,9 +3,9 @@ package dev.ritsem.plan;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 
 /** Makes changes, many at a time, since each takes as long as the way to the cluster and back. */
 public final class ChangeRun {
@@ -36,7 +36,7 @@ public final class ChangeRun {
 
   private static void make(
       List<Change> changes, KafkaClusterWriter cluster, BiConsumer<Change, KafkaException> failed) {
-    Map<Change, KafkaFuture<?>> responses = new LinkedHashMap<>();
+    Map<Change, CompletionStage<?>> responses = new LinkedHashMap<>();
     for (Change change : changes) {
       try {
         responses.put(change, change.command().apply(cluster));

@@ -1,6 +1,6 @@
 package dev.ritsem.plan;
 
-import org.apache.kafka.clients.admin.Admin;
+import dev.ritsem.client.Admin;
 
 /** What a cluster is read and changed through. */
 public record ClusterServices(Admin admin, SchemaSubjects schemas, ConnectCluster connect) {}

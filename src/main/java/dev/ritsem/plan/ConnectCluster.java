@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.kafka.common.KafkaFuture;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the connectors of Kafka Connect, through one of its workers. */
 public final class ConnectCluster {
-  private static final KafkaFuture<?> DONE = KafkaFuture.completedFuture(true);
+  private static final CompletionStage<?> DONE = CompletableFuture.completedFuture(true);
 
   private final ConnectRest rest;
 
@@ -68,7 +69,7 @@ public final class ConnectCluster {
     };
   }
 
-  KafkaFuture<?> check(Map<String, String> config) {
+  CompletionStage<?> check(Map<String, String> config) {
     List<String> problems = call(() -> rest.problems(config));
     if (!problems.isEmpty()) {
       throw new InvalidRequestException(String.join("; ", problems));
@@ -76,7 +77,7 @@ public final class ConnectCluster {
     return DONE;
   }
 
-  KafkaFuture<?> put(String name, Map<String, String> config) {
+  CompletionStage<?> put(String name, Map<String, String> config) {
     return call(
         () -> {
           rest.put(name, config);
@@ -84,7 +85,7 @@ public final class ConnectCluster {
         });
   }
 
-  KafkaFuture<?> setState(String name, State state) {
+  CompletionStage<?> setState(String name, State state) {
     return call(
         () -> {
           switch (state) {

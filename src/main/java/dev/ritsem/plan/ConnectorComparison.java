@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.kafka.common.KafkaFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the connectors of files with those of Kafka Connect. */
@@ -93,7 +93,7 @@ final class ConnectorComparison {
       Step step,
       WantedConnector connector,
       List<ValueDifference> differences,
-      Function<ClusterWriter, KafkaFuture<?>> command) {
+      Function<ClusterWriter, CompletionStage<?>> command) {
     return new Change(
         step, 0, connector.name(), differences, Set.of(), null, connector.place(), command);
   }

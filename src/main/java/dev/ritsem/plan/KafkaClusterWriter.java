@@ -2,6 +2,8 @@ package dev.ritsem.plan;
 
 import static dev.ritsem.plan.AdminAnswers.get;
 
+import dev.ritsem.client.Admin;
+import dev.ritsem.insight.ReplicaMover;
 import dev.ritsem.placement.PlacedPartition;
 import dev.ritsem.placement.Placement;
 import java.util.ArrayList;
@@ -13,29 +15,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.CreatePartitionsOptions;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.PartitionReassignment;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.UnacceptableCredentialException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
@@ -44,8 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes a cluster through Kafka's protocol, or only lets it check the changes. */
 public final class KafkaClusterWriter implements ClusterWriter {
-  private static final int ITERATIONS = 8_192;
-  private static final KafkaFuture<?> DONE = KafkaFuture.completedFuture(true);
+  private static final CompletionStage<?> DONE = CompletableFuture.completedFuture(true);
 
   private final Admin admin;
   private final SchemaSubjects schemas;
@@ -65,7 +58,7 @@ public final class KafkaClusterWriter implements ClusterWriter {
   }
 
   @Override
-  public KafkaFuture<?> addPassword(String user, @Nullable String variable) {
+  public CompletionStage<?> addPassword(String user, @Nullable String variable) {
     String missing = passwords.missing(user, variable);
     if (missing != null) {
       throw new UnacceptableCredentialException(missing);
@@ -73,16 +66,12 @@ public final class KafkaClusterWriter implements ClusterWriter {
     if (checking) {
       return DONE;
     }
-    ScramCredentialInfo login = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, ITERATIONS);
-    return admin
-        .alterUserScramCredentials(
-            List.of(
-                new UserScramCredentialUpsertion(user, login, passwords.password(user, variable))))
-        .all();
+    return admin.setPassword(
+        user, passwords.password(user, variable), Set.of(ScramMechanism.SCRAM_SHA_512));
   }
 
   @Override
-  public KafkaFuture<?> createTopic(
+  public CompletionStage<?> createTopic(
       String topic,
       @Nullable Integer partitions,
       @Nullable Integer replicas,
@@ -93,28 +82,20 @@ public final class KafkaClusterWriter implements ClusterWriter {
                 Optional.ofNullable(partitions),
                 Optional.ofNullable(replicas).map(Integer::shortValue))
             .configs(config);
-    return admin
-        .createTopics(List.of(created), new CreateTopicsOptions().validateOnly(checking))
-        .all();
+    return checking ? admin.validateTopic(created) : admin.createTopic(created);
   }
 
   @Override
-  public KafkaFuture<?> addPartitions(String topic, int total) {
-    return admin
-        .createPartitions(
-            Map.of(topic, NewPartitions.increaseTo(total)),
-            new CreatePartitionsOptions().validateOnly(checking))
-        .all();
+  public CompletionStage<?> addPartitions(String topic, int total) {
+    return checking ? admin.validatePartitions(topic, total) : admin.createPartitions(topic, total);
   }
 
   @Override
-  public KafkaFuture<?> setReplicas(String topic, int replicas) {
-    TopicDescription description =
-        Objects.requireNonNull(
-            get(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic));
-    Map<TopicPartition, PartitionReassignment> moves =
-        get(admin.listPartitionReassignments().reassignments());
-    Collection<Node> nodes = get(admin.describeCluster().nodes());
+  public CompletionStage<?> setReplicas(String topic, int replicas) {
+    TopicDescription description = get(admin.describeTopic(topic));
+    Map<TopicPartition, List<Integer>> moves = new HashMap<>();
+    get(admin.listReassignments()).forEach(move -> moves.put(move.partition(), move.after()));
+    Collection<Node> nodes = get(admin.describeCluster()).brokers();
     Placement placement =
         new Placement(
             nodes.stream()
@@ -124,14 +105,12 @@ public final class KafkaClusterWriter implements ClusterWriter {
             Placement.FIRST);
     Map<TopicPartitionInfo, PlacedPartition> placed = new LinkedHashMap<>();
     for (TopicPartitionInfo partition : description.partitions()) {
-      List<Integer> ids = new ArrayList<>(ids(partition.replicas()));
-      PartitionReassignment move = moves.get(new TopicPartition(topic, partition.partition()));
-      if (move != null) {
-        ids.removeAll(move.removingReplicas());
-      }
+      List<Integer> ids =
+          moves.getOrDefault(
+              new TopicPartition(topic, partition.partition()), ids(partition.replicas()));
       placed.put(partition, placement.add(ids));
     }
-    Map<TopicPartition, Optional<NewPartitionReassignment>> after = new HashMap<>();
+    List<ReplicaMover.Move> after = new ArrayList<>();
     placed.forEach(
         (partition, planned) -> {
           if (planned.size() != replicas) {
@@ -140,12 +119,20 @@ public final class KafkaClusterWriter implements ClusterWriter {
               throw new InvalidReplicationFactorException(
                   "%d replicas need as many brokers, and %d run".formatted(replicas, nodes.size()));
             }
-            after.put(
-                new TopicPartition(topic, partition.partition()),
-                Optional.of(new NewPartitionReassignment(planned.ids())));
+            after.add(
+                new ReplicaMover.Move(
+                    new TopicPartition(topic, partition.partition()), planned.ids()));
           }
         });
-    return checking ? DONE : admin.alterPartitionReassignments(after).all();
+    return checking
+        ? DONE
+        : admin.reassignPartitions(after).thenAccept(KafkaClusterWriter::requireNone);
+  }
+
+  private static void requireNone(Map<TopicPartition, String> refused) {
+    if (!refused.isEmpty()) {
+      throw new InvalidReplicaAssignmentException(refused.values().iterator().next());
+    }
   }
 
   private static List<Integer> ids(List<Node> nodes) {
@@ -153,7 +140,7 @@ public final class KafkaClusterWriter implements ClusterWriter {
   }
 
   @Override
-  public KafkaFuture<?> setConfig(String topic, Map<String, @Nullable String> values) {
+  public CompletionStage<?> setConfig(String topic, Map<String, @Nullable String> values) {
     List<AlterConfigOp> operations = new ArrayList<>();
     values.forEach(
         (name, value) ->
@@ -161,20 +148,19 @@ public final class KafkaClusterWriter implements ClusterWriter {
                 new AlterConfigOp(
                     new ConfigEntry(name, value),
                     value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET)));
-    return admin
-        .incrementalAlterConfigs(
-            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), operations),
-            new AlterConfigsOptions().validateOnly(checking))
-        .all();
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    return checking
+        ? admin.validateConfig(resource, operations)
+        : admin.incrementalAlterConfig(resource, operations);
   }
 
   @Override
-  public KafkaFuture<?> setCompatibility(String subject, String level) {
+  public CompletionStage<?> setCompatibility(String subject, String level) {
     return checking ? DONE : schemas.setCompatibility(subject, level);
   }
 
   @Override
-  public KafkaFuture<?> registerSchema(NewSchema schema) {
+  public CompletionStage<?> registerSchema(NewSchema schema) {
     if (!checking) {
       return schemas.register(schema);
     }
@@ -182,42 +168,37 @@ public final class KafkaClusterWriter implements ClusterWriter {
   }
 
   @Override
-  public KafkaFuture<?> putConnector(String name, Map<String, String> config) {
+  public CompletionStage<?> putConnector(String name, Map<String, String> config) {
     return checking ? connect.check(config) : connect.put(name, config);
   }
 
   @Override
-  public KafkaFuture<?> setConnectorState(String name, WantedConnector.State state) {
+  public CompletionStage<?> setConnectorState(String name, WantedConnector.State state) {
     return checking ? DONE : connect.setState(name, state);
   }
 
   @Override
-  public KafkaFuture<?> setQuotas(String user, Map<String, @Nullable Double> quotas) {
+  public CompletionStage<?> setQuotas(String user, Map<String, @Nullable Double> quotas) {
     List<ClientQuotaAlteration.Op> operations = new ArrayList<>();
     quotas.forEach((name, value) -> operations.add(new ClientQuotaAlteration.Op(name, value)));
-    return admin
-        .alterClientQuotas(
-            List.of(
-                new ClientQuotaAlteration(
-                    new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, user)), operations)),
-            new AlterClientQuotasOptions().validateOnly(checking))
-        .all();
+    ClientQuotaAlteration change =
+        new ClientQuotaAlteration(
+            new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, user)), operations);
+    return checking ? admin.validateClientQuotas(change) : admin.alterClientQuotas(change);
   }
 
   @Override
-  public KafkaFuture<?> addAcls(List<AclBinding> acls) {
-    return checking ? DONE : admin.createAcls(acls).all();
+  public CompletionStage<?> addAcls(List<AclBinding> acls) {
+    return checking ? DONE : admin.createAcls(acls);
   }
 
   @Override
-  public KafkaFuture<?> removeAcls(List<AclBinding> acls) {
-    return checking
-        ? DONE
-        : admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList()).all();
+  public CompletionStage<?> removeAcls(List<AclBinding> acls) {
+    return checking ? DONE : admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList());
   }
 
   @Override
-  public KafkaFuture<?> deleteTopic(Uuid id) {
-    return checking ? DONE : admin.deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all();
+  public CompletionStage<?> deleteTopic(Uuid id) {
+    return checking ? DONE : admin.deleteTopic(id);
   }
 }

@@ -3,34 +3,29 @@ package dev.ritsem.plan;
 import static dev.ritsem.plan.AdminAnswers.get;
 import static dev.ritsem.plan.AdminAnswers.read;
 
+import dev.ritsem.client.Admin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.apache.kafka.clients.admin.Admin;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeUserScramCredentialsResult;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
-import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -58,7 +53,7 @@ public final class PresentClusterReader {
   public PresentCluster all() {
     return new PresentCluster(
         topics(topicNames(), null),
-        logins(read("the users", DESCRIBE_CLUSTER, admin.describeUserScramCredentials().users())),
+        logins(admin.listUsers()),
         quotas(),
         acls(),
         Map.of(),
@@ -81,8 +76,9 @@ public final class PresentClusterReader {
     Collection<WantedUser> users = wanted.users().values();
     return new PresentCluster(
         topics(names, wanted.topics()),
-        // Apache Kafka does not respond if a user without the permission asks for all.
-        logins(users.stream().filter(WantedUser::login).map(WantedUser::name).toList()),
+        logins(
+            admin.describeUsers(
+                users.stream().filter(WantedUser::login).map(WantedUser::name).toList())),
         users.stream().anyMatch(user -> user.quotas() != null) ? quotas() : Map.of(),
         users.stream().anyMatch(user -> user.acls() != null) ? acls() : Set.of(),
         subjects(wanted.schemas()),
@@ -102,7 +98,7 @@ public final class PresentClusterReader {
   }
 
   private Set<String> topicNames() {
-    return get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+    return get(admin.listTopics()).stream().map(TopicListing::name).collect(Collectors.toSet());
   }
 
   /** Topics that are deleted meanwhile are missing. */
@@ -112,20 +108,12 @@ public final class PresentClusterReader {
     List<String> all = List.copyOf(names);
     for (int from = 0; from < all.size(); from += BATCH) {
       List<String> some = all.subList(from, Math.min(all.size(), from + BATCH));
-      Map<String, KafkaFuture<TopicDescription>> described =
-          admin.describeTopics(some).topicNameValues();
-      Map<ConfigResource, KafkaFuture<Config>> configs =
-          admin
-              .describeConfigs(some.stream().map(PresentClusterReader::resource).toList())
-              .values();
-      for (String name : some) {
-        PresentTopic topic =
-            topic(
-                name,
-                Objects.requireNonNull(described.get(name)),
-                Objects.requireNonNull(configs.get(resource(name))));
-        if (topic != null) {
-          topics.put(name, topic);
+      CompletionStage<List<TopicDescription>> described = admin.describeTopics(some);
+      Map<String, Config> configs = configs(some);
+      for (TopicDescription topic : get(described)) {
+        Config config = configs.get(topic.name());
+        if (config != null) {
+          topics.put(topic.name(), topic(topic, config));
         }
       }
     }
@@ -133,18 +121,18 @@ public final class PresentClusterReader {
     return moving ? afterMoves(topics) : topics;
   }
 
-  private static ConfigResource resource(String topic) {
-    return new ConfigResource(ConfigResource.Type.TOPIC, topic);
-  }
-
-  /** Null if the topic is gone. */
-  private static @Nullable PresentTopic topic(
-      String name, KafkaFuture<TopicDescription> topic, KafkaFuture<Config> config) {
+  private Map<String, Config> configs(List<String> topics) {
     try {
-      return topic(
-          get(topic), read("the settings of topic " + name, "DescribeConfigs on it", config));
-    } catch (UnknownTopicOrPartitionException e) {
-      return null;
+      return get(admin.describeTopicConfigs(topics));
+    } catch (AuthorizationException refused) {
+      // One by one, so that the error names the topic.
+      topics.forEach(
+          name ->
+              read(
+                  "the settings of topic " + name,
+                  "DescribeConfigs on it",
+                  admin.describeTopicConfigs(List.of(name))));
+      throw refused;
     }
   }
 
@@ -178,20 +166,17 @@ public final class PresentClusterReader {
 
   /** With the numbers of replicas that the topics have when all moves have ended. */
   private SortedMap<String, PresentTopic> afterMoves(SortedMap<String, PresentTopic> topics) {
-    Map<TopicPartition, PartitionReassignment> moves =
-        read(
-            "the replicas that move",
-            DESCRIBE_CLUSTER,
-            admin.listPartitionReassignments().reassignments());
+    Map<TopicPartition, Integer> moves = new HashMap<>();
+    read("the replicas that move", DESCRIBE_CLUSTER, admin.listReassignments())
+        .forEach(move -> moves.put(move.partition(), move.after().size()));
     SortedMap<String, PresentTopic> after = new TreeMap<>(topics);
     after.replaceAll(
         (name, topic) -> {
           List<Integer> replicas = new ArrayList<>(topic.replicas());
           for (int partition = 0; partition < replicas.size(); partition++) {
-            PartitionReassignment move = moves.get(new TopicPartition(name, partition));
-            if (move != null) {
-              replicas.set(partition, move.replicas().size() - move.removingReplicas().size());
-            }
+            replicas.set(
+                partition,
+                moves.getOrDefault(new TopicPartition(name, partition), replicas.get(partition)));
           }
           return new PresentTopic(name, topic.id(), replicas, topic.config(), topic.inForce());
         });
@@ -199,23 +184,10 @@ public final class PresentClusterReader {
   }
 
   /** Those of the users that have a password. */
-  private Set<String> logins(List<String> names) {
-    Set<String> users = new TreeSet<>();
-    if (names.isEmpty()) {
-      return users;
-    }
-    DescribeUserScramCredentialsResult described = admin.describeUserScramCredentials(names);
-    names.stream().filter(name -> hasPassword(described.description(name))).forEach(users::add);
-    return users;
-  }
-
-  private static boolean hasPassword(KafkaFuture<UserScramCredentialsDescription> user) {
-    try {
-      return read("the users", DESCRIBE_CLUSTER, user).credentialInfos().stream()
-          .anyMatch(one -> one.mechanism() == ScramMechanism.SCRAM_SHA_512);
-    } catch (ResourceNotFoundException e) {
-      return false;
-    }
+  private static Set<String> logins(CompletionStage<SortedMap<String, Set<ScramMechanism>>> users) {
+    SortedMap<String, Set<ScramMechanism>> known = read("the users", DESCRIBE_CLUSTER, users);
+    known.values().removeIf(mechanisms -> !mechanisms.contains(ScramMechanism.SCRAM_SHA_512));
+    return known.keySet();
   }
 
   /** Of single users; those of client ids, addresses and defaults are no part of files. */
@@ -224,10 +196,7 @@ public final class PresentClusterReader {
     ClientQuotaFilter users =
         ClientQuotaFilter.containsOnly(
             List.of(ClientQuotaFilterComponent.ofEntityType(ClientQuotaEntity.USER)));
-    read(
-            "the quotas",
-            "DescribeConfigs on the cluster",
-            admin.describeClientQuotas(users).entities())
+    read("the quotas", "DescribeConfigs on the cluster", admin.describeClientQuotas(users))
         .forEach(
             (entity, values) -> {
               String user = entity.entries().get(ClientQuotaEntity.USER);
@@ -241,7 +210,7 @@ public final class PresentClusterReader {
   private @Nullable Set<AclBinding> acls() {
     try {
       return new HashSet<>(
-          read("the ACLs", DESCRIBE_CLUSTER, admin.describeAcls(AclBindingFilter.ANY).values()));
+          read("the ACLs", DESCRIBE_CLUSTER, admin.describeAcls(AclBindingFilter.ANY)));
     } catch (SecurityDisabledException e) {
       return null;
     }

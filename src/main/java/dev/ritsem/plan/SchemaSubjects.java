@@ -23,9 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the subjects of a cluster's schema registry. Not thread-safe. */
@@ -179,7 +177,7 @@ public final class SchemaSubjects {
   }
 
   /** A restored version may break the present level, or have names that are no longer valid. */
-  KafkaFuture<?> register(NewSchema schema) {
+  CompletionStage<?> register(NewSchema schema) {
     JsonNode body = body(schema);
     Function<Boolean, CompletionStage<JsonNode>> post =
         force ->
@@ -198,7 +196,7 @@ public final class SchemaSubjects {
   }
 
   /** Fails with the reasons if the subject does not take the schema. */
-  KafkaFuture<?> check(NewSchema schema) {
+  CompletionStage<?> check(NewSchema schema) {
     return future(
         registry
             .call(
@@ -217,7 +215,7 @@ public final class SchemaSubjects {
                 }));
   }
 
-  KafkaFuture<?> setCompatibility(String subject, String level) {
+  CompletionStage<?> setCompatibility(String subject, String level) {
     return future(
         registry.call(
             "PUT /config/{subject}",
@@ -226,17 +224,9 @@ public final class SchemaSubjects {
             JsonNodeFactory.instance.objectNode().put("compatibility", level)));
   }
 
-  private static <T> KafkaFuture<T> future(CompletionStage<T> response) {
-    KafkaFutureImpl<T> future = new KafkaFutureImpl<>();
-    response.whenComplete(
-        (value, failure) -> {
-          if (failure == null) {
-            future.complete(value);
-          } else {
-            future.completeExceptionally(exception(failure));
-          }
-        });
-    return future;
+  private static <T> CompletionStage<T> future(CompletionStage<T> response) {
+    return response.exceptionallyCompose(
+        failure -> CompletableFuture.failedStage(exception(failure)));
   }
 
   private static KafkaException exception(Throwable failure) {

@@ -13,9 +13,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.KafkaFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the topics of files with those of a cluster. */
@@ -116,7 +116,7 @@ final class TopicComparison {
       WantedTopic topic,
       Step step,
       List<ValueDifference> differences,
-      Function<ClusterWriter, KafkaFuture<?>> command) {
+      Function<ClusterWriter, CompletionStage<?>> command) {
     return new Change(step, 0, topic.name(), differences, Set.of(), null, topic.place(), command);
   }
 

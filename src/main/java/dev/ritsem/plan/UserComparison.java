@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -68,7 +68,7 @@ final class UserComparison {
       Step step,
       List<ValueDifference> differences,
       Set<Deletion> deletes,
-      Function<ClusterWriter, KafkaFuture<?>> command) {
+      Function<ClusterWriter, CompletionStage<?>> command) {
     if (!differences.isEmpty()) {
       planner.add(
           new Change(step, 0, user.name(), differences, deletes, null, user.place(), command));

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.kafka.common.KafkaFuture;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ final class ModelCluster implements ClusterWriter {
   }
 
   void make(Change change) {
-    if (!change.command().apply(this).isDone()) {
+    if (!change.command().apply(this).toCompletableFuture().isDone()) {
       throw new IllegalStateException(change.title() + " is not made");
     }
   }
@@ -60,15 +61,15 @@ final class ModelCluster implements ClusterWriter {
   }
 
   @Override
-  public KafkaFuture<?> addPassword(String user, @Nullable String variable) {
+  public CompletionStage<?> addPassword(String user, @Nullable String variable) {
     if (!logins.add(user)) {
       throw new IllegalStateException("the password of " + user + " would change");
     }
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> createTopic(
+  public CompletionStage<?> createTopic(
       String topic,
       @Nullable Integer partitions,
       @Nullable Integer replicas,
@@ -82,11 +83,11 @@ final class ModelCluster implements ClusterWriter {
     if (topics.putIfAbsent(topic, created) != null) {
       throw new IllegalStateException(topic + " exists");
     }
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> addPartitions(String topic, int total) {
+  public CompletionStage<?> addPartitions(String topic, int total) {
     PresentTopic old = get(topic);
     List<Integer> replicas = new ArrayList<>(old.replicas());
     if (replicas.size() >= total) {
@@ -96,17 +97,17 @@ final class ModelCluster implements ClusterWriter {
       replicas.add(replicas.get(0));
     }
     topics.put(topic, new PresentTopic(topic, old.id(), replicas, old.config(), old.inForce()));
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> setReplicas(String topic, int replicas) {
+  public CompletionStage<?> setReplicas(String topic, int replicas) {
     topics.put(topic, topic(topic, get(topic).partitions(), replicas, get(topic).config()));
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> setConfig(String topic, Map<String, @Nullable String> values) {
+  public CompletionStage<?> setConfig(String topic, Map<String, @Nullable String> values) {
     PresentTopic old = get(topic);
     Map<String, String> config = new TreeMap<>(old.config());
     values.forEach(
@@ -121,18 +122,18 @@ final class ModelCluster implements ClusterWriter {
     topics.put(
         topic,
         new PresentTopic(topic, old.id(), old.replicas(), changed.config(), changed.inForce()));
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> setCompatibility(String subject, String level) {
+  public CompletionStage<?> setCompatibility(String subject, String level) {
     PresentSubject old = subjects.getOrDefault(subject, PresentSubject.NONE);
     subjects.put(subject, new PresentSubject(old.exists(), old.registered(), level));
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> registerSchema(NewSchema schema) {
+  public CompletionStage<?> registerSchema(NewSchema schema) {
     WantedVersion version = schema.version();
     for (JsonNode reference : version.body().path("references")) {
       if (!subjects.getOrDefault(version.subjectOf(reference), PresentSubject.NONE).exists()) {
@@ -142,28 +143,28 @@ final class ModelCluster implements ClusterWriter {
     PresentSubject old = subjects.getOrDefault(version.subject(), PresentSubject.NONE);
     subjects.put(
         version.subject(), new PresentSubject(true, old.registered() + 1, old.compatibility()));
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> putConnector(String name, Map<String, String> config) {
+  public CompletionStage<?> putConnector(String name, Map<String, String> config) {
     PresentConnector old = connectors.get(name);
     connectors.put(
         name,
         new PresentConnector(
             new TreeMap<>(config), old == null ? WantedConnector.State.RUNNING : old.state()));
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> setConnectorState(String name, WantedConnector.State state) {
+  public CompletionStage<?> setConnectorState(String name, WantedConnector.State state) {
     connectors.put(
         name, new PresentConnector(Objects.requireNonNull(connectors.get(name)).config(), state));
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> setQuotas(String user, Map<String, @Nullable Double> values) {
+  public CompletionStage<?> setQuotas(String user, Map<String, @Nullable Double> values) {
     Map<String, Double> own = quotas.computeIfAbsent(user, first -> new TreeMap<>());
     values.forEach(
         (name, value) -> {
@@ -173,26 +174,26 @@ final class ModelCluster implements ClusterWriter {
             own.put(name, value);
           }
         });
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> addAcls(List<AclBinding> added) {
+  public CompletionStage<?> addAcls(List<AclBinding> added) {
     acls.addAll(added);
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> removeAcls(List<AclBinding> removed) {
+  public CompletionStage<?> removeAcls(List<AclBinding> removed) {
     removed.forEach(acls::remove);
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override
-  public KafkaFuture<?> deleteTopic(Uuid id) {
+  public CompletionStage<?> deleteTopic(Uuid id) {
     if (!topics.values().removeIf(topic -> topic.id().equals(id))) {
       throw new IllegalStateException("there is no topic " + id);
     }
-    return KafkaFuture.completedFuture(true);
+    return CompletableFuture.completedFuture(true);
   }
 }

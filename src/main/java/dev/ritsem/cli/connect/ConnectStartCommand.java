@@ -6,6 +6,7 @@ import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.cli.tool.ToolLog;
 import dev.ritsem.connect.ClientLogin;
@@ -22,9 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -103,8 +102,7 @@ final class ConnectStartCommand extends RitsemCommand {
     return new ConnectWorker(place, url, out()).run(settings);
   }
 
-  private Map<String, String> settings(ConnectDirectory place, URI url)
-      throws IOException, InterruptedException {
+  private Map<String, String> settings(ConnectDirectory place, URI url) throws IOException {
     ClientLogin given = ClientLogin.of(connection.adminProperties());
     int nodes = ClusterSize.of(connection);
     Map<String, String> own = ClientSettingsFile.read(config);
@@ -116,8 +114,8 @@ final class ConnectStartCommand extends RitsemCommand {
           settings.putAll(own);
           return settings;
         };
-    try (Admin admin = Admin.create(new HashMap<>(connection.adminProperties()))) {
-      WorkerUser user = new WorkerUser(admin, place, out());
+    try (ToolCluster cluster = ToolCluster.open(connection)) {
+      WorkerUser user = new WorkerUser(cluster, place, out());
       WorkerCredentials credentials = user.credentials(given);
       ClientLogin named = ClientLogin.of(settingsWith.apply(given));
       Map<String, String> settings =
@@ -127,8 +125,6 @@ final class ConnectStartCommand extends RitsemCommand {
                   : user.login(given, credentials, settingsWith.apply(given)));
       WorkerSettings.requirePassword(settings, credentials);
       return settings;
-    } catch (ExecutionException e) {
-      throw ToolException.of(e);
     }
   }
 

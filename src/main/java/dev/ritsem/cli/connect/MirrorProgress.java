@@ -3,7 +3,12 @@ package dev.ritsem.cli.connect;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.ritsem.cli.tool.ClientSettingsFile;
 import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.client.Admin;
+import dev.ritsem.client.AdminKeys;
+import dev.ritsem.client.AdminSettings;
+import dev.ritsem.client.OffsetQuery;
 import dev.ritsem.connect.MirrorSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,15 +21,12 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
@@ -65,7 +67,8 @@ final class MirrorProgress implements AutoCloseable {
 
   MirrorProgress(
       Map<String, String> sourceClient, Map<String, String> targetClient, List<String> topics) {
-    this.source = Admin.create(new HashMap<>(sourceClient));
+    this.source =
+        Admin.create(AdminSettings.create(ClientSettingsFile.known(AdminKeys.ALL, sourceClient)));
     this.sourceRecords = consumer(sourceClient);
     this.positions = consumer(targetClient);
     this.topics = anyOf(topics);
@@ -102,7 +105,9 @@ final class MirrorProgress implements AutoCloseable {
   }
 
   private List<String> sourceTopics() throws ExecutionException, InterruptedException {
-    return source.listTopics().names().get().stream()
+    return source.listTopics().toCompletableFuture().get().stream()
+        .filter(topic -> !topic.isInternal())
+        .map(TopicListing::name)
         .filter(name -> topics.matcher(name).matches() && !excluded.matcher(name).matches())
         .toList();
   }
@@ -112,13 +117,13 @@ final class MirrorProgress implements AutoCloseable {
     try {
       List<String> names = sourceTopics();
       List<TopicPartition> partitions = new ArrayList<>();
-      for (TopicDescription topic : source.describeTopics(names).allTopicNames().get().values()) {
+      for (TopicDescription topic : source.describeTopics(names).toCompletableFuture().get()) {
         topic
             .partitions()
             .forEach(one -> partitions.add(new TopicPartition(topic.name(), one.partition())));
       }
-      Map<TopicPartition, Long> starts = offsets(partitions, OffsetSpec.earliest());
-      Map<TopicPartition, Long> ends = offsets(partitions, OffsetSpec.latest());
+      Map<TopicPartition, Long> starts = offsets(partitions, OffsetQuery.earliest());
+      Map<TopicPartition, Long> ends = offsets(partitions, OffsetQuery.latest());
       Map<TopicPartition, Range> left = new HashMap<>();
       ends.forEach(
           (partition, end) -> {
@@ -135,15 +140,15 @@ final class MirrorProgress implements AutoCloseable {
     }
   }
 
-  private Map<TopicPartition, Long> offsets(List<TopicPartition> partitions, OffsetSpec spec)
+  private Map<TopicPartition, Long> offsets(List<TopicPartition> partitions, OffsetQuery spec)
       throws ExecutionException, InterruptedException {
-    Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
+    Map<TopicPartition, OffsetQuery> wanted = new HashMap<>();
     partitions.forEach(partition -> wanted.put(partition, spec));
     Map<TopicPartition, Long> offsets = new HashMap<>();
     // Also what is behind an open transaction has to be copied.
     source
-        .listOffsets(wanted, new ListOffsetsOptions(IsolationLevel.READ_UNCOMMITTED))
-        .all()
+        .listOffsets(wanted)
+        .toCompletableFuture()
         .get()
         .forEach((partition, found) -> offsets.put(partition, found.offset()));
     return offsets;
@@ -212,7 +217,7 @@ final class MirrorProgress implements AutoCloseable {
 
   @Override
   public void close() {
-    source.close(CLOSE);
+    source.close();
     sourceRecords.close(CloseOptions.timeout(CLOSE));
     positions.close(CloseOptions.timeout(CLOSE));
   }

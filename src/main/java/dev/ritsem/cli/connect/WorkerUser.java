@@ -3,7 +3,9 @@ package dev.ritsem.cli.connect;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.SecureFiles;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.client.Admin;
 import dev.ritsem.connect.ClientLogin;
 import dev.ritsem.connect.ConnectDirectory;
 import dev.ritsem.connect.WorkerCredentials;
@@ -15,13 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -36,24 +33,24 @@ import org.apache.kafka.common.resource.ResourceType;
  * read its password, so it is never an administrator.
  */
 final class WorkerUser {
-  private static final int ITERATIONS = 8_192;
 
+  private final ToolCluster cluster;
   private final Admin admin;
   private final ConnectDirectory directory;
   private final PrintWriter out;
 
   /**
-   * @param admin has the login of the command
+   * @param cluster has the login of the command
    */
-  WorkerUser(Admin admin, ConnectDirectory directory, PrintWriter out) {
-    this.admin = admin;
+  WorkerUser(ToolCluster cluster, ConnectDirectory directory, PrintWriter out) {
+    this.cluster = cluster;
+    this.admin = cluster.admin();
     this.directory = directory;
     this.out = out;
   }
 
   /** The credentials of a directory, which are created at its first start. */
-  WorkerCredentials credentials(ClientLogin given)
-      throws IOException, ExecutionException, InterruptedException {
+  WorkerCredentials credentials(ClientLogin given) throws IOException {
     Optional<WorkerCredentials> known = WorkerCredentials.read(directory);
     if (known.isPresent()) {
       return known.get();
@@ -80,8 +77,8 @@ final class WorkerUser {
    *
    * @param settings of the worker, with the names of its topics and its group
    */
-  ClientLogin login(ClientLogin given, WorkerCredentials credentials, Map<String, String> settings)
-      throws ExecutionException, InterruptedException {
+  ClientLogin login(
+      ClientLogin given, WorkerCredentials credentials, Map<String, String> settings) {
     if (!isAdministrator(given)) {
       return given;
     }
@@ -93,15 +90,8 @@ final class WorkerUser {
     }
     if (!exists()) {
       allow(settings);
-      admin
-          .alterUserScramCredentials(
-              List.of(
-                  new UserScramCredentialUpsertion(
-                      WorkerCredentials.USER,
-                      new ScramCredentialInfo(mechanism, ITERATIONS),
-                      credentials.password())))
-          .all()
-          .get();
+      cluster.await(
+          admin.setPassword(WorkerCredentials.USER, credentials.password(), Set.of(mechanism)));
       out.printf(
           "Created the user %s, which can use only the worker's own topics. Allow it those of your connectors:%n  %s%n",
           WorkerCredentials.USER,
@@ -121,24 +111,16 @@ final class WorkerUser {
     return given.as(credentials);
   }
 
-  private boolean isAdministrator(ClientLogin given)
-      throws ExecutionException, InterruptedException {
-    if (!given.hasCredentials()) {
-      return false;
-    }
-    Set<AclOperation> allowed =
-        admin
-            .describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
-            .authorizedOperations()
-            .get();
-    return allowed != null && allowed.contains(AclOperation.ALTER);
+  private boolean isAdministrator(ClientLogin given) {
+    return given.hasCredentials()
+        && cluster.await(admin.describeClusterOperations()).contains(AclOperation.ALTER);
   }
 
-  private boolean exists() throws ExecutionException, InterruptedException {
-    return admin.describeUserScramCredentials().users().get().contains(WorkerCredentials.USER);
+  private boolean exists() {
+    return !cluster.await(admin.describeUsers(List.of(WorkerCredentials.USER))).isEmpty();
   }
 
-  private void allow(Map<String, String> settings) throws ExecutionException, InterruptedException {
+  private void allow(Map<String, String> settings) {
     List<AclBinding> acls = new ArrayList<>();
     for (String kind : List.of("config", "offset", "status")) {
       ResourcePattern topic =
@@ -170,11 +152,8 @@ final class WorkerUser {
               AclOperation.WRITE));
     }
     try {
-      admin.createAcls(acls).all().get();
-    } catch (ExecutionException e) {
-      if (!(e.getCause() instanceof SecurityDisabledException)) {
-        throw e;
-      }
+      cluster.await(admin.createAcls(acls));
+    } catch (SecurityDisabledException e) {
       out.println("The cluster has no authorizer, so the worker can use all topics.");
     }
   }

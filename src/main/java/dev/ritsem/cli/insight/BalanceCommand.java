@@ -6,6 +6,7 @@ import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.calls.BalancerStatus.Phase;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.TextTable;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.insight.BalanceView;
 import dev.ritsem.insight.BalanceView.NextMove;
 import dev.ritsem.insight.BalanceView.NodeLoad;

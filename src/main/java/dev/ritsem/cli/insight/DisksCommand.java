@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.ritsem.calls.LogDirectoryDetails.Stray;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.TextTable;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.insight;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.GroupReader;
 import dev.ritsem.insight.Hit;

@@ -2,6 +2,7 @@ package dev.ritsem.cli.insight;
 
 import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.cli.tool.ConnectionOptions;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.insight.Balancing;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.ConnectorReader;

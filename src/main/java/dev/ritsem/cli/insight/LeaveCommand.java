@@ -3,6 +3,7 @@ package dev.ritsem.cli.insight;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.Departure;

@@ -4,6 +4,7 @@ import dev.ritsem.browse.RecordPlace;
 import dev.ritsem.browse.RecordResender;
 import dev.ritsem.browse.RecordResender.Resent;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.model.SystemClock;
 import java.util.HashSet;

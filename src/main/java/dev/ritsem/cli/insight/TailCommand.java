@@ -7,6 +7,7 @@ import dev.ritsem.browse.RecordSearch.Step;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.SchemaOption;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.model.SystemClock;
 import java.time.Duration;

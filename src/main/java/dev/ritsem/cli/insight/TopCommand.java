@@ -4,6 +4,7 @@ import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.SafeWriter;
 import dev.ritsem.cli.tool.TextTable;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.insight.ClientTraffic;
 import dev.ritsem.insight.ClientTraffic.BrokerClients;
 import dev.ritsem.insight.ClusterReader;

@@ -4,6 +4,7 @@ import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.Progress;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.ClusterVerification;

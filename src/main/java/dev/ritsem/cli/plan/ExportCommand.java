@@ -5,8 +5,7 @@ import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.RitsemCommand;
-import dev.ritsem.cli.tool.ToolAdmin;
-import dev.ritsem.cli.tool.ToolBrokers;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.plan.ClusterServices;
 import dev.ritsem.plan.ConnectCluster;
@@ -20,7 +19,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,11 +55,10 @@ public final class ExportCommand extends RitsemCommand {
       checkEmpty(directory);
     }
     Documents documents;
-    try (Admin admin = ToolAdmin.open(connection);
-        ToolBrokers brokers = new ToolBrokers(connection)) {
-      SchemaSubjects schemas = new SchemaSubjects(brokers.registry());
+    try (ToolCluster cluster = ToolCluster.open(connection)) {
+      SchemaSubjects schemas = new SchemaSubjects(cluster.registry());
       ClusterServices services =
-          new ClusterServices(admin, schemas, new ConnectCluster(worker.rest()));
+          new ClusterServices(cluster.admin(), schemas, new ConnectCluster(worker.rest()));
       documents =
           new AnnouncedWait(err(), "the cluster to show what it has", connection.timeout())
               .during(

@@ -6,8 +6,7 @@ import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.Console;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.RitsemCommand;
-import dev.ritsem.cli.tool.ToolAdmin;
-import dev.ritsem.cli.tool.ToolBrokers;
+import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.plan.ClusterFiles;
 import dev.ritsem.plan.ClusterServices;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -102,14 +100,17 @@ abstract class FilesCommand extends RitsemCommand {
       throw new ToolException(ExitCode.USAGE, "--file and --owner must not be empty");
     }
     WantedCluster wanted = ClusterFiles.read(files, console.in());
-    try (Admin admin = ToolAdmin.open(connection);
-        ToolBrokers brokers = new ToolBrokers(connection)) {
-      return run(
-          new ClusterServices(
-              admin, new SchemaSubjects(brokers.registry()), new ConnectCluster(worker.rest())),
-          wanted);
-    } catch (TimeoutException e) {
-      throw ToolAdmin.notResponded(connection, e);
+    try (ToolCluster cluster = ToolCluster.open(connection)) {
+      try {
+        return run(
+            new ClusterServices(
+                cluster.admin(),
+                new SchemaSubjects(cluster.registry()),
+                new ConnectCluster(worker.rest())),
+            wanted);
+      } catch (TimeoutException e) {
+        throw cluster.notResponded(e);
+      }
     }
   }
 

@@ -2,16 +2,14 @@ package dev.ritsem.cli.secure;
 
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.client.Admin;
 import dev.ritsem.security.access.AccessDecision;
 import dev.ritsem.security.access.AccessQuestion;
 import dev.ritsem.security.access.AclAuthorizer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
@@ -107,7 +105,7 @@ final class AclWhyCommand extends SecuritySubcommand {
       return new AccessDecision(true, "it is among super.users");
     }
     return AclAuthorizer.explain(
-        get(admin.describeAcls(applyingTo(pattern)).values()),
+        get(admin.describeAcls(applyingTo(pattern))),
         new AccessQuestion(principal, address(), wanted, pattern.resourceType(), pattern.name()),
         setting(broker, "allow.everyone.if.no.acl.found").equals("true"));
   }
@@ -121,10 +119,9 @@ final class AclWhyCommand extends SecuritySubcommand {
   }
 
   private Config broker(Admin admin) {
-    String id = get(admin.describeCluster().nodes()).iterator().next().idString();
+    String id = get(admin.describeCluster()).brokers().iterator().next().idString();
     ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, id);
-    return Objects.requireNonNull(
-        get(admin.describeConfigs(List.of(resource)).all()).get(resource));
+    return get(admin.describeConfig(resource));
   }
 
   private static String setting(Config config, String name) {

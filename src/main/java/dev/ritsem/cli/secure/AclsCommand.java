@@ -3,10 +3,10 @@ package dev.ritsem.cli.secure;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.client.Admin;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -53,7 +53,7 @@ public final class AclsCommand extends RitsemCommand {
       if (bindings.isEmpty()) {
         throw new ToolException(ExitCode.USAGE, "name what it is about, such as --read TOPIC");
       }
-      get(admin.createAcls(bindings).all());
+      get(admin.createAcls(bindings));
       bindings.forEach(binding -> out().println(AclSelection.text(binding)));
     }
   }
@@ -78,7 +78,7 @@ public final class AclsCommand extends RitsemCommand {
   static final class ListAcls extends OfSelection {
     @Override
     void run(Admin admin) {
-      Collection<AclBinding> found = get(admin.describeAcls(ofUser(selection())).values());
+      Collection<AclBinding> found = get(admin.describeAcls(ofUser(selection())));
       print(
           "There are no ACLs" + (selection().principal() == null ? "." : " for this user."),
           List.of("permission", "principal", "operation", "resource", "host"),
@@ -117,7 +117,7 @@ public final class AclsCommand extends RitsemCommand {
                                   binding.entry().operation(),
                                   AclPermissionType.ANY)))
                   .toList();
-      Collection<AclBinding> removed = get(admin.deleteAcls(filters).all());
+      Collection<AclBinding> removed = get(admin.deleteAcls(filters));
       if (removed.isEmpty()) {
         throw new ToolException(ExitCode.FAILED, "there is no such ACL; see 'acls list'");
       }

@@ -3,6 +3,7 @@ package dev.ritsem.cli.secure;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.client.Admin;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -179,7 +179,7 @@ public final class QuotasCommand extends RitsemCommand {
 
   private static Map<ClientQuotaEntity, Map<String, Double>> quotas(
       SecuritySubcommand command, Admin admin) {
-    return command.get(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
+    return command.get(admin.describeClientQuotas(ClientQuotaFilter.all()));
   }
 
   private static void alter(
@@ -187,7 +187,7 @@ public final class QuotasCommand extends RitsemCommand {
       Admin admin,
       ClientQuotaEntity entity,
       List<ClientQuotaAlteration.Op> changes) {
-    command.get(admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes))).all());
+    command.get(admin.alterClientQuotas(new ClientQuotaAlteration(entity, changes)));
   }
 
   private static String text(ClientQuotaEntity entity) {

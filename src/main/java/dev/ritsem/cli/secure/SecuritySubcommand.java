@@ -1,6 +1,5 @@
 package dev.ritsem.cli.secure;
 
-import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.FormatOption;
@@ -8,50 +7,42 @@ import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.JsonOutput;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.TextTable;
-import dev.ritsem.cli.tool.ToolAdmin;
-import dev.ritsem.cli.tool.ToolException;
-import java.time.Duration;
+import dev.ritsem.cli.tool.ToolCluster;
+import dev.ritsem.client.Admin;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.KafkaFuture;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
-/** What the commands about users and their permissions have in common: Kafka's admin client. */
+/** What the commands about users and their permissions have in common. */
 abstract class SecuritySubcommand extends RitsemCommand {
-  /** Longer than the admin client's own limit, whose error has the reason. */
-  private static final Duration REPORT_TIME = Duration.ofMillis(500);
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
   @Mixin private FormatOption format = new FormatOption();
 
+  private @Nullable ToolCluster cluster;
+
   abstract void run(Admin admin);
 
   @Override
   public final Integer call() {
-    try (Admin admin = ToolAdmin.open(connection)) {
-      run(admin);
+    try (ToolCluster opened = ToolCluster.open(connection)) {
+      cluster = opened;
+      run(opened.admin());
     }
     return ExitCode.OK;
   }
 
-  /** Waits for a response, and says so if it takes long. The admin client has the same limit. */
-  final <T> T get(KafkaFuture<T> response) {
-    try {
-      return new AnnouncedWait(
-              connection.err(),
-              "a response of " + connection.servers().list(),
-              connection.timeout().plus(REPORT_TIME))
-          .get(response.toCompletionStage());
-    } catch (ExecutionException e) {
-      throw ToolException.of(e);
-    } catch (TimeoutException e) {
-      throw ToolAdmin.notResponded(connection, e);
-    } catch (InterruptedException e) {
-      throw ToolException.interrupted(e);
-    }
+  /** The connections; only while the command runs. */
+  final ToolCluster cluster() {
+    return Objects.requireNonNull(cluster);
+  }
+
+  /** Waits for a response, and says so if it takes long. */
+  final <T> T get(CompletionStage<T> response) {
+    return cluster().await(response);
   }
 
   /**

@@ -3,14 +3,12 @@ package dev.ritsem.cli.secure;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.client.Admin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.CreateDelegationTokenOptions;
-import org.apache.kafka.clients.admin.ExpireDelegationTokenOptions;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.security.token.delegation.TokenInformation;
@@ -59,16 +57,12 @@ public final class TokensCommand extends RitsemCommand {
 
     @Override
     void run(Admin admin) {
-      CreateDelegationTokenOptions options =
-          new CreateDelegationTokenOptions()
-              .renewers(renewers.stream().map(TokensCommand::principal).toList());
-      if (owner != null) {
-        options.owner(principal(owner));
-      }
-      if (days != null) {
-        options.maxLifetimeMs(Duration.ofDays(days).toMillis());
-      }
-      DelegationToken token = get(admin.createDelegationToken(options).delegationToken());
+      DelegationToken token =
+          get(
+              admin.createDelegationToken(
+                  owner == null ? null : principal(owner),
+                  renewers.stream().map(TokensCommand::principal).toList(),
+                  days == null ? null : Duration.ofDays(days)));
       print(
           "",
           List.of("id", "hmac", "owner", "expires", "ends"),
@@ -124,7 +118,7 @@ public final class TokensCommand extends RitsemCommand {
   static final class Renew extends OfToken {
     @Override
     void run(Admin admin) {
-      long until = get(admin.renewDelegationToken(hmac(admin)).expiryTimestamp());
+      long until = get(admin.renewDelegationToken(hmac(admin))).toEpochMilli();
       out().printf("The token is valid until %s.%n", time(until));
     }
   }
@@ -133,15 +127,13 @@ public final class TokensCommand extends RitsemCommand {
   static final class Remove extends OfToken {
     @Override
     void run(Admin admin) {
-      // A negative time means now.
-      ExpireDelegationTokenOptions now = new ExpireDelegationTokenOptions().expiryTimePeriodMs(-1);
-      get(admin.expireDelegationToken(hmac(admin), now).expiryTimestamp());
+      get(admin.expireDelegationToken(hmac(admin)));
       out().println("Removed the token.");
     }
   }
 
   private static List<DelegationToken> tokens(SecuritySubcommand command, Admin admin) {
-    return command.get(admin.describeDelegationToken().delegationTokens());
+    return command.get(admin.listDelegationTokens());
   }
 
   private static KafkaPrincipal principal(String user) {

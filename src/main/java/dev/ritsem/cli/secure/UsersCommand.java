@@ -4,23 +4,16 @@ import dev.ritsem.cli.tool.Console;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.client.Admin;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
-import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -49,14 +42,9 @@ import picocli.CommandLine.ParentCommand;
       "  ritsem users remove billing"
     })
 public final class UsersCommand extends RitsemCommand {
-  /** Of which each user has both, because clients choose. */
-  private static final List<ScramMechanism> MECHANISMS =
-      List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
 
   /** Set by the launcher script if a person types the input. */
   private static final String TYPING = "ritsem.typing";
-
-  private static final int ITERATIONS = 8_192;
 
   private final Console console;
 
@@ -78,15 +66,15 @@ public final class UsersCommand extends RitsemCommand {
 
     /** Gives the user a password of the caller's choice. */
     final void setPassword(Admin admin) {
-      String password = parent.readPassword(user);
-      // One at a time: a request must not name a user twice.
-      for (ScramMechanism mechanism : MECHANISMS) {
-        alter(
-            this,
-            admin,
-            new UserScramCredentialUpsertion(
-                user, new ScramCredentialInfo(mechanism, ITERATIONS), password));
-      }
+      get(admin.setPassword(user, parent.readPassword(user)));
+    }
+
+    final boolean exists(Admin admin) {
+      return !get(admin.describeUsers(List.of(user))).isEmpty();
+    }
+
+    final ToolException unknown() {
+      return new ToolException(ExitCode.FAILED, "there is no user " + user);
     }
   }
 
@@ -94,7 +82,7 @@ public final class UsersCommand extends RitsemCommand {
   static final class Add extends OfUser {
     @Override
     void run(Admin admin) {
-      if (users(this, admin).containsKey(user())) {
+      if (exists(admin)) {
         throw new ToolException(
             ExitCode.FAILED, "user %s exists; see 'users password'".formatted(user()));
       }
@@ -113,7 +101,9 @@ public final class UsersCommand extends RitsemCommand {
   static final class Password extends OfUser {
     @Override
     void run(Admin admin) {
-      require(this, admin, user());
+      if (!exists(admin)) {
+        throw unknown();
+      }
       setPassword(admin);
       out().printf("Changed the password of %s; connections that are open stay.%n", user());
     }
@@ -123,8 +113,8 @@ public final class UsersCommand extends RitsemCommand {
   static final class Remove extends OfUser {
     @Override
     void run(Admin admin) {
-      for (ScramCredentialInfo credential : require(this, admin, user()).credentialInfos()) {
-        alter(this, admin, new UserScramCredentialDeletion(user(), credential.mechanism()));
+      if (!get(admin.deleteUser(user()))) {
+        throw unknown();
       }
       out().printf("Removed user %s; connections that are open stay.%n", user());
     }
@@ -137,36 +127,17 @@ public final class UsersCommand extends RitsemCommand {
       print(
           "There are no users.",
           List.of("user", "mechanisms"),
-          users(this, admin).values().stream()
+          get(admin.listUsers()).entrySet().stream()
               .map(
                   user ->
                       List.of(
-                          user.name(),
-                          user.credentialInfos().stream()
-                              .map(info -> info.mechanism().mechanismName())
+                          user.getKey(),
+                          user.getValue().stream()
+                              .map(ScramMechanism::mechanismName)
                               .sorted()
                               .collect(Collectors.joining(", "))))
               .toList());
     }
-  }
-
-  private static Map<String, UserScramCredentialsDescription> users(
-      SecuritySubcommand command, Admin admin) {
-    return new TreeMap<>(command.get(admin.describeUserScramCredentials().all()));
-  }
-
-  private static UserScramCredentialsDescription require(
-      SecuritySubcommand command, Admin admin, String user) {
-    UserScramCredentialsDescription found = users(command, admin).get(user);
-    if (found == null) {
-      throw new ToolException(ExitCode.FAILED, "there is no user " + user);
-    }
-    return found;
-  }
-
-  private static void alter(
-      SecuritySubcommand command, Admin admin, UserScramCredentialAlteration alteration) {
-    command.get(admin.alterUserScramCredentials(List.of(alteration)).all());
   }
 
   private String readPassword(String user) {

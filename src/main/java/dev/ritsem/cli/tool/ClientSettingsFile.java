@@ -55,7 +55,8 @@ public final class ClientSettingsFile {
    * @throws SettingsException if a name that no client knows resembles one of these: a misspelt
    *     setting may be one that protects data
    */
-  static Map<String, String> known(List<Setting<?>> declared, Map<String, String> properties) {
+  public static Map<String, String> known(
+      List<Setting<?>> declared, Map<String, String> properties) {
     Set<String> names = declared.stream().map(Setting::name).collect(Collectors.toSet());
     Map<String, String> known = new LinkedHashMap<>();
     properties.forEach(

@@ -1,10 +1,14 @@
 package dev.ritsem.cli.tool;
 
+import dev.ritsem.client.Admin;
 import dev.ritsem.client.transport.ConnectedBrokers;
 import dev.ritsem.client.transport.PropertiesConnector;
 import dev.ritsem.client.transport.Transport;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.registryclient.RemoteRegistry;
+import dev.ritsem.routing.Backoff;
+import dev.ritsem.routing.ClusterClient;
+import dev.ritsem.routing.Retries;
 import dev.ritsem.transport.EventLoops;
 import dev.ritsem.transport.TransportOptions;
 import java.time.Duration;
@@ -26,13 +30,22 @@ public final class ToolBrokers implements AutoCloseable {
   /** Guarded by this. */
   private @Nullable Open open;
 
-  private record Open(EventLoops loops, Transport transport, ConnectedBrokers brokers) {}
+  private record Open(
+      EventLoops loops, Transport transport, ConnectedBrokers brokers, Admin admin) {}
 
   public ToolBrokers(ConnectionOptions options) {
     this.options = options;
   }
 
-  public synchronized ConnectedBrokers brokers() {
+  public ConnectedBrokers brokers() {
+    return open().brokers();
+  }
+
+  public Admin admin() {
+    return open().admin();
+  }
+
+  private synchronized Open open() {
     if (open == null) {
       EventLoops loops = EventLoops.ofClients(1);
       Transport transport =
@@ -50,9 +63,22 @@ public final class ToolBrokers implements AutoCloseable {
                       loops,
                       SystemClock.INSTANCE,
                       new Random()));
-      open = new Open(loops, transport, new ConnectedBrokers(transport));
+      ConnectedBrokers brokers = new ConnectedBrokers(transport);
+      int timeoutMs = (int) options.timeout().toMillis();
+      Retries retries =
+          new Retries(
+              loops.timers(),
+              SystemClock.INSTANCE,
+              timeoutMs,
+              new Backoff(RECONNECT_MS, RECONNECT_MS_MAX, new Random()));
+      open =
+          new Open(
+              loops,
+              transport,
+              brokers,
+              Admin.over(new ClusterClient(brokers, ConnectedBrokers.ANY), retries, timeoutMs));
     }
-    return open.brokers();
+    return open;
   }
 
   /** The schema registry of the cluster. */
@@ -65,6 +91,7 @@ public final class ToolBrokers implements AutoCloseable {
   @Override
   public synchronized void close() {
     if (open != null) {
+      open.admin().close();
       EventLoops loops = open.loops();
       open.transport()
           .close()

@@ -1,12 +1,6 @@
-package dev.ritsem.cli.insight;
+package dev.ritsem.cli.tool;
 
-import dev.ritsem.cli.tool.AnnouncedWait;
-import dev.ritsem.cli.tool.BootstrapCheck;
-import dev.ritsem.cli.tool.ConnectionOptions;
-import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.ToolBrokers;
-import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.cli.tool.ToolLog;
+import dev.ritsem.client.Admin;
 import dev.ritsem.client.transport.ConnectedBrokers;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.insight.ClusterState;
@@ -22,7 +16,7 @@ import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.NetworkException;
 
 /** A command's connections to the brokers of a cluster. */
-final class ToolCluster implements AutoCloseable {
+public final class ToolCluster implements AutoCloseable {
   private final Duration timeout;
   private final AnnouncedWait wait;
   private final ToolBrokers connections;
@@ -46,7 +40,7 @@ final class ToolCluster implements AutoCloseable {
    *
    * @throws ToolException if no bootstrap server answers
    */
-  static ToolCluster open(ConnectionOptions options) {
+  public static ToolCluster open(ConnectionOptions options) {
     ToolLog.reduce();
     BootstrapCheck.run(options);
     ToolCluster cluster = new ToolCluster(options);
@@ -63,21 +57,26 @@ final class ToolCluster implements AutoCloseable {
   }
 
   /** Reads the cluster through a broker that responds. */
-  ClusterReader reader() {
+  public ClusterReader reader() {
     return reader;
   }
 
   /** Sends requests to the leaders of partitions. */
-  ClusterClient client() {
+  public ClusterClient client() {
     return new ClusterClient(brokers, ConnectedBrokers.ANY);
   }
 
+  /** Administers the cluster over the same connections. */
+  public Admin admin() {
+    return connections.admin();
+  }
+
   /** The cluster's schemas. */
-  RemoteRegistry registry() {
+  public RemoteRegistry registry() {
     return connections.registry();
   }
 
-  ClusterState state() {
+  public ClusterState state() {
     try {
       return await(reader.state());
     } catch (NetworkException | DisconnectException e) {
@@ -92,7 +91,7 @@ final class ToolCluster implements AutoCloseable {
    *
    * @throws RuntimeException what the stage failed with
    */
-  <T> T await(CompletionStage<T> response) {
+  public <T> T await(CompletionStage<T> response) {
     return await(response, this::notResponded);
   }
 
@@ -102,7 +101,7 @@ final class ToolCluster implements AutoCloseable {
    *
    * @throws org.apache.kafka.common.errors.TimeoutException if there is no response in time
    */
-  <T> T awaitAttempt(CompletionStage<T> response) {
+  public <T> T awaitAttempt(CompletionStage<T> response) {
     return await(response, cause -> retriable("the request has no response", cause));
   }
 
@@ -129,7 +128,8 @@ final class ToolCluster implements AutoCloseable {
     return new org.apache.kafka.common.errors.TimeoutException(reason, cause);
   }
 
-  private ToolException notResponded(Exception cause) {
+  /** The end of a command whose requests the cluster has not answered in time. */
+  public ToolException notResponded(Exception cause) {
     return new ToolException(
         ExitCode.UNREACHABLE,
         "the cluster has not responded within %d s (--timeout). %s"

@@ -13,6 +13,7 @@ import dev.ritsem.client.internal.admin.ClusterPermissions;
 import dev.ritsem.client.internal.admin.ClusterReplicas;
 import dev.ritsem.client.internal.admin.ClusterTopics;
 import dev.ritsem.client.internal.admin.ClusterTransactions;
+import dev.ritsem.client.internal.admin.OffsetResets;
 import dev.ritsem.insight.Health;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.ReplicaMover.Elected;
@@ -291,6 +292,15 @@ public final class Admin implements AutoCloseable {
   public CompletionStage<Map<String, Map<TopicPartition, OffsetAndMetadata>>>
       listConsumerGroupOffsets(Collection<String> groupIds) {
     return groups.offsets(groupIds);
+  }
+
+  /**
+   * Finds where a group would continue after a reset, in the order of the partitions. Changes
+   * nothing: {@link #alterConsumerGroupOffsets} does.
+   */
+  public CompletionStage<List<OffsetChange>> planOffsetReset(
+      String groupId, Collection<TopicPartition> partitions, OffsetTarget target) {
+    return new OffsetResets(topics, groups).plan(groupId, partitions, target);
   }
 
   /**

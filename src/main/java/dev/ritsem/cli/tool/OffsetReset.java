@@ -1,7 +1,7 @@
 package dev.ritsem.cli.tool;
 
 import dev.ritsem.client.OffsetQuery;
-import java.io.PrintWriter;
+import dev.ritsem.client.OffsetTarget;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -14,9 +14,6 @@ import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -67,90 +64,23 @@ final class OffsetReset {
     return fromFile;
   }
 
-  /**
-   * The new offsets of one group.
-   *
-   * @param committed the group's present offsets
-   * @param warnings receives offsets that were out of range and had to be changed
-   */
-  Map<TopicPartition, Long> offsets(
-      ClientSession session,
-      Collection<TopicPartition> partitions,
-      Map<TopicPartition, OffsetAndMetadata> committed,
-      PrintWriter warnings) {
-    Map<TopicPartition, Long> offsets = new TreeMap<>(GroupScope.BY_NAME);
-    if (toEarliest) {
-      offsets.putAll(lookUp(session, partitions, OffsetQuery.earliest()));
-    } else if (toLatest) {
-      offsets.putAll(lookUp(session, partitions, OffsetQuery.latest()));
-    } else if (toCurrent) {
-      offsets.putAll(lookUp(session, partitions, OffsetQuery.latest()));
-      offsets.replaceAll((partition, end) -> current(committed, partition, end));
-    } else if (toOffset != null) {
-      for (TopicPartition partition : partitions) {
-        offsets.put(partition, toOffset);
-      }
-      return within(session, offsets, warnings);
-    } else if (shiftBy != null) {
-      for (TopicPartition partition : partitions) {
-        offsets.put(partition, shifted(committed, partition, shiftBy));
-      }
-      return within(session, offsets, warnings);
-    } else {
-      offsets.putAll(lookUp(session, partitions, OffsetQuery.latest()));
-      offsets.putAll(lookUp(session, partitions, OffsetQuery.timestamp(timeMs())));
+  /** The target of all options but {@code --from-file}. */
+  OffsetTarget target(Collection<TopicPartition> partitions) {
+    if (toEarliest || toLatest) {
+      return new OffsetTarget.At(toEarliest ? OffsetQuery.earliest() : OffsetQuery.latest());
     }
-    return offsets;
-  }
-
-  private static long current(
-      Map<TopicPartition, OffsetAndMetadata> committed, TopicPartition partition, long end) {
-    OffsetAndMetadata found = committed.get(partition);
-    return found == null ? end : found.offset();
-  }
-
-  private static long shifted(
-      Map<TopicPartition, OffsetAndMetadata> committed, TopicPartition partition, long by) {
-    OffsetAndMetadata found = committed.get(partition);
-    if (found == null) {
-      throw new ToolException(
-          ExitCode.FAILED,
-          "cannot shift the offset of %s: the group has none there".formatted(partition));
+    if (toCurrent) {
+      return new OffsetTarget.Current();
     }
-    return found.offset() + by;
-  }
-
-  /** Replaces offsets outside the log by the nearest valid ones. */
-  static Map<TopicPartition, Long> within(
-      ClientSession session, Map<TopicPartition, Long> wanted, PrintWriter warnings) {
-    Map<TopicPartition, Long> first = lookUp(session, wanted.keySet(), OffsetQuery.earliest());
-    Map<TopicPartition, Long> end = lookUp(session, wanted.keySet(), OffsetQuery.latest());
-    Map<TopicPartition, Long> offsets = new TreeMap<>(GroupScope.BY_NAME);
-    wanted.forEach(
-        (partition, offset) -> {
-          long lowest = first.getOrDefault(partition, 0L);
-          long highest = end.getOrDefault(partition, offset);
-          if (offset < lowest) {
-            warnings.printf(
-                "offset %d of %s is below the log's start; taking %d%n", offset, partition, lowest);
-          } else if (offset > highest) {
-            warnings.printf(
-                "offset %d of %s is above the log's end; taking %d%n", offset, partition, highest);
-          }
-          offsets.put(partition, Math.max(lowest, Math.min(highest, offset)));
-        });
-    return offsets;
-  }
-
-  private static Map<TopicPartition, Long> lookUp(
-      ClientSession session, Collection<TopicPartition> partitions, OffsetQuery query) {
-    Map<TopicPartition, OffsetQuery> queries = new HashMap<>();
-    partitions.forEach(partition -> queries.put(partition, query));
-    Map<TopicPartition, OffsetAndTimestamp> found =
-        session.request(admin -> admin.listOffsets(queries));
-    Map<TopicPartition, Long> offsets = new HashMap<>();
-    found.forEach((partition, place) -> offsets.put(partition, place.offset()));
-    return offsets;
+    Long offset = toOffset;
+    if (offset != null) {
+      Map<TopicPartition, Long> offsets = new HashMap<>();
+      partitions.forEach(partition -> offsets.put(partition, offset));
+      return new OffsetTarget.Exactly(offsets);
+    }
+    return shiftBy != null
+        ? new OffsetTarget.Shift(shiftBy)
+        : new OffsetTarget.At(OffsetQuery.timestamp(timeMs()));
   }
 
   private long timeMs() {

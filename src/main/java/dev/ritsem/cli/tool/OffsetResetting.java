@@ -1,8 +1,11 @@
 package dev.ritsem.cli.tool;
 
+import dev.ritsem.client.OffsetChange;
+import dev.ritsem.client.OffsetTarget;
 import dev.ritsem.model.ShellWords;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +71,7 @@ final class OffsetResetting {
       Map<TopicPartition, Long> planned =
           to.file() == null
               ? planned(to, group)
-              : OffsetReset.within(session, file.getOrDefault(group, Map.of()), err);
+              : planned(group, file.getOrDefault(group, Map.of()));
       if (effect != null && effect.executes() && !planned.isEmpty()) {
         set(group, planned);
       }
@@ -88,7 +91,38 @@ final class OffsetResetting {
   private Map<TopicPartition, Long> planned(OffsetReset to, String group) {
     Map<TopicPartition, OffsetAndMetadata> committed =
         session.request(admin -> admin.listConsumerGroupOffsets(group));
-    return to.offsets(session, scope.partitions(session, committed.keySet()), committed, err);
+    Collection<TopicPartition> partitions = scope.partitions(session, committed.keySet());
+    OffsetTarget target = to.target(partitions);
+    for (TopicPartition partition : partitions) {
+      if (target instanceof OffsetTarget.Shift && !committed.containsKey(partition)) {
+        throw new ToolException(
+            ExitCode.FAILED,
+            "cannot shift the offset of %s: the group has none there".formatted(partition));
+      }
+    }
+    return planned(group, partitions, target);
+  }
+
+  private Map<TopicPartition, Long> planned(String group, Map<TopicPartition, Long> ofFile) {
+    return planned(group, ofFile.keySet(), new OffsetTarget.Exactly(ofFile));
+  }
+
+  private Map<TopicPartition, Long> planned(
+      String group, Collection<TopicPartition> partitions, OffsetTarget target) {
+    Map<TopicPartition, Long> offsets = new TreeMap<>(GroupScope.BY_NAME);
+    for (OffsetChange change :
+        session.request(admin -> admin.planOffsetReset(group, partitions, target))) {
+      if (change.wanted() != change.to()) {
+        err.printf(
+            "offset %d of %s is %s; taking %d%n",
+            change.wanted(),
+            change.partition(),
+            change.wanted() < change.to() ? "below the log's start" : "above the log's end",
+            change.to());
+      }
+      offsets.put(change.partition(), change.to());
+    }
+    return offsets;
   }
 
   /** Members do not read changed offsets, so the group must not have any. */

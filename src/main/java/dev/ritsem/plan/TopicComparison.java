@@ -1,6 +1,6 @@
 package dev.ritsem.plan;
 
-import dev.ritsem.log.config.RetentionChanges;
+import dev.ritsem.insight.RetentionChanges;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.plan.Change.Step;
 import dev.ritsem.plan.Planner.Verdict;

@@ -2,7 +2,7 @@ package dev.ritsem.cli.secure;
 
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.security.access.NamedPermission;
+import dev.ritsem.insight.NamedPermission;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -7,8 +7,6 @@ import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
-import dev.ritsem.insight.Balancing;
-import dev.ritsem.insight.ClusterReader;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AclOperation;
@@ -46,9 +44,9 @@ final class BalanceActions {
           case PAUSE -> "Nothing moves until the balancer continues.";
           default -> "The balancer continues.";
         };
-    return new Balancing(
-            new ClusterReader(cluster.brokers(), cluster.parts().self(), cluster.parts().threads()))
-        .control(new BalancerCommand(command, List.of()))
+    return cluster
+        .admin()
+        .controlBalancer(new BalancerCommand(command, List.of()))
         .thenApply(sent -> Outcome.recorded(done, "balancer", "cluster", name));
   }
 }

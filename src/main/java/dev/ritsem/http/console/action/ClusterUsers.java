@@ -1,31 +1,24 @@
 package dev.ritsem.http.console.action;
 
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.routing.ClusterClient;
-import java.util.ArrayList;
+import dev.ritsem.model.CompletionCause;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.message.DescribeAclsResponseData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
-import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
-import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
-import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.CredentialInfo;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.requests.DescribeAclsRequest;
-import org.apache.kafka.common.requests.DescribeAclsResponse;
-import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
+import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 import org.apache.kafka.common.resource.PatternType;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param acls null if the cluster has no authorizer
  */
 record ClusterUsers(
-    Map<String, List<Byte>> mechanisms,
+    Set<String> withPassword,
     @Nullable List<AclBinding> acls,
     Map<String, Map<String, Double>> quotas) {
   /** Stands for all users in ACLs, and here also for those without quotas of their own. */
@@ -92,7 +85,7 @@ record ClusterUsers(
   }
 
   private TreeSet<String> names() {
-    TreeSet<String> names = new TreeSet<>(mechanisms.keySet());
+    TreeSet<String> names = new TreeSet<>(withPassword);
     names.addAll(quotas.keySet());
     Stream.ofNullable(acls)
         .flatMap(List::stream)
@@ -105,7 +98,7 @@ record ClusterUsers(
   private User find(String name) {
     return new User(
         name,
-        mechanisms.containsKey(name),
+        withPassword.contains(name),
         acls == null
             ? null
             : acls.stream()
@@ -124,84 +117,43 @@ record ClusterUsers(
   }
 
   private static CompletionStage<ClusterUsers> read(UserCluster cluster) {
-    return mechanisms(cluster)
+    return cluster
+        .admin()
+        .listUsers()
         .thenCombine(
-            acls(cluster), (mechanisms, acls) -> new ClusterUsers(mechanisms, acls, Map.of()))
+            acls(cluster), (users, acls) -> new ClusterUsers(users.keySet(), acls, Map.of()))
         .thenCombine(
             quotas(cluster),
-            (users, quotas) -> new ClusterUsers(users.mechanisms(), users.acls(), quotas));
-  }
-
-  /** How each user can log in with a password, by the numbers of the protocol. */
-  static CompletionStage<Map<String, List<Byte>>> mechanisms(UserCluster cluster) {
-    return cluster
-        .client()
-        .atAny(
-            ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
-            new DescribeUserScramCredentialsRequestData().setUsers(null),
-            DescribeUserScramCredentialsResponseData.class)
-        .thenApply(
-            response -> {
-              ClusterClient.throwIfFailed(
-                  response.errorCode(), "the users", response.errorMessage());
-              Map<String, List<Byte>> mechanisms = new TreeMap<>();
-              response
-                  .results()
-                  .forEach(
-                      user ->
-                          mechanisms.put(
-                              user.user(),
-                              user.credentialInfos().stream()
-                                  .map(CredentialInfo::mechanism)
-                                  .toList()));
-              return mechanisms;
-            });
+            (users, quotas) -> new ClusterUsers(users.withPassword(), users.acls(), quotas));
   }
 
   private static CompletionStage<@Nullable List<AclBinding>> acls(UserCluster cluster) {
     return cluster
-        .client()
-        .atAny(
-            ApiKeys.DESCRIBE_ACLS,
-            new DescribeAclsRequest.Builder(AclBindingFilter.ANY)
-                .build(ApiKeys.DESCRIBE_ACLS.latestVersion())
-                .data(),
-            DescribeAclsResponseData.class)
-        .thenApply(
-            response -> {
-              if (response.errorCode() == ErrorCode.SECURITY_DISABLED.code()) {
-                return null;
-              }
-              ClusterClient.throwIfFailed(
-                  response.errorCode(), "the ACLs", response.errorMessage());
-              return DescribeAclsResponse.aclBindings(response.resources());
-            });
+        .admin()
+        .describeAcls(AclBindingFilter.ANY)
+        .exceptionallyCompose(
+            failure ->
+                CompletionCause.of(failure) instanceof SecurityDisabledException
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.failedFuture(failure));
   }
 
   /** Those of single users and of all others; clients and addresses have quotas of their own. */
   private static CompletionStage<Map<String, Map<String, Double>>> quotas(UserCluster cluster) {
     return cluster
-        .client()
-        .atAny(
-            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-            new DescribeClientQuotasRequest.Builder(ClientQuotaFilter.all())
-                .build(ApiKeys.DESCRIBE_CLIENT_QUOTAS.latestVersion())
-                .data(),
-            DescribeClientQuotasResponseData.class)
+        .admin()
+        .describeClientQuotas(
+            ClientQuotaFilter.containsOnly(
+                List.of(ClientQuotaFilterComponent.ofEntityType(ClientQuotaEntity.USER))))
         .thenApply(
-            response -> {
-              ClusterClient.throwIfFailed(
-                  response.errorCode(), "the quotas", response.errorMessage());
+            all -> {
               Map<String, Map<String, Double>> quotas = new HashMap<>();
-              for (var entry : new ArrayList<>(response.entries())) {
-                if (entry.entity().size() == 1
-                    && entry.entity().get(0).entityType().equals(ClientQuotaEntity.USER)) {
-                  String user = entry.entity().get(0).entityName();
-                  Map<String, Double> values = new TreeMap<>();
-                  entry.values().forEach(value -> values.put(value.key(), value.value()));
-                  quotas.put(user == null ? EVERYBODY : user, values);
-                }
-              }
+              all.forEach(
+                  (entity, values) ->
+                      quotas.put(
+                          Objects.requireNonNullElse(
+                              entity.entries().get(ClientQuotaEntity.USER), EVERYBODY),
+                          values));
               return quotas;
             });
   }

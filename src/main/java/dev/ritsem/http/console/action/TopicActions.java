@@ -6,7 +6,7 @@ import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
-import dev.ritsem.log.config.RetentionChanges;
+import dev.ritsem.insight.RetentionChanges;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -6,31 +6,18 @@ import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.console.action.ConsoleAction.Outcome;
-import dev.ritsem.routing.ClusterClient;
-import dev.ritsem.security.access.NamedPermission;
+import dev.ritsem.insight.NamedPermission;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.message.AlterClientQuotasResponseData;
-import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
-import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
-import org.apache.kafka.common.message.CreateAclsRequestData;
-import org.apache.kafka.common.message.CreateAclsResponseData;
-import org.apache.kafka.common.message.DeleteAclsRequestData;
-import org.apache.kafka.common.message.DeleteAclsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.requests.AlterClientQuotasRequest;
-import org.apache.kafka.common.requests.CreateAclsRequest;
-import org.apache.kafka.common.requests.DeleteAclsRequest;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -108,14 +95,16 @@ final class UserActions {
     ActionBody body = ActionBody.of(call);
     String user = body.text("name");
     String password = password(call, body);
-    return ClusterUsers.mechanisms(cluster)
+    return cluster
+        .admin()
+        .describeUsers(List.of(user))
         .thenCompose(
             known -> {
               if (known.containsKey(user)) {
                 throw HttpException.badRequest(
                     "There is a user %s already. Choose another name.".formatted(user));
               }
-              return alter(cluster, Passwords.set(user, password));
+              return cluster.admin().setPassword(user, password);
             })
         .thenApply(done -> Outcome.of("Created user %s.".formatted(user)));
   }
@@ -132,7 +121,9 @@ final class UserActions {
 
   private static CompletionStage<Outcome> changePassword(HttpCall call, UserCluster cluster) {
     String user = call.part("user");
-    return alter(cluster, Passwords.set(user, password(call, ActionBody.of(call))))
+    return cluster
+        .admin()
+        .setPassword(user, password(call, ActionBody.of(call)))
         .thenApply(
             done ->
                 Outcome.of("Changed the password of %s. Open connections stay.".formatted(user)));
@@ -140,36 +131,11 @@ final class UserActions {
 
   private static CompletionStage<Outcome> delete(HttpCall call, UserCluster cluster) {
     String user = call.part("user");
-    return ClusterUsers.mechanisms(cluster)
-        .thenCompose(
-            known -> alter(cluster, Passwords.remove(user, known.getOrDefault(user, List.of()))))
+    return cluster
+        .admin()
+        .deleteUser(user)
         .thenApply(
             done -> Outcome.of("Deleted user %s. Permissions and quotas stay.".formatted(user)));
-  }
-
-  private static CompletionStage<?> alter(
-      UserCluster cluster, List<AlterUserScramCredentialsRequestData> requests) {
-    CompletionStage<?> done = CompletableFuture.completedFuture(null);
-    for (AlterUserScramCredentialsRequestData request : requests) {
-      done =
-          done.thenCompose(
-                  before ->
-                      cluster
-                          .client()
-                          .atAny(
-                              ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-                              request,
-                              AlterUserScramCredentialsResponseData.class))
-              .thenAccept(
-                  response ->
-                      response
-                          .results()
-                          .forEach(
-                              one ->
-                                  ClusterClient.throwIfFailed(
-                                      one.errorCode(), one.user(), one.errorMessage())));
-    }
-    return done;
   }
 
   private static CompletionStage<Outcome> allow(HttpCall call, UserCluster cluster) {
@@ -194,21 +160,9 @@ final class UserActions {
                 .orElseThrow(() -> HttpException.badRequest("There is no permission " + kind + "."))
                 .bindings(body.text("name"), ClusterUsers.principal(user), host, permission);
     return cluster
-        .client()
-        .atAny(
-            ApiKeys.CREATE_ACLS,
-            new CreateAclsRequestData()
-                .setCreations(acls.stream().map(CreateAclsRequest::aclCreation).toList()),
-            CreateAclsResponseData.class)
-        .thenApply(
-            response -> {
-              response
-                  .results()
-                  .forEach(
-                      one ->
-                          ClusterClient.throwIfFailed(one.errorCode(), user, one.errorMessage()));
-              return Outcome.of("Changed the permissions of %s.".formatted(user));
-            });
+        .admin()
+        .createAcls(acls)
+        .thenApply(done -> Outcome.of("Changed the permissions of %s.".formatted(user)));
   }
 
   private static AclOperation operation(String name) {
@@ -236,21 +190,9 @@ final class UserActions {
                 operation(body.text("operation")),
                 AclPermissionType.fromString(body.text("permission"))));
     return cluster
-        .client()
-        .atAny(
-            ApiKeys.DELETE_ACLS,
-            new DeleteAclsRequestData()
-                .setFilters(List.of(DeleteAclsRequest.deleteAclsFilter(acl.toFilter()))),
-            DeleteAclsResponseData.class)
-        .thenApply(
-            response -> {
-              response
-                  .filterResults()
-                  .forEach(
-                      one ->
-                          ClusterClient.throwIfFailed(one.errorCode(), user, one.errorMessage()));
-              return Outcome.of("Changed the permissions of %s.".formatted(user));
-            });
+        .admin()
+        .deleteAcls(List.of(acl.toFilter()))
+        .thenApply(done -> Outcome.of("Changed the permissions of %s.".formatted(user)));
   }
 
   private static CompletionStage<Outcome> changeQuotas(HttpCall call, UserCluster cluster) {
@@ -266,23 +208,9 @@ final class UserActions {
             Collections.singletonMap(
                 ClientQuotaEntity.USER, user.equals(ClusterUsers.EVERYBODY) ? null : user));
     return cluster
-        .client()
-        .atAny(
-            ApiKeys.ALTER_CLIENT_QUOTAS,
-            new AlterClientQuotasRequest.Builder(
-                    List.of(new ClientQuotaAlteration(entity, changes)), false)
-                .build(ApiKeys.ALTER_CLIENT_QUOTAS.latestVersion())
-                .data(),
-            AlterClientQuotasResponseData.class)
-        .thenApply(
-            response -> {
-              response
-                  .entries()
-                  .forEach(
-                      one ->
-                          ClusterClient.throwIfFailed(one.errorCode(), user, one.errorMessage()));
-              return Outcome.of("Changed the quotas of %s.".formatted(user));
-            });
+        .admin()
+        .alterClientQuotas(new ClientQuotaAlteration(entity, changes))
+        .thenApply(done -> Outcome.of("Changed the quotas of %s.".formatted(user)));
   }
 
   private static @Nullable Double amount(JsonNode value) {

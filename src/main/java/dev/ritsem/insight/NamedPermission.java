@@ -1,4 +1,4 @@
-package dev.ritsem.security.access;
+package dev.ritsem.insight;
 
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package dev.ritsem.log.config;
+package dev.ritsem.insight;
 
 import java.util.Arrays;
 import java.util.Map;

@@ -21,21 +21,34 @@ import org.jspecify.annotations.Nullable;
  * incompatible change needs a new version.
  *
  * @param permission the operation on the cluster that the caller needs an ACL for
+ * @param requestBytesMax the limit of a request, whose JSON is read on an event loop
  */
 public record RitsemCall<Q, R>(
     String name,
     int version,
     AclOperation permission,
     Class<Q> requestType,
-    Class<R> responseType) {
-  /** The limit of a request, whose JSON is read on an event loop. */
+    Class<R> responseType,
+    int requestBytesMax) {
   static final int REQUEST_BYTES_MAX = 64 * 1024;
+
+  private static final int HEADER_BYTES_MAX = 200;
 
   /** No API of Kafka has a key that begins with these bytes. */
   private static final String MAGIC = "RITSEM ";
 
+  /** A call with small requests. */
+  public RitsemCall(
+      String name,
+      int version,
+      AclOperation permission,
+      Class<Q> requestType,
+      Class<R> responseType) {
+    this(name, version, permission, requestType, responseType, REQUEST_BYTES_MAX);
+  }
+
   /** A request whose call has not been looked up yet. */
-  public record Received(String header, String json) {}
+  public record Received(String header, ByteBuffer json) {}
 
   /** The first line of a request. */
   public String header() {
@@ -74,30 +87,33 @@ public record RitsemCall<Q, R>(
     return data.hasRemaining() && data.get(data.position()) == MAGIC.charAt(0);
   }
 
-  /**
-   * Splits a request, at the node.
-   *
-   * @throws WireException INVALID_REQUEST if it is too large
-   */
+  /** Splits a request, at the node. */
   public static Received receive(EnvelopeRequestData envelope) {
-    if (envelope.requestData().remaining() > REQUEST_BYTES_MAX) {
-      throw WireException.invalidRequest(
-          "A call has at most %,d bytes.".formatted(REQUEST_BYTES_MAX));
+    ByteBuffer data = envelope.requestData().slice();
+    int end = 0;
+    while (end < Math.min(data.limit(), HEADER_BYTES_MAX) && data.get(end) != '\n') {
+      end++;
     }
-    String[] lines =
-        StandardCharsets.UTF_8.decode(envelope.requestData().duplicate()).toString().split("\n", 2);
-    return new Received(lines[0], lines.length == 2 ? lines[1] : "");
+    return new Received(
+        StandardCharsets.UTF_8.decode(data.slice(0, end)).toString(),
+        data.position(Math.min(data.limit(), end + 1)));
   }
 
   /**
    * Decodes a request of this call, at the node.
    *
-   * @throws WireException INVALID_REQUEST if it is malformed
+   * @throws WireException INVALID_REQUEST if it is too large or malformed
    */
   public Q arguments(Received request) {
+    if (request.json().remaining() > requestBytesMax) {
+      throw WireException.invalidRequest(
+          "A call has at most %,d bytes.".formatted(requestBytesMax));
+    }
     Q arguments;
     try {
-      arguments = WireJson.read(request.json(), requestType);
+      arguments =
+          WireJson.read(
+              StandardCharsets.UTF_8.decode(request.json().duplicate()).toString(), requestType);
     } catch (UncheckedIOException malformed) {
       arguments = null;
     }

@@ -60,19 +60,4 @@ public final class RegistryEnvelope {
           ErrorCode.INVALID_REQUEST, "The envelope has no call of the schema registry.");
     }
   }
-
-  /**
-   * What the user of a request may do.
-   *
-   * @param sender of the envelope, who must be a broker if it is for another user
-   * @throws WireException if it may not send it, or the user cannot be read
-   */
-  static RequestAccess user(EnvelopeRequestData request, RequestAccess sender) {
-    EnvelopeUser user = EnvelopeUser.in(request, sender);
-    return user == null
-        ? sender
-        : new RequestAccess(
-            new ForwardedUser(sender.request(), user.principal(), user.address()),
-            sender.authorizer());
-  }
 }

@@ -8,7 +8,7 @@ import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
-import java.util.Collection;
+import dev.ritsem.server.forwarding.EnvelopeUser;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -20,29 +20,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegistryEnvelopeHandler implements RequestHandler<EnvelopeRequestData> {
   private final SchemaRegistry registry;
-  private final Collection<ForwardedCalls> others;
 
-  /**
-   * @param others the other APIs with such calls; may change
-   */
-  public RegistryEnvelopeHandler(SchemaRegistry registry, Collection<ForwardedCalls> others) {
+  public RegistryEnvelopeHandler(SchemaRegistry registry) {
     this.registry = registry;
-    this.others = others;
   }
 
   @Override
   public void handle(EnvelopeRequestData request, RequestContext context, Reply reply) {
     RegistryCall call = RegistryEnvelope.call(request);
-    RequestAccess user = RegistryEnvelope.user(request, context.access());
-    // The other APIs count quotas where their calls arrive, over HTTP.
+    RequestAccess user = EnvelopeUser.access(request, context.access());
+
     boolean isPassedOn = request.requestPrincipal() != null;
     CompletionStage<RegistryReply> answer =
-        others.stream()
-            .filter(api -> isPassedOn && api.serves(call.operation()))
-            .findFirst()
-            .map(api -> api.answer(call, user))
-            .orElseGet(
-                () -> isPassedOn ? registry.answerHere(call, user) : registry.answer(call, user));
+        isPassedOn ? registry.answerHere(call, user) : registry.answer(call, user);
     var unused =
         answer.whenComplete((answered, failure) -> reply.send(response(answered, failure)));
   }

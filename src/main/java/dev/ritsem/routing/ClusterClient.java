@@ -112,6 +112,15 @@ public final class ClusterClient {
                 topics.stream().map(name -> new MetadataRequestTopic().setName(name)).toList()));
   }
 
+  /** Has a missing topic created as a producer would, if the cluster allows that. */
+  public CompletionStage<Void> createAutomatically(String topic) {
+    return metadata(
+            new MetadataRequestData()
+                .setAllowAutoTopicCreation(true)
+                .setTopics(List.of(new MetadataRequestTopic().setName(topic))))
+        .thenAccept(metadata -> {});
+  }
+
   /** The metadata, with the fields that this request needs. */
   public CompletionStage<MetadataResponseData> metadata(MetadataRequestData request) {
     return atAny(ApiKeys.METADATA, request, MetadataResponseData.class);

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.calls.RecordedChange;
 import dev.ritsem.calls.RitsemCall;
-import dev.ritsem.http.console.ConsolePaths;
 import dev.ritsem.http.metrics.MetricsPaths;
 import dev.ritsem.insight.ClusterReader;
-import dev.ritsem.metadata.history.RecordedChange;
 import dev.ritsem.metrics.MetricName;
 import dev.ritsem.metrics.Metrics;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.service.console.ConsolePaths;
 import dev.ritsem.testing.ManualClock;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.EmptyHttpHeaders;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.ritsem.http.console.ConsolePaths;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.service.console.ConsolePaths;
 import dev.ritsem.testing.ManualClock;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;

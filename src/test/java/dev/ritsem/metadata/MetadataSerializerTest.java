@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import dev.ritsem.calls.RecordedChange;
 import dev.ritsem.metadata.access.AclEvent.AclCreated;
 import dev.ritsem.metadata.access.AclEvent.AclDeleted;
 import dev.ritsem.metadata.access.AclRecord;
@@ -25,7 +26,6 @@ import dev.ritsem.metadata.config.ConfigEvent.BrokerConfigsChanged;
 import dev.ritsem.metadata.config.ConfigEvent.GroupConfigsChanged;
 import dev.ritsem.metadata.feature.FeatureLevelSet;
 import dev.ritsem.metadata.history.ChangesRecorded;
-import dev.ritsem.metadata.history.RecordedChange;
 import dev.ritsem.metadata.image.ClusterEvent.ClusterFormatted;
 import dev.ritsem.metadata.image.ClusterEvent.ControllerElected;
 import dev.ritsem.metadata.image.ClusterImage;

@@ -9,6 +9,7 @@ import dev.ritsem.registryclient.RegistryException;
 import dev.ritsem.security.access.AllowedOperations;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.security.access.SomeRequest;
+import dev.ritsem.server.forwarding.EnvelopeUser;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -34,7 +35,7 @@ class RegistryEnvelopeTest {
     EnvelopeRequestData request = RegistryEnvelope.of(CALL, ada);
 
     RequestAccess user =
-        RegistryEnvelope.user(request, new RequestAccess(new SomeRequest("broker"), BROKERS));
+        EnvelopeUser.access(request, new RequestAccess(new SomeRequest("broker"), BROKERS));
 
     assertThat(RegistryEnvelope.call(request)).isEqualTo(CALL);
     assertThat(user.request().principal().getName()).isEqualTo("ada");
@@ -47,12 +48,12 @@ class RegistryEnvelopeTest {
     RequestAccess eve =
         new RequestAccess(new SomeRequest("eve"), new AllowedOperations("READ orders"));
 
-    assertThatThrownBy(() -> RegistryEnvelope.user(RegistryEnvelope.of(CALL, ada), eve))
+    assertThatThrownBy(() -> EnvelopeUser.access(RegistryEnvelope.of(CALL, ada), eve))
         .isInstanceOfSatisfying(
             WireException.class,
             refusal ->
                 assertThat(refusal.error()).isEqualTo(ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
-    assertThat(RegistryEnvelope.user(RegistryEnvelope.of(CALL), eve)).isSameAs(eve);
+    assertThat(EnvelopeUser.access(RegistryEnvelope.of(CALL), eve)).isSameAs(eve);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.history;
 
+import dev.ritsem.calls.RecordedChange;
 import dev.ritsem.metadata.config.DynamicBrokerSettings;
 import dev.ritsem.metadata.controller.ControllerResult;
 import dev.ritsem.metadata.controller.Decisions;

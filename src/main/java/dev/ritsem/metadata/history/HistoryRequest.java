@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.history;
 
+import dev.ritsem.calls.RecordedChange;
 import dev.ritsem.metadata.controller.ControllerRequest;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.history;
 
+import dev.ritsem.calls.RecordedChange;
 import dev.ritsem.config.Setting;
 import dev.ritsem.metadata.access.AclEvent;
 import dev.ritsem.metadata.access.AclsImage;

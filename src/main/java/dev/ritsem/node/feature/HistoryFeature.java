@@ -1,8 +1,8 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.calls.RecordedChange;
 import dev.ritsem.metadata.history.HistoryRecorder;
 import dev.ritsem.metadata.history.HistoryRequest.RecordChanges;
-import dev.ritsem.metadata.history.RecordedChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

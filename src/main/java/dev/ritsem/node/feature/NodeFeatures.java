@@ -1,6 +1,10 @@
 package dev.ritsem.node.feature;
 
 import dev.ritsem.node.StartObserver;
+import dev.ritsem.service.Service;
+import dev.ritsem.service.connect.ConnectService;
+import dev.ritsem.service.console.ConsoleService;
+import dev.ritsem.service.rest.RestService;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,6 +29,14 @@ public final class NodeFeatures {
     return List.copyOf(features);
   }
 
+  private static List<Service> services() {
+    List<Service> services = new ArrayList<>();
+    services.add(new ConsoleService());
+    services.add(new RestService());
+    services.add(new ConnectService());
+    return services;
+  }
+
   private static List<Feature> builtIn(StartObserver observer) {
     HttpFeature http = new HttpFeature(observer);
 
@@ -36,13 +48,11 @@ public final class NodeFeatures {
     return List.of(
         http,
         new HistoryFeature(),
-        new ConsoleFeature(http),
         new MetricsFeature(http, transactions),
         new HealthFeature(http),
         new TelemetryFeature(http),
         registry,
-        new RestFeature(http, registry),
-        new ConnectFeature(http),
+        new ServicesFeature(http, services()),
         groups,
         shares,
         new StreamsFeature(groups),

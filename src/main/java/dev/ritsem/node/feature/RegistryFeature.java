@@ -8,7 +8,6 @@ import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.coordinator.StateMachineFactories;
 import dev.ritsem.http.registry.RegistryPaths;
 import dev.ritsem.record.Compression;
-import dev.ritsem.registry.ForwardedCalls;
 import dev.ritsem.registry.RegisteredSchemas;
 import dev.ritsem.registry.RegistryEnvelopeHandler;
 import dev.ritsem.registry.RegistryEvent;
@@ -20,7 +19,6 @@ import dev.ritsem.server.handler.record.TopicSchemas;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** The schema registry. Its topic is created with the first schema. */
@@ -50,7 +48,6 @@ public final class RegistryFeature implements Feature {
           .build();
 
   private final HttpFeature http;
-  private final List<ForwardedCalls> forwarded = new CopyOnWriteArrayList<>();
   private @Nullable RegisteredSchemas schemas;
 
   /**
@@ -69,11 +66,6 @@ public final class RegistryFeature implements Feature {
   /** The schemas of records, on any broker. */
   TopicSchemas schemas() {
     return Objects.requireNonNull(schemas, "not started");
-  }
-
-  /** Adds an API whose calls brokers pass on to each other as those of the registry. */
-  void add(ForwardedCalls api) {
-    forwarded.add(api);
   }
 
   @Override
@@ -101,7 +93,7 @@ public final class RegistryFeature implements Feature {
                 node.clock(),
                 bytesMax));
     schemas = new RegisteredSchemas(registry, node.clock(), bytesMax);
-    node.handlers().addRegistry(new RegistryEnvelopeHandler(registry, forwarded));
+    node.handlers().addRegistry(new RegistryEnvelopeHandler(registry));
     if (http.isServed(node)) {
       http.add(node, "schema registry", PORT, PREFIX, prefix -> RegistryPaths.of(registry, prefix));
     }

@@ -50,4 +50,19 @@ public record EnvelopeUser(KafkaPrincipal principal, InetAddress address) {
           ErrorCode.INVALID_REQUEST, "The envelope has no valid user: " + e.getMessage());
     }
   }
+
+  /**
+   * What the user of a request may do.
+   *
+   * @param sender of the envelope, who must be a broker if it is for another user
+   * @throws WireException if it may not send it, or the user cannot be read
+   */
+  public static RequestAccess access(EnvelopeRequestData request, RequestAccess sender) {
+    EnvelopeUser user = in(request, sender);
+    return user == null
+        ? sender
+        : new RequestAccess(
+            new ForwardedUser(sender.request(), user.principal(), user.address()),
+            sender.authorizer());
+  }
 }

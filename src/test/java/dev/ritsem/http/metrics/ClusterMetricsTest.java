@@ -2,11 +2,11 @@ package dev.ritsem.http.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.http.console.FaultyCluster;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.metrics.PrometheusText;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.service.console.FaultyCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

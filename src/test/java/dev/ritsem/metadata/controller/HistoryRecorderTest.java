@@ -3,6 +3,7 @@ package dev.ritsem.metadata.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.ritsem.calls.RecordedChange;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.MetadataSubjects;
 import dev.ritsem.metadata.config.ConfigAlteration;
@@ -13,7 +14,6 @@ import dev.ritsem.metadata.history.ChangesRecorded;
 import dev.ritsem.metadata.history.HistoryImage;
 import dev.ritsem.metadata.history.HistoryRecorder;
 import dev.ritsem.metadata.history.HistoryRequest.RecordChanges;
-import dev.ritsem.metadata.history.RecordedChange;
 import dev.ritsem.metadata.topic.LogReport;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.metadata.topic.PartitionRef;

@@ -7,6 +7,7 @@ import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
+import dev.ritsem.server.forwarding.EnvelopeUser;
 import dev.ritsem.server.handler.ResponseSender;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,17 +27,18 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
 
   private record Registered<Q, R>(
       RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
-    CompletionStage<EnvelopeResponseData> run(RitsemCall.Received request, RequestAccess caller) {
+    CompletionStage<EnvelopeResponseData> run(
+        RitsemCall.Received request, RequestAccess caller, RequestAccess user) {
       caller.requireOnCluster(call.permission());
-      return answer.apply(call.arguments(request), caller).thenApply(call::response);
+      return answer.apply(call.arguments(request), user).thenApply(call::response);
     }
   }
 
   /**
    * Registers a call.
    *
-   * @param answer runs on an event loop, and must not block. It fails with a {@link WireException}
-   *     to refuse the call
+   * @param answer gets the caller, or the user for whom a node has forwarded the call. It runs on
+   *     an event loop, and must not block. It fails with a {@link WireException} to refuse the call
    */
   public <Q, R> RitsemCallHandler addAsync(
       RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
@@ -56,20 +58,21 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
   public void handle(EnvelopeRequestData envelope, RequestContext context, Reply reply) {
     ResponseSender.sendWhenDone(
         CompletableFuture.completedFuture(envelope)
-            .thenCompose(request -> run(RitsemCall.receive(request), context.access())),
+            .thenCompose(request -> run(request, context.access())),
         response -> response,
         refusal -> RitsemCall.error(refusal.error(), refusal.message()),
         reply);
   }
 
   private CompletionStage<EnvelopeResponseData> run(
-      RitsemCall.Received request, RequestAccess caller) {
+      EnvelopeRequestData envelope, RequestAccess caller) {
+    RitsemCall.Received request = RitsemCall.receive(envelope);
     Registered<?, ?> found = byHeader.get(request.header());
     if (found == null) {
       throw new WireException(
           ErrorCode.UNSUPPORTED_VERSION,
           "This node does not have the call, or not in this version.");
     }
-    return found.run(request, caller);
+    return found.run(request, caller, EnvelopeUser.access(envelope, caller));
   }
 }

@@ -1,0 +1,41 @@
+package dev.ritsem.node.feature;
+
+import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.service.Service;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the services of a node that serves HTTP. */
+public final class ServicesFeature implements Feature {
+  private final HttpFeature http;
+  private final List<Service> services;
+
+  /** Null if the node serves no HTTP. */
+  private @Nullable NodeServiceContext context;
+
+  public ServicesFeature(HttpFeature http, List<Service> services) {
+    this.http = http;
+    this.services = List.copyOf(services);
+  }
+
+  @Override
+  public List<SettingsCatalogue.Section> settings() {
+    return services.stream().flatMap(service -> service.settings().stream()).toList();
+  }
+
+  @Override
+  public void start(NodeContext node) {
+    if (http.isServed(node)) {
+      NodeServiceContext started = new NodeServiceContext(node, http);
+      services.forEach(service -> service.start(started));
+      context = started;
+    }
+  }
+
+  @Override
+  public void startServed(NodeContext node) {
+    if (context != null) {
+      context.startTimers();
+    }
+  }
+}

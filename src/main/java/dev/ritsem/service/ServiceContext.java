@@ -1,0 +1,114 @@
+package dev.ritsem.service;
+
+import akka.Done;
+import akka.actor.typed.ActorSystem;
+import dev.ritsem.calls.RecordedChange;
+import dev.ritsem.calls.RitsemCall;
+import dev.ritsem.client.Admin;
+import dev.ritsem.config.Setting;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.metadata.config.EffectiveSettings;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.Clock;
+import dev.ritsem.registryclient.SchemaDecoder;
+import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.routing.LocalMetadata;
+import dev.ritsem.security.access.RequestAccess;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What a node gives a {@link Service}. Thread-safe; nothing blocks. */
+public interface ServiceContext {
+  BrokerId nodeId();
+
+  /** Empty until the cluster has one. */
+  String clusterId();
+
+  EffectiveSettings settings();
+
+  Clock clock();
+
+  UUID nextUuid();
+
+  ActorSystem<?> system();
+
+  LocalMetadata metadata();
+
+  /** The brokers with the permissions of this node. The service has to check those of its user. */
+  BrokerClient brokers();
+
+  /**
+   * The brokers with the permissions of a user.
+   *
+   * @param clientId by which the history names the user's changes
+   */
+  BrokerClient brokersOf(RequestAccess user, String clientId);
+
+  /** An admin client over {@link #brokersOf}. It needs no closing. */
+  Admin adminOf(RequestAccess user, String clientId);
+
+  /** Decodes records with the schemas that a user may read. */
+  SchemaDecoder schemasOf(RequestAccess user);
+
+  /**
+   * Charges bytes to a user's {@code producer_byte_rate}. Returns how many ms the user has to wait.
+   */
+  int chargeWritten(RequestAccess user, String clientId, int bytes);
+
+  /**
+   * Charges bytes to a user's {@code consumer_byte_rate}. Returns how many ms the user has to wait.
+   */
+  int chargeRead(RequestAccess user, String clientId, long bytes);
+
+  /**
+   * The topic to which brokers would copy this topic's records, if the user may not write there.
+   */
+  Optional<String> forbiddenTarget(RequestAccess user, String topic);
+
+  /** The settings of a new topic. */
+  List<TopicSettingChoice> topicSettings();
+
+  /** The recorded changes of the cluster, the oldest first. */
+  List<RecordedChange> history();
+
+  /** Adds a change to the {@link #history}. */
+  CompletionStage<?> record(RecordedChange change);
+
+  /** Answers a call of Ritsem's own API. The function gets the user, and runs on an event loop. */
+  <Q, R> void answer(
+      RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer);
+
+  /**
+   * Sends a call to another node on behalf of a user. It may wait there without delaying other
+   * requests.
+   */
+  <Q, R> CompletionStage<R> forward(
+      BrokerId node, RitsemCall<Q, R> call, Q request, RequestAccess user);
+
+  /** Where browsers find this node; empty until it serves HTTP. */
+  String url();
+
+  void serve(List<HttpPath> paths);
+
+  /**
+   * Serves paths below a prefix, and without it at a port of their own.
+   *
+   * @param name for the log
+   * @param port the setting of that port; 0 for none
+   * @param paths makes the paths with a prefix
+   */
+  void serve(
+      String name, Setting<Integer> port, String prefix, Function<String, List<HttpPath>> paths);
+
+  /** Runs a task again and again while the node serves clients. */
+  void every(Duration interval, Runnable task);
+
+  /** Runs a step when the node stops, while other nodes can still be reached. */
+  void onStop(String name, Supplier<CompletionStage<Done>> step);
+}

@@ -1,0 +1,170 @@
+package dev.ritsem.service.connect;
+
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpMethod;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.http.HttpReply;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.acl.AclOperation;
+
+/**
+ * The paths of Connect's REST API with the permissions that they need on the cluster.
+ *
+ * <p>A user who changes connectors reads and writes topics with the login of the workers, and the
+ * settings of connectors may have passwords. So both need the permission to change the permissions
+ * of others, Alter.
+ */
+public final class ConnectPaths {
+  private static final int BODY_BYTES_MAX = 1_000_000;
+
+  private static final String CONNECTORS = "/connectors";
+  private static final String CONNECTOR = CONNECTORS + "/{connector}";
+  private static final String PLUGIN = "/connector-plugins/{plugin}";
+
+  private final ConnectWorkers workers;
+  private final String prefix;
+  private final List<HttpPath> paths = new ArrayList<>();
+
+  private ConnectPaths(ConnectWorkers workers, String prefix) {
+    this.workers = workers;
+    this.prefix = prefix;
+  }
+
+  /**
+   * All paths.
+   *
+   * @param prefix in front of each
+   */
+  public static List<HttpPath> of(ConnectWorkers workers, String prefix) {
+    ConnectPaths all = new ConnectPaths(workers, prefix);
+    all.addStates();
+    all.addSettings();
+    all.addChanges();
+    return List.copyOf(all.paths);
+  }
+
+  private void addStates() {
+    // Otherwise the console's page would be there.
+    add(
+        HttpPath.get(prefix + "/{path*}", "Nothing.")
+            .answer(
+                call -> {
+                  throw HttpException.notFound(prefix + "/" + call.part("path"));
+                }));
+    state("/", "The version of Kafka Connect.");
+    state("/health", "Whether the worker can respond.");
+    add(
+        HttpPath.get(prefix + CONNECTORS, "The names of the connectors.")
+            .option("expand", "status: with their states; info: with their settings")
+            .needs(AclOperation.DESCRIBE)
+            .answerLater(this::connectors));
+    state(CONNECTOR + "/status", "The state of a connector and its tasks.");
+    state(CONNECTOR + "/topics", "The topics that a connector has used.");
+    state(CONNECTOR + "/offsets", "The position of a connector.");
+    state(CONNECTOR + "/tasks/{task}/status", "The state of a task.");
+    state("/connector-plugins", "The installed connectors.");
+    state(PLUGIN + "/config", "The settings that a connector knows.");
+  }
+
+  private void addSettings() {
+    secret(CONNECTOR, "A connector with its settings.");
+    secret(CONNECTOR + "/config", "The settings of a connector.");
+    secret(CONNECTOR + "/tasks", "The settings of the tasks.");
+    secret("/admin/loggers", "The loggers of the worker.");
+    secret("/admin/loggers/{logger}", "The level of a logger.");
+  }
+
+  private void addChanges() {
+    change(HttpMethod.POST, CONNECTORS, "Creates a connector.");
+    change(HttpMethod.DELETE, CONNECTOR, "Deletes a connector.");
+    change(HttpMethod.PUT, CONNECTOR + "/config", "Creates a connector, or changes its settings.");
+    change(HttpMethod.PATCH, CONNECTOR + "/config", "Changes some settings of a connector.");
+    change(HttpMethod.PATCH, CONNECTOR + "/offsets", "Moves a stopped connector.");
+    change(HttpMethod.DELETE, CONNECTOR + "/offsets", "Lets a stopped connector begin again.");
+    change(HttpMethod.PUT, CONNECTOR + "/pause", "The tasks stay, and do nothing.");
+    change(HttpMethod.PUT, CONNECTOR + "/resume", "Continues after a pause or a stop.");
+    change(HttpMethod.PUT, CONNECTOR + "/stop", "Ends the tasks; keeps settings and position.");
+    change(HttpMethod.PUT, CONNECTOR + "/topics/reset", "Forgets which topics were used.");
+    add(
+        HttpPath.change(HttpMethod.POST, prefix + CONNECTOR + "/restart", "Starts it again.", 0)
+            .option("includeTasks", "true: also the tasks")
+            .option("onlyFailed", "true: only what has failed")
+            .needs(AclOperation.ALTER)
+            .answerLater(call -> forward(HttpMethod.POST, CONNECTOR + "/restart", call)));
+    change(HttpMethod.POST, CONNECTOR + "/tasks/{task}/restart", "Starts a task again.");
+    change(HttpMethod.PUT, PLUGIN + "/config/validate", "Checks settings without using them.");
+    change(HttpMethod.PUT, "/admin/loggers/{logger}", "Changes the level of a logger.");
+  }
+
+  private void add(HttpPath path) {
+    paths.add(path);
+  }
+
+  private void state(String path, String about) {
+    read(path, about, AclOperation.DESCRIBE);
+  }
+
+  private void secret(String path, String about) {
+    read(path, about, AclOperation.ALTER);
+  }
+
+  private void read(String path, String about, AclOperation permission) {
+    add(
+        HttpPath.get(prefix + path, about)
+            .needs(permission)
+            .answerLater(call -> forward(HttpMethod.GET, path, call)));
+  }
+
+  private void change(HttpMethod method, String path, String about) {
+    add(
+        HttpPath.change(method, prefix + path, about, BODY_BYTES_MAX)
+            .needs(AclOperation.ALTER)
+            .answerLater(call -> forward(method, path, call)));
+  }
+
+  private CompletionStage<HttpReply.Document> connectors(HttpCall call) {
+    boolean onlyStates =
+        call.parameters().getOrDefault("expand", List.of()).stream().allMatch("status"::equals);
+    if (!onlyStates && !call.access().allowsOnCluster(AclOperation.ALTER)) {
+      throw HttpException.missingPermission(call.access(), "Alter", "cluster", "--cluster alter");
+    }
+    return forward(HttpMethod.GET, CONNECTORS, call);
+  }
+
+  private CompletionStage<HttpReply.Document> forward(
+      HttpMethod method, String template, HttpCall call) {
+    String path = template;
+    for (Map.Entry<String, String> part : call.parts().entrySet()) {
+      path = path.replace("{" + part.getKey() + "}", segment(part.getValue()));
+    }
+    String query =
+        call.parameters().entrySet().stream()
+            .flatMap(
+                one -> one.getValue().stream().map(v -> encoded(one.getKey()) + "=" + encoded(v)))
+            .collect(Collectors.joining("&"));
+    return workers.send(
+        call.owner(), method, query.isEmpty() ? path : path + "?" + query, call.body());
+  }
+
+  /**
+   * A name as part of a path. The worker would take dots for another path, which can need another
+   * right: {@code /connectors/./status} has the settings of the connector {@code status}.
+   */
+  private static String segment(String name) {
+    if (name.isEmpty() || name.equals(".") || name.equals("..")) {
+      throw HttpException.badRequest("Kafka Connect cannot serve the name '%s'".formatted(name));
+    }
+    return encoded(name);
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+}

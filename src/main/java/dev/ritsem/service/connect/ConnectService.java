@@ -1,0 +1,21 @@
+package dev.ritsem.service.connect;
+
+import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.service.Service;
+import dev.ritsem.service.ServiceContext;
+import java.util.List;
+
+/** The REST API of Kafka Connect, for the users of this node. */
+public final class ConnectService implements Service {
+  private static final String PREFIX = "/connect";
+
+  @Override
+  public List<SettingsCatalogue.Section> settings() {
+    return List.of(ConnectWorkers.section());
+  }
+
+  @Override
+  public void start(ServiceContext node) {
+    node.serve(ConnectPaths.of(new ConnectWorkers(node.settings()), PREFIX));
+  }
+}

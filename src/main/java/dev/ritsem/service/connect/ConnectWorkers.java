@@ -1,0 +1,210 @@
+package dev.ritsem.service.connect;
+
+import dev.ritsem.config.Setting;
+import dev.ritsem.config.Settings;
+import dev.ritsem.config.SettingsCatalogue.Section;
+import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connect.WorkerCredentials;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpMethod;
+import dev.ritsem.http.HttpReply;
+import dev.ritsem.http.UserLimit;
+import dev.ritsem.model.CompletionCause;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The workers of Kafka Connect to which this node passes requests on. Only the node's settings name
+ * them: the topics of Connect have addresses, too, but clients may write there.
+ *
+ * <p>A worker gets the request with its own password, and not with the credentials of the user.
+ */
+public final class ConnectWorkers {
+  private static final Logger log = LoggerFactory.getLogger(ConnectWorkers.class);
+
+  private static final Pattern ADDRESS =
+      Pattern.compile("([\\w.-]+|\\[[\\da-fA-F:.]+]):([1-9]\\d{0,4})");
+
+  private static final int PORT_MAX = 65_535;
+
+  private static final Setting<List<String>> WORKERS =
+      Setting.ofList("ritsem.connect.workers", List.of())
+          .dynamic()
+          .rule(
+              "addresses of the form host:port",
+              all -> all.stream().allMatch(ConnectWorkers::isAddress))
+          .documentation(
+              "Workers of one cluster of Kafka Connect. Nodes serve their REST API below /connect,"
+                  + " for users with the Describe permission or Alter on the cluster. Each request goes"
+                  + " to the first worker that can be reached.")
+          .build();
+
+  private static final Setting<String> PASSWORD =
+      Setting.ofPassword(WorkerCredentials.SETTING)
+          .dynamic()
+          .documentation(
+              "The password of these workers, from the file "
+                  + WorkerCredentials.FILE
+                  + " in their directory.")
+          .build();
+
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+  /** A worker itself gives up after 90 s. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(95);
+
+  private static final int WAITING_MAX = 50;
+  private static final int WAITING_OF_USER_MAX = 20;
+  private static final int RESPONSE_BYTES_MAX = 10_000_000;
+
+  private static final int UNAUTHORIZED = 401;
+  private static final int UNAVAILABLE = 503;
+
+  private final Supplier<Settings> settings;
+  private final Duration limit;
+  private final UserLimit waiting =
+      new UserLimit("requests to Kafka Connect", WAITING_MAX, WAITING_OF_USER_MAX);
+
+  /** The client has threads, so only nodes that need it make one. */
+  private static final class Client {
+    private static final HttpClient HTTP =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .connectTimeout(CONNECT_TIMEOUT)
+            .build();
+
+    private Client() {}
+  }
+
+  /**
+   * @param settings that are in force
+   */
+  public ConnectWorkers(Supplier<Settings> settings) {
+    this(settings, TIMEOUT);
+  }
+
+  /**
+   * @param limit for a whole response
+   */
+  ConnectWorkers(Supplier<Settings> settings, Duration limit) {
+    this.settings = settings;
+    this.limit = limit;
+  }
+
+  private static boolean isAddress(String text) {
+    Matcher address = ADDRESS.matcher(text);
+    return address.matches() && Integer.parseInt(address.group(2)) <= PORT_MAX;
+  }
+
+  /** The setting with the addresses. */
+  public static Section section() {
+    return new Section(
+        "Kafka Connect behind the logins of this node", "", List.of(WORKERS, PASSWORD));
+  }
+
+  /** Clients for the workers in the settings; none if these name none. */
+  public static List<ConnectRest> clients(Settings settings) {
+    return settings.get(WORKERS).stream()
+        .map(
+            worker ->
+                new ConnectRest(URI.create("http://" + worker), credentials(settings).orElse(null)))
+        .toList();
+  }
+
+  private static Optional<WorkerCredentials> credentials(Settings settings) {
+    return settings.optional(PASSWORD).map(WorkerCredentials::new);
+  }
+
+  /**
+   * The response of a worker.
+   *
+   * @param user who waits for it
+   * @param path with its query, encoded
+   */
+  CompletionStage<HttpReply.Document> send(
+      String user, HttpMethod method, String path, byte[] body) {
+    List<String> workers = settings.get().get(WORKERS);
+    if (workers.isEmpty()) {
+      throw new HttpException(
+          UNAVAILABLE,
+          "This cluster names no worker of Kafka Connect. An administrator does it with: ritsem configs --alter --broker-defaults --add-config ritsem.connect.workers=HOST:8083");
+    }
+    return waiting.during(user, 1, () -> send(workers, 0, method, path, body));
+  }
+
+  private CompletableFuture<HttpReply.Document> send(
+      List<String> workers, int index, HttpMethod method, String path, byte[] body) {
+    if (index == workers.size()) {
+      throw new HttpException(
+          UNAVAILABLE,
+          "This node reaches no worker of Kafka Connect at %s. Start one with 'ritsem connect start', or correct ritsem.connect.workers"
+              .formatted(String.join(", ", workers)));
+    }
+    HttpRequest.Builder builder =
+        HttpRequest.newBuilder(URI.create("http://" + workers.get(index) + path));
+    credentials(settings.get()).ifPresent(known -> known.authorize(builder));
+    HttpRequest request =
+        builder
+            .timeout(limit)
+            .header("Content-Type", HttpReply.JSON)
+            .header("Accept", HttpReply.JSON)
+            .method(
+                method.name(),
+                body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body))
+            .build();
+    CompletableFuture<HttpResponse<byte[]>> response =
+        Client.HTTP.sendAsync(request, head -> new LimitedBody(RESPONSE_BYTES_MAX));
+    return response
+        .copy()
+        // The limit of the request ends with the headers of the response.
+        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+        .whenComplete((done, failure) -> response.cancel(true))
+        .thenApply(ConnectWorkers::document)
+        .exceptionallyCompose(
+            failure -> {
+              Throwable cause = CompletionCause.of(failure);
+              if (cause instanceof ConnectException
+                  || cause instanceof HttpConnectTimeoutException) {
+                // The worker has not got the request.
+                return send(workers, index + 1, method, path, body);
+              }
+              log.warn("Kafka Connect at {} does not respond", workers.get(index), failure);
+              return CompletableFuture.failedFuture(
+                  new HttpException(
+                      UNAVAILABLE,
+                      "The worker of Kafka Connect has not responded. It may have done what was requested."));
+            });
+  }
+
+  /** The type is always JSON, so that no page comes from another server. */
+  private static HttpReply.Document document(HttpResponse<byte[]> response) {
+    if (response.statusCode() == UNAUTHORIZED) {
+      return new HttpException(
+              UNAVAILABLE,
+              "The worker refuses this node's password. Set %s as in the worker's %s"
+                  .formatted(PASSWORD, WorkerCredentials.FILE))
+          .document();
+    }
+    return new HttpReply.Document(
+        response.statusCode(), HttpReply.JSON, ByteBuffer.wrap(response.body()), Map.of());
+  }
+}

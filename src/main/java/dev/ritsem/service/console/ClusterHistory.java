@@ -1,0 +1,82 @@
+package dev.ritsem.service.console;
+
+import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterState;
+import dev.ritsem.insight.GroupLag;
+import dev.ritsem.insight.GroupReader;
+import dev.ritsem.insight.TopicRates;
+import dev.ritsem.model.Clock;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the cluster once a minute and keeps what charts show, so that they do not begin with the
+ * visit. Every node does that, and they complete each other after restarts.
+ */
+public final class ClusterHistory {
+  /** The series of the records written per second in the whole cluster. */
+  static final String RECORDS = "records";
+
+  /** The series of a group's lag has its name behind this. */
+  static final String GROUPS = "groups/";
+
+  private final ClusterReader reader;
+  private final GroupReader groups;
+  private final Clock clock;
+  private final RecentSamples samples;
+
+  /** Of the sample before. Written by one reading after the other. */
+  private volatile TopicRates rates = TopicRates.NONE;
+
+  /** Guarded by this. */
+  private CompletionStage<?> reading = CompletableFuture.completedFuture(null);
+
+  public ClusterHistory(ClusterReader reader, Clock clock) {
+    this.reader = reader;
+    this.groups = new GroupReader(reader, clock);
+    this.clock = clock;
+    this.samples = new RecentSamples(clock);
+  }
+
+  /** Takes the sample of this minute if it is missing; called more often than that. */
+  public synchronized void sampleIfDue() {
+    if (samples.isDue() && reading.toCompletableFuture().isDone()) {
+      reading = reader.state().thenCompose(this::sample);
+    }
+  }
+
+  private CompletionStage<Void> sample(ClusterState state) {
+    return reader
+        .offsets(state, state.allPartitions(), ClusterReader.END)
+        .thenCompose(
+            ends -> {
+              rates = rates.next(state, ends, clock);
+              return groups.read(state, ends);
+            })
+        .thenAccept(lags -> samples.add(values(rates.total(), lags.groups())));
+  }
+
+  private static Map<String, Double> values(@Nullable Double records, List<GroupLag> groups) {
+    Map<String, Double> values = new LinkedHashMap<>();
+    if (records != null) {
+      values.put(RECORDS, records);
+    }
+    for (GroupLag group : groups) {
+      Long lag = group.lag();
+      if (lag != null) {
+        values.put(GROUPS + group.group(), lag.doubleValue());
+      }
+    }
+    return values;
+  }
+
+  /** The samples of a series, by the minute since the epoch. */
+  public SortedMap<Long, Double> of(String series) {
+    return samples.of(series);
+  }
+}

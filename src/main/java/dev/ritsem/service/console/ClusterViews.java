@@ -1,0 +1,199 @@
+package dev.ritsem.service.console;
+
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.insight.ClientTraffic;
+import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterState;
+import dev.ritsem.insight.Connectors;
+import dev.ritsem.insight.GroupLag;
+import dev.ritsem.insight.GroupLags;
+import dev.ritsem.insight.Hit;
+import dev.ritsem.insight.PartitionReport;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.service.console.OtherConsoles.Console;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Nodes, partitions, clients and connectors as the console shows them, and what belongs to no page
+ * alone.
+ */
+final class ClusterViews {
+  private final BrokerId self;
+  private final ClusterReader reader;
+  private final ClusterReadings readings;
+
+  ClusterViews(BrokerId self, ClusterReader reader, ClusterReadings readings) {
+    this.self = self;
+    this.reader = reader;
+    this.readings = readings;
+  }
+
+  /**
+   * Reads the topics while the browser loads the scripts of the page: with 10,000 topics the first
+   * reading of a node takes longer than the others.
+   */
+  void prepare() {
+    var unused = readings.state.latest();
+  }
+
+  /**
+   * The node that responds, and the consoles with which a page can continue without it.
+   *
+   * @param self its id
+   * @param doubt why what it knows of partitions may be old; null if it is right
+   */
+  record Nodes(int self, List<Console> others, @Nullable String doubt) {}
+
+  CompletionStage<Nodes> nodes() {
+    return readings
+        .state
+        .get()
+        .thenCombine(
+            readings.consoles.get(),
+            (known, others) -> new Nodes(self.value(), others, doubt(known)));
+  }
+
+  private static @Nullable String doubt(ClusterState state) {
+    return state.controller() == ClusterState.NONE || state.voters().isEmpty()
+        ? "No controller responds, so what is shown of partitions and replicas may be old."
+        : null;
+  }
+
+  /**
+   * A value of a chart.
+   *
+   * @param time in ms
+   * @param value null if not known
+   */
+  record Point(long time, @Nullable Double value) {}
+
+  /** The last hours of a series, as far as one of the nodes has kept them. */
+  CompletionStage<List<Point>> history(HttpCall call) {
+    return readings
+        .state
+        .get()
+        .thenCombine(readings.groups.get(), (known, lags) -> requireSeries(call, known, lags))
+        .thenCompose(known -> reader.consoles(known, call.part("series")))
+        .thenApply(
+            reports -> {
+              TreeMap<Long, Double> merged = new TreeMap<>();
+              reports.values().forEach(report -> report.samples().forEach(merged::putIfAbsent));
+              return merged.isEmpty()
+                  ? List.of()
+                  : LongStream.rangeClosed(merged.firstKey(), merged.lastKey())
+                      .mapToObj(
+                          minute ->
+                              new Point(minute * RecentSamples.INTERVAL_MS, merged.get(minute)))
+                      .toList();
+            });
+  }
+
+  /** Charts of the whole cluster and of whole groups are for those who may see all of that. */
+  private static ClusterState requireSeries(HttpCall call, ClusterState known, GroupLags groups) {
+    String series = call.part("series");
+    boolean isVisible =
+        series.equals(ClusterHistory.RECORDS)
+            ? call.access().allowsQuietlyOnCluster(AclOperation.DESCRIBE)
+            : groups.groups().stream()
+                .filter(group -> series.equals(ClusterHistory.GROUPS + group.group()))
+                .filter(group -> VisibleParts.mayDescribe(call, group))
+                .anyMatch(
+                    group ->
+                        group.partitions().stream()
+                            .allMatch(one -> VisibleParts.mayDescribe(call, one.topic())));
+    if (!isVisible) {
+      throw HttpException.notFound("history of " + series);
+    }
+    return known;
+  }
+
+  /** The connectors of Kafka Connect with their tasks. */
+  CompletionStage<Connectors> connectors() {
+    return readings.connectors.get();
+  }
+
+  /**
+   * Partitions that lack replicas.
+   *
+   * @param doubt why there may be others; null if there are none
+   */
+  record PartitionsView(int total, List<PartitionReport> rows, @Nullable String doubt) {}
+
+  /** The partitions that lack replicas, all or those of a topic, or one by its name. */
+  CompletionStage<PartitionsView> partitions(HttpCall call) {
+    return readings
+        .visibleState(call)
+        .thenCompose(
+            known ->
+                readings
+                    .disks(known)
+                    .thenApply(
+                        disks -> {
+                          Page<PartitionReport> page =
+                              Page.of(call, PartitionReport.of(known, call.part("name"), disks));
+                          return new PartitionsView(page.total(), page.rows(), doubt(known));
+                        }));
+  }
+
+  /**
+   * Some clients of the whole cluster.
+   *
+   * @param missing brokers whose clients are not known, with the reason
+   */
+  record ClientsView(
+      int total, List<ClientTraffic.Client> rows, SortedMap<Integer, String> missing) {}
+
+  CompletionStage<ClientsView> clients(HttpCall call) {
+    String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
+    Comparator<ClientTraffic.Client> order =
+        Comparator.comparingDouble(
+            switch (call.parameter("sort").orElse("bytes")) {
+              case "in" -> client -> -client.inPerSecond();
+              case "out" -> client -> -client.outPerSecond();
+              case "requests" -> client -> -client.requestsPerSecond();
+              default -> client -> -client.bytesPerSecond();
+            });
+    return readings
+        .clients
+        .get()
+        .thenApply(
+            traffic -> {
+              Page<ClientTraffic.Client> page =
+                  Page.of(
+                      call,
+                      traffic.clients().stream()
+                          .filter(one -> one.toString().toLowerCase(Locale.ROOT).contains(search))
+                          .sorted(order)
+                          .toList());
+              return new ClientsView(page.total(), page.rows(), traffic.missing());
+            });
+  }
+
+  /** Topics, groups and nodes whose name contains the text. */
+  CompletionStage<List<Hit>> find(HttpCall call) {
+    return readings
+        .visibleState(call)
+        .thenApply(
+            known ->
+                Hit.find(
+                        known,
+                        VisibleParts.of(call, readings.groups.latest().orElse(GroupLags.NONE))
+                            .groups()
+                            .stream()
+                            .map(GroupLag::group)
+                            .toList(),
+                        call.parameter("q").orElse(""))
+                    .stream()
+                    .limit(Page.ROWS)
+                    .toList());
+  }
+}

@@ -1,0 +1,95 @@
+package dev.ritsem.service.console;
+
+import dev.ritsem.http.ContentPolicy;
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpReply;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The pages, styles and scripts of the console. They are resources of this program. */
+final class ConsoleFiles {
+  private static final String PAGE = "index.html";
+
+  private record File(String resource, String type) {}
+
+  private static final String SCRIPT = "text/javascript";
+
+  /** By path. The libraries lie where their web jars have them. */
+  private static final Map<String, File> FILES =
+      new HashMap<>(
+          Map.of(
+              "console.css", new File("console.css", "text/css"),
+              "icon.svg", new File("icon.svg", "image/svg+xml"),
+              "lib/preact.js",
+                  new File(
+                      "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js", SCRIPT),
+              "lib/uplot.js",
+                  new File("/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.esm.js", SCRIPT),
+              "lib/uplot.css",
+                  new File(
+                      "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.min.css", "text/css")));
+
+  static {
+    List.of(
+            "actions.js",
+            "balance.js",
+            "connectors.js",
+            "console.js",
+            "group-actions.js",
+            "login.js",
+            "nodes.js",
+            "pages.js",
+            "parts.js",
+            "record-actions.js",
+            "schemas.js",
+            "topic-actions.js",
+            "users.js")
+        .forEach(name -> FILES.put(name, new File(name, SCRIPT)));
+  }
+
+  private ConsoleFiles() {}
+
+  /** A file; every other path is a view, for which the page itself is responsible. */
+  static HttpReply serve(HttpCall call) {
+    if (call.part("file").startsWith("kafkacruisecontrol")) {
+      return new HttpReply.Document(
+          404,
+          "text/plain",
+          StandardCharsets.UTF_8.encode(
+              "Cruise Control's API is not served. Use 'ritsem balance'.\n"),
+          Map.of());
+    }
+    File file = FILES.getOrDefault(call.part("file"), new File(PAGE, "text/html; charset=utf-8"));
+    return new HttpReply.Document(
+        200, file.type(), read(file.resource()), Map.of("Cache-Control", "no-cache"));
+  }
+
+  /**
+   * The script that finds out which nodes respond. It may ask others than its own, which the page
+   * itself may not.
+   *
+   * @param origins of the other nodes
+   */
+  static HttpReply probe(List<String> origins) {
+    return new HttpReply.Document(
+        200, "text/javascript", read("probe.js"), ContentPolicy.header(origins));
+  }
+
+  private static ByteBuffer read(String resource) {
+    try (@Nullable InputStream in = ConsoleFiles.class.getResourceAsStream(resource)) {
+      if (in == null) {
+        throw new IllegalStateException("the program lacks its resource " + resource);
+      }
+      return ByteBuffer.wrap(in.readAllBytes());
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot read " + resource, e);
+    }
+  }
+}

@@ -1,0 +1,227 @@
+package dev.ritsem.service.console;
+
+import dev.ritsem.calls.BalancerCommand;
+import dev.ritsem.calls.BalancerCommand.Command;
+import dev.ritsem.calls.RecordedChange;
+import dev.ritsem.http.FairLimit;
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.http.HttpReply;
+import dev.ritsem.insight.BalanceView;
+import dev.ritsem.insight.Balancing;
+import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.Clock;
+import dev.ritsem.registryclient.SchemaDecoder;
+import dev.ritsem.security.access.RequestAccess;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The paths of the console. Those below {@code /api/} respond JSON, also to scripts, and push each
+ * change to clients that accept {@code text/event-stream}.
+ */
+public final class ConsolePaths {
+  private ConsolePaths() {}
+
+  /**
+   * Paths about the cluster that the reader reads.
+   *
+   * @param clusterId empty until the cluster has one
+   * @param changes the recorded changes, the oldest first
+   * @param schemas decode keys and values, for each user; null if nothing does
+   * @param background begins readings for which no response waits
+   */
+  public static List<HttpPath> of(
+      BrokerId self,
+      Supplier<String> clusterId,
+      ClusterReader reader,
+      Supplier<List<RecordedChange>> changes,
+      Function<RequestAccess, @Nullable SchemaDecoder> schemas,
+      Clock clock,
+      Executor background) {
+    ClusterReadings readings = new ClusterReadings(self, reader, clock, background);
+    ClusterViews views = new ClusterViews(self, reader, readings);
+    HealthPage health = new HealthPage(readings);
+    TopicViews topics = new TopicViews(readings);
+    GroupViews groups = new GroupViews(readings);
+    FairLimit<RecordStream> searches = RecordStream.limit();
+    return List.of(
+        // The pages hold nothing of the cluster: they have the login.
+        HttpPath.get("/{file*}", "The console.").forEveryone().answer(ConsoleFiles::serve),
+        HttpPath.get("/api/me", "Who asks, and which node responds.")
+            .answer(
+                call -> {
+                  views.prepare();
+                  return HttpReply.json(Me.of(call, self, clusterId.get()));
+                }),
+        HttpPath.get("/api/nodes", "The nodes and the addresses of their consoles.")
+            .live(call -> views.nodes()),
+        HttpPath.get("/api/probe.js", "The script that finds responding nodes.")
+            .answerLater(call -> probe(views)),
+        HttpPath.get("/api/history/{series*}", "A value of the last hours, by minute.")
+            .live(views::history),
+        HttpPath.get("/api/health", "What is wrong in the cluster, with the next step.")
+            .needs(AclOperation.DESCRIBE)
+            .live(health::read),
+        list("/api/topics", "The topics.")
+            .option("internal", "Set: with internal topics.")
+            .live(topics::list),
+        HttpPath.get("/api/topics/{topic}", "A topic with its partitions and groups.")
+            .live(topics::one),
+        // The reasons are in the log directories of the brokers.
+        HttpPath.get("/api/partitions/{name*}", "Why partitions are as they are.")
+            .needs(AclOperation.DESCRIBE)
+            .option("limit", "The most rows.")
+            .live(views::partitions),
+        list("/api/groups", "The groups with their lag.").live(groups::list),
+        HttpPath.get("/api/groups/{group}", "A group with its members and lag.").live(groups::one),
+        HttpPath.get("/api/balance", "What the balancer does, and why partitions stay.")
+            .needs(AclOperation.DESCRIBE_CONFIGS)
+            .option("all", "true: with a plan that evens out all nodes.")
+            .option("turn", "Any number, by which pages read it again.")
+            .answerLater(
+                call -> balance(reader, call.parameter("all").filter("true"::equals).isPresent())),
+        HttpPath.get("/api/connectors", "The connectors of Kafka Connect with their tasks.")
+            .needs(AclOperation.DESCRIBE)
+            .live(call -> views.connectors()),
+        HttpPath.get("/api/find", "Topics, groups and nodes whose name has a text.")
+            .option("q", "The text.")
+            .live(views::find),
+        // These name users, topics and values of settings.
+        list("/api/clients", "The connected clients.")
+            .needs(AclOperation.DESCRIBE_CONFIGS)
+            .live(views::clients),
+        list("/api/changes", "What was changed in the cluster, the newest first.")
+            .needs(AclOperation.DESCRIBE_CONFIGS)
+            .live(call -> changes(call, changes)),
+        RecordStream.describe(
+                HttpPath.get("/api/records/{topic}", "The records of a topic, as a stream."))
+            .answer(call -> RecordStream.open(call, reader, schemas, clock, searches)),
+        HttpPath.get("/api/{path*}", "Nothing.").answer(ConsolePaths::unknown));
+  }
+
+  /** A path whose response has a part of many rows. */
+  private static HttpPath.Plan list(String path, String about) {
+    return HttpPath.get(path, about)
+        .option("search", "Only rows with this text.")
+        .option("sort", "The column by which the rows are sorted.")
+        .option("from", "The first row.")
+        .option("limit", "The most rows.");
+  }
+
+  private static CompletionStage<HttpReply> balance(ClusterReader reader, boolean allNodes) {
+    return reader
+        .state()
+        .thenCompose(
+            state ->
+                new Balancing(reader)
+                    .report(state, allNodes ? new BalancerCommand(Command.START, List.of()) : null))
+        .thenApply(report -> HttpReply.json(BalanceView.of(report)));
+  }
+
+  private static CompletionStage<HttpReply> probe(ClusterViews views) {
+    return views
+        .nodes()
+        .thenApply(
+            nodes ->
+                ConsoleFiles.probe(
+                    nodes.others().stream().map(OtherConsoles.Console::url).toList()));
+  }
+
+  /**
+   * The user, and the responding node.
+   *
+   * @param session whether the user can log out
+   * @param seesCluster whether the user may see more than single topics and groups
+   */
+  private record Me(String user, boolean session, boolean seesCluster, int node, String clusterId) {
+    static Me of(HttpCall call, BrokerId self, String clusterId) {
+      return new Me(
+          call.access().request().principal().getName(),
+          call.hasSession(),
+          call.access().allowsQuietlyOnCluster(AclOperation.DESCRIBE),
+          self.value(),
+          clusterId);
+    }
+  }
+
+  private static CompletionStage<Page<RecordedChange>> changes(
+      HttpCall call, Supplier<List<RecordedChange>> history) {
+    String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
+    List<RecordedChange> changes = new ArrayList<>(history.get());
+    Collections.reverse(changes);
+    return CompletableFuture.completedFuture(
+        Page.of(
+            call,
+            changes.stream()
+                .flatMap(change -> shown(call.access(), change))
+                .filter(
+                    change ->
+                        "%s %s %s %s"
+                            .formatted(
+                                change.kind(), change.subject(), change.text(), change.client())
+                            .toLowerCase(Locale.ROOT)
+                            .contains(search))
+                .toList()));
+  }
+
+  /** A change without topics that the user may not see. */
+  private static Stream<RecordedChange> shown(RequestAccess access, RecordedChange change) {
+    return switch (change.kind()) {
+      case "topic", "records" ->
+          only(change, maySee(access, AclOperation.DESCRIBE, change.subject()));
+      case "group" ->
+          only(
+              change,
+              access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.GROUP, change.subject()));
+      // The subject of a schema follows a topic.
+      case "schema" ->
+          only(
+              change,
+              maySee(
+                  access,
+                  AclOperation.DESCRIBE,
+                  change.subject().replaceFirst("(?<=.)-(key|value)$", "")));
+      // Other subjects are no names of topics: "all nodes", "node 1".
+      case "config" ->
+          only(
+              change,
+              change.subject().contains(" ")
+                  || maySee(access, AclOperation.DESCRIBE_CONFIGS, change.subject()));
+      // The subject has some partitions by name, or only their number.
+      case "leader", "damage" ->
+          only(
+              change,
+              change.subject().endsWith(" partitions")
+                  || Stream.of(change.subject().split(", ", -1))
+                      .map(partition -> partition.substring(0, partition.lastIndexOf('-')))
+                      .allMatch(topic -> maySee(access, AclOperation.DESCRIBE, topic)));
+      default -> Stream.of(change);
+    };
+  }
+
+  private static Stream<RecordedChange> only(RecordedChange change, boolean visible) {
+    return visible ? Stream.of(change) : Stream.empty();
+  }
+
+  private static boolean maySee(RequestAccess access, AclOperation operation, String topic) {
+    return access.allowsQuietly(operation, ResourceType.TOPIC, topic);
+  }
+
+  private static HttpReply unknown(HttpCall call) {
+    throw HttpException.notFound("/api/" + call.part("path"));
+  }
+}

@@ -1,0 +1,64 @@
+package dev.ritsem.service.console;
+
+import dev.ritsem.calls.ConsoleReport;
+import dev.ritsem.calls.RitsemCalls;
+import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ConnectorReader;
+import dev.ritsem.model.IdleThreads;
+import dev.ritsem.registryclient.SchemaSettings;
+import dev.ritsem.service.Service;
+import dev.ritsem.service.ServiceContext;
+import dev.ritsem.service.connect.ConnectWorkers;
+import dev.ritsem.service.console.action.ConsoleActions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** The console: web pages about the cluster. */
+public final class ConsoleService implements Service {
+  /** They decode, filter and sort, so that no event loop of the broker does. */
+  private static final int THREADS = 2;
+
+  /** The history takes a sample in each minute, also if a timer is late. */
+  private static final Duration SAMPLE_CHECK = Duration.ofSeconds(20);
+
+  /** Actions that wait for others, for example for a worker of Kafka Connect. */
+  private static final int ACTIONS_WAITING_MAX = 20;
+
+  @Override
+  public List<SettingsCatalogue.Section> settings() {
+    return List.of(SchemaSettings.section());
+  }
+
+  @Override
+  public void start(ServiceContext node) {
+    Executor threads = IdleThreads.of("ritsem-console", THREADS);
+    ClusterReader reader = new ClusterReader(node.brokers(), node.nodeId(), threads);
+    ClusterHistory history = new ClusterHistory(reader, node.clock());
+    node.every(SAMPLE_CHECK, history::sampleIfDue);
+    node.answer(
+        RitsemCalls.DESCRIBE_CONSOLE,
+        (request, caller) ->
+            CompletableFuture.completedFuture(
+                new ConsoleReport(node.url(), history.of(request.series()))));
+    node.serve(
+        ConsolePaths.of(
+            node.nodeId(),
+            node::clusterId,
+            reader,
+            node::history,
+            node::schemasOf,
+            node.clock(),
+            threads));
+    ConnectorReader connectors = new ConnectorReader(reader);
+    node.serve(
+        ConsoleActions.of(
+            new ConsoleActions.Parts(
+                node,
+                IdleThreads.of("ritsem-console-actions", THREADS, ACTIONS_WAITING_MAX, 0),
+                () -> reader.state().thenCompose(connectors::read),
+                () -> ConnectWorkers.clients(node.settings().get()))));
+  }
+}

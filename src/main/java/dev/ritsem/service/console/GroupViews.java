@@ -1,0 +1,91 @@
+package dev.ritsem.service.console;
+
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.insight.GroupLag;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The groups with their lag. */
+final class GroupViews {
+  private final ClusterReadings readings;
+
+  GroupViews(ClusterReadings readings) {
+    this.readings = readings;
+  }
+
+  /**
+   * A group in the list.
+   *
+   * @param lag null if not known
+   * @param verdict the lag with its cause, in words
+   */
+  record GroupRow(
+      String group,
+      String state,
+      String type,
+      @Nullable Long lag,
+      @Nullable Long seconds,
+      @Nullable Long catchUpSeconds,
+      String verdict) {
+    static GroupRow of(GroupLag group) {
+      return new GroupRow(
+          group.group(),
+          group.state(),
+          group.type(),
+          group.lag(),
+          group.seconds(),
+          group.catchUpSeconds(),
+          group.verdict());
+    }
+  }
+
+  /**
+   * Some groups of the whole cluster.
+   *
+   * @param missing why there may be more
+   */
+  record GroupsView(int total, List<GroupRow> rows, List<String> missing) {}
+
+  CompletionStage<GroupsView> list(HttpCall call) {
+    String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
+    Comparator<GroupLag> order =
+        switch (call.parameter("sort").orElse("seconds")) {
+          case "name" -> Comparator.comparing(GroupLag::group);
+          case "lag" -> GroupLag.BY_LAG;
+          default -> GroupLag.BY_AGE;
+        };
+    return readings
+        .groups
+        .get()
+        .thenApply(
+            all -> {
+              Page<GroupRow> page =
+                  Page.of(
+                      call,
+                      all.groups().stream()
+                          .filter(group -> group.group().toLowerCase(Locale.ROOT).contains(search))
+                          .flatMap(VisibleParts.groups(call))
+                          .sorted(order)
+                          .map(GroupRow::of)
+                          .toList());
+              return new GroupsView(page.total(), page.rows(), all.missing());
+            });
+  }
+
+  CompletionStage<GroupLag> one(HttpCall call) {
+    return readings
+        .groups
+        .get()
+        .thenApply(
+            all ->
+                all.groups().stream()
+                    .filter(group -> group.group().equals(call.part("group")))
+                    .flatMap(VisibleParts.groups(call))
+                    .findFirst()
+                    .orElseThrow(() -> HttpException.notFound("group " + call.part("group"))));
+  }
+}

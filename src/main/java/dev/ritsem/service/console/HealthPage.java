@@ -1,0 +1,108 @@
+package dev.ritsem.service.console;
+
+import dev.ritsem.calls.BalanceReport;
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.insight.ClusterState;
+import dev.ritsem.insight.Connectors;
+import dev.ritsem.insight.GroupLags;
+import dev.ritsem.insight.Health;
+import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
+import dev.ritsem.insight.TopicRates;
+import dev.ritsem.service.console.GroupViews.GroupRow;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The first page: what is wrong in the cluster, with the next step. */
+final class HealthPage {
+  /** Groups on the first page, and from which age of their oldest unread record on. */
+  private static final int BEHIND_MAX = 3;
+
+  private static final long BEHIND_S = 60;
+
+  private final ClusterReadings readings;
+
+  HealthPage(ClusterReadings readings) {
+    this.readings = readings;
+  }
+
+  /** A disk of a node. */
+  record Disk(int node, String path, boolean failed, long usableBytes, long usedBytes) {}
+
+  /**
+   * The first page.
+   *
+   * @param silent nodes that do not say which disks they have, with the reason
+   * @param recordsPerSecond null until it is known
+   * @param behind the groups that are furthest behind, if it is more than a minute
+   */
+  record HealthView(
+      String clusterId,
+      Health health,
+      List<Disk> disks,
+      SortedMap<Integer, String> silent,
+      @Nullable Double recordsPerSecond,
+      List<GroupRow> behind) {
+    private HealthView with(BalanceReport balancer) {
+      return new HealthView(
+          clusterId, health.with(balancer), disks, silent, recordsPerSecond, behind);
+    }
+
+    private HealthView with(Connectors connectors) {
+      return new HealthView(
+          clusterId, health.with(connectors), disks, silent, recordsPerSecond, behind);
+    }
+  }
+
+  CompletionStage<HealthView> read(HttpCall call) {
+    CompletionStage<GroupLags> lags =
+        ClusterReadings.soon(readings.groups, ClusterReadings.UNKNOWN_GROUPS);
+    CompletionStage<Connectors> connected =
+        ClusterReadings.soon(readings.connectors, Connectors.NONE);
+    return readings
+        .state
+        .get()
+        .thenCompose(
+            whole ->
+                readings
+                    .disks(whole)
+                    // They are read less often than the topics.
+                    .thenApply(disks -> disks.of(whole.topics().keySet()))
+                    .thenCombine(
+                        lags,
+                        (disks, all) ->
+                            health(
+                                VisibleParts.of(call, whole), disks, VisibleParts.of(call, all))))
+        .thenCombine(connected, HealthView::with)
+        .thenCombine(
+            readings.balancer.get(), (view, report) -> view.with(VisibleParts.of(call, report)));
+  }
+
+  private HealthView health(ClusterState known, LogDirectories disks, GroupLags lags) {
+    return new HealthView(
+        known.clusterId(),
+        Health.of(known, disks, lags),
+        disks.known().stream()
+            .map(
+                one ->
+                    new Disk(
+                        one.broker(), one.path(), one.failed(), one.usableBytes(), one.usedBytes()))
+            .sorted(Comparator.comparingInt(Disk::node).thenComparing(Disk::path))
+            .toList(),
+        disks.missing(),
+        readings.rates.latest().map(TopicRates::total).orElse(null),
+        behind(lags));
+  }
+
+  private static List<GroupRow> behind(GroupLags groups) {
+    return groups.groups().stream()
+        .filter(group -> group.seconds() != null && group.seconds() >= BEHIND_S)
+        .sorted(Comparator.comparingLong(group -> -Objects.requireNonNull(group.seconds())))
+        .limit(BEHIND_MAX)
+        .map(GroupRow::of)
+        .toList();
+  }
+}

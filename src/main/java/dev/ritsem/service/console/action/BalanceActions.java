@@ -1,0 +1,52 @@
+package dev.ritsem.service.console.action;
+
+import dev.ritsem.calls.BalancerCommand;
+import dev.ritsem.calls.BalancerCommand.Command;
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpMethod;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.service.console.action.ConsoleAction.Outcome;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.acl.AclOperation;
+
+/** What users have the balancer do. */
+final class BalanceActions {
+  private BalanceActions() {}
+
+  static List<ConsoleAction> all() {
+    return List.of(
+        new ConsoleAction(
+            "balance",
+            HttpPath.change(
+                    HttpMethod.POST,
+                    "/api/balance/{command}",
+                    "Has the balancer do something: now, pause or resume.",
+                    0)
+                .needs(AclOperation.ALTER),
+            Permission.onCluster(AclOperation.ALTER),
+            BalanceActions::control));
+  }
+
+  private static CompletionStage<Outcome> control(HttpCall call, UserCluster cluster) {
+    String name = call.part("command");
+    Command command =
+        switch (name) {
+          case "now" -> Command.START;
+          case "pause" -> Command.PAUSE;
+          case "resume" -> Command.RESUME;
+          default -> throw HttpException.notFound("command " + name);
+        };
+    String done =
+        switch (command) {
+          case START -> "Replicas move until all nodes have their share.";
+          case PAUSE -> "Nothing moves until the balancer continues.";
+          default -> "The balancer continues.";
+        };
+    return cluster
+        .admin()
+        .controlBalancer(new BalancerCommand(command, List.of()))
+        .thenApply(sent -> Outcome.recorded(done, "balancer", "cluster", name));
+  }
+}

@@ -1,0 +1,199 @@
+package dev.ritsem.service.console.action;
+
+import dev.ritsem.calls.RecordedChange;
+import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.http.HttpReply;
+import dev.ritsem.insight.Connectors;
+import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.service.ServiceContext;
+import dev.ritsem.service.console.action.ConsoleAction.Change;
+import dev.ritsem.service.console.action.ConsoleAction.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The paths by which the console acts, made from the table of actions. */
+public final class ConsoleActions {
+  private static final Logger log = LoggerFactory.getLogger(ConsoleActions.class);
+
+  private static final List<ConsoleAction> ALL =
+      Stream.of(
+              TopicActions.all(),
+              RecordActions.all(),
+              GroupActions.all(),
+              UserActions.all(),
+              SchemaActions.all(),
+              ConnectorActions.all(),
+              BalanceActions.all())
+          .flatMap(List::stream)
+          .toList();
+
+  private final Parts parts;
+  private final ListedActions listed = new ListedActions();
+
+  /**
+   * What the actions need of their node.
+   *
+   * @param threads wait for schemas, and for workers of Kafka Connect
+   * @param connectors reads what runs in Kafka Connect
+   * @param connectWorkers those that the settings name; may be none
+   */
+  public record Parts(
+      ServiceContext node,
+      Executor threads,
+      Supplier<CompletionStage<Connectors>> connectors,
+      Supplier<List<ConnectRest>> connectWorkers) {}
+
+  private ConsoleActions(Parts parts) {
+    this.parts = parts;
+  }
+
+  /** The paths of all actions, and of what their pages have to know before. */
+  public static List<HttpPath> of(Parts parts) {
+    ConsoleActions actions = new ConsoleActions(parts);
+    List<HttpPath> paths = new ArrayList<>(ALL.stream().map(actions::path).toList());
+    paths.add(
+        HttpPath.get("/api/rights", "Actions that the user may not do, with the reason.")
+            .option("topic", "The topic that they are about.")
+            .option("group", "The group that they are about.")
+            .answer(call -> HttpReply.json(missingPermissions(call))));
+    paths.add(
+        HttpPath.get("/api/topic-settings", "The settings that a topic can have.")
+            .answer(call -> HttpReply.json(parts.node().topicSettings())));
+    paths.addAll(
+        List.of(
+            actions.read(
+                HttpPath.get("/api/topics/{topic}/settings", "The settings that a topic has."),
+                TopicActions::settings),
+            actions.read(
+                HttpPath.get("/api/topics/{topic}/content", "How many records a topic has."),
+                TopicActions::content),
+            actions.read(
+                HttpPath.get(
+                        "/api/topics/{topic}/deleting-settings",
+                        "Which of some changes of settings can delete records.")
+                    .option("set", "A setting as NAME=VALUE; may be repeated.")
+                    .option("reset", "A setting that returns to its default; may be repeated."),
+                TopicActions::deletingSettings),
+            actions.read(
+                HttpPath.get(
+                    "/api/topics/{topic}/schema",
+                    "The schema of a topic's values, with an example; an empty list without one."),
+                RecordActions::schema),
+            actions.read(
+                HttpPath.get("/api/groups/{group}/members", "The members of a consumer group."),
+                GroupActions::members),
+            actions.read(
+                OffsetPlan.describe(
+                    HttpPath.get(
+                        "/api/groups/{group}/offsets", "What a reset of offsets would change.")),
+                (call, cluster) -> OffsetPlan.of(call).steps(cluster.admin())),
+            actions.read(
+                HttpPath.get("/api/users", "The users with their permissions and quotas.")
+                    .option("search", "Only names with this text.")
+                    .needs(AclOperation.DESCRIBE),
+                ClusterUsers::all),
+            actions.read(
+                HttpPath.get("/api/users/{user}", "A user with its permissions and quotas.")
+                    .needs(AclOperation.DESCRIBE),
+                ClusterUsers::one)));
+    return List.copyOf(paths);
+  }
+
+  /** What the user of a call may not do, by the name of the action. */
+  private static Map<String, String> missingPermissions(HttpCall call) {
+    Map<String, String> missing = new TreeMap<>();
+    for (ConsoleAction action : ALL) {
+      String reason =
+          action
+              .permission()
+              .missing(call.access(), call.parameter(action.permission().parameter()).orElse(""));
+      if (reason != null) {
+        missing.put(action.name(), reason);
+      }
+    }
+    return missing;
+  }
+
+  private HttpPath read(
+      HttpPath.Plan plan, BiFunction<HttpCall, UserCluster, CompletionStage<?>> reading) {
+    return plan.live(call -> reading.apply(call, cluster(call.access())));
+  }
+
+  private UserCluster cluster(RequestAccess user) {
+    return UserCluster.of(user, parts);
+  }
+
+  private HttpPath path(ConsoleAction action) {
+    return action.path().answerLater(call -> run(action, call));
+  }
+
+  private CompletionStage<HttpReply> run(ConsoleAction action, HttpCall call) {
+    CompletionStage<HttpCall> begun = CompletableFuture.completedFuture(call);
+    return begun
+        .thenCompose(requested -> action.work().run(requested, cluster(requested.access())))
+        .handle(
+            (outcome, failure) -> {
+              if (failure == null) {
+                return CompletableFuture.completedFuture(outcome);
+              }
+              HttpException fault = ActionFaults.explain(failure, call, action.permission());
+              return CompletableFuture.<Outcome>failedFuture(fault == null ? failure : fault);
+            })
+        .thenCompose(result -> result)
+        .thenCompose(
+            outcome ->
+                record(outcome.change(), call.access()).thenApply(recorded -> reply(outcome)));
+  }
+
+  private static HttpReply reply(Outcome outcome) {
+    if (outcome.failure() != null) {
+      throw HttpException.badRequest(outcome.failure());
+    }
+    return HttpReply.json(Map.of("done", outcome.done()));
+  }
+
+  /** The action is done by now, so a failure here does not change the response. */
+  private CompletionStage<?> record(@Nullable Change change, RequestAccess user) {
+    if (change == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    long nowMs = parts.node().clock().nowMs();
+    String client = RequestAccess.nameOf(user.request(), UserCluster.CLIENT_ID);
+    String text = change.text();
+    if (change.kind().equals(RecordActions.KIND)
+        || !user.allowsQuietlyOnCluster(AclOperation.ALTER)) {
+      int entry = listed.next(user.request().principal().getName(), change.kind(), nowMs);
+      if (entry > ListedActions.PER_HOUR_MAX) {
+        return CompletableFuture.completedFuture(null);
+      }
+      text =
+          entry == ListedActions.PER_HOUR_MAX
+              ? text + "; later ones of this hour are left out"
+              : text;
+    }
+    return parts
+        .node()
+        .record(new RecordedChange(0, nowMs, change.kind(), change.subject(), text, client))
+        .exceptionally(
+            failure -> {
+              log.warn(
+                  "The history of changes lacks: {} {}", change.subject(), change.text(), failure);
+              return null;
+            });
+  }
+}

@@ -1,0 +1,136 @@
+package dev.ritsem.service.console.action;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpMethod;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.service.console.action.ConsoleAction.Outcome;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/** What users do with consumer groups. */
+final class GroupActions {
+  /** The offsets of 10,000 partitions. */
+  private static final int BODY_BYTES_MAX = 1 << 20;
+
+  private static final String GROUP = "/api/groups/{group}";
+
+  private GroupActions() {}
+
+  static List<ConsoleAction> all() {
+    return List.of(
+        new ConsoleAction(
+            "reset-offsets",
+            HttpPath.change(
+                HttpMethod.POST,
+                GROUP + "/offsets",
+                "Sets offsets of a group without members.",
+                BODY_BYTES_MAX),
+            new Permission(AclOperation.READ, ResourceType.GROUP, "--group"),
+            GroupActions::setOffsets),
+        new ConsoleAction(
+            "remove-member",
+            HttpPath.change(
+                HttpMethod.DELETE, GROUP + "/members/{member}", "Removes a member of a group.", 0),
+            new Permission(AclOperation.READ, ResourceType.GROUP, "--group"),
+            GroupActions::removeMember),
+        new ConsoleAction(
+            "delete-group",
+            HttpPath.change(HttpMethod.DELETE, GROUP, "Deletes a group with its offsets.", 0),
+            new Permission(AclOperation.DELETE, ResourceType.GROUP, "--delete-group"),
+            GroupActions::delete));
+  }
+
+  private static CompletionStage<Outcome> setOffsets(HttpCall call, UserCluster cluster) {
+    String group = call.part("group");
+    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    for (JsonNode one : ActionBody.of(call).json().path("offsets")) {
+      long offset = one.path("to").asLong(-1);
+      if (offset < 0) {
+        throw HttpException.badRequest("An offset is a number from 0 on.");
+      }
+      offsets.put(
+          new TopicPartition(one.path("topic").asText(), one.path("partition").asInt()),
+          new OffsetAndMetadata(offset));
+    }
+    if (offsets.isEmpty()) {
+      // The brokers would accept it, and the history of changes would have a change that is none.
+      throw HttpException.badRequest("There is no offset to reset.");
+    }
+    String text =
+        offsets.size() == 1 ? "1 offset reset" : "%,d offsets reset".formatted(offsets.size());
+    return cluster
+        .admin()
+        .alterConsumerGroupOffsets(group, offsets)
+        .thenApply(
+            done -> Outcome.recorded("%s: %s.".formatted(group, text), "group", group, text));
+  }
+
+  private static CompletionStage<Outcome> removeMember(HttpCall call, UserCluster cluster) {
+    String group = call.part("group");
+    String member = call.part("member");
+    return cluster
+        .admin()
+        .removeGroupMember(group, member)
+        .thenApply(
+            done ->
+                Outcome.recorded(
+                    "Removed the member from %s.".formatted(group),
+                    "group",
+                    group,
+                    "member %s removed".formatted(member)));
+  }
+
+  private static CompletionStage<Outcome> delete(HttpCall call, UserCluster cluster) {
+    String group = call.part("group");
+    return cluster
+        .admin()
+        .deleteConsumerGroup(group)
+        .thenApply(
+            done ->
+                Outcome.recorded("Deleted group %s.".formatted(group), "group", group, "deleted"));
+  }
+
+  /**
+   * A member of a group.
+   *
+   * @param instance of a static member; null for others
+   * @param partitions that it reads
+   */
+  private record Member(
+      String id, @Nullable String instance, String client, String host, int partitions) {
+    static Member of(MemberDescription member) {
+      return new Member(
+          member.consumerId(),
+          member.groupInstanceId().orElse(null),
+          member.clientId(),
+          member.host().replaceFirst("^/", ""),
+          member.assignment().topicPartitions().size());
+    }
+  }
+
+  /** The members of a group; none if no consumers can be its members. */
+  static CompletionStage<?> members(HttpCall call, UserCluster cluster) {
+    String group = call.part("group");
+    return cluster
+        .admin()
+        .describeConsumerGroups(List.of(group))
+        .thenApply(
+            found -> {
+              if (!found.containsKey(group)) {
+                throw new GroupIdNotFoundException(group + " is no group of consumers.");
+              }
+              return found.get(group).members().stream().map(Member::of).toList();
+            });
+  }
+}

@@ -1,0 +1,61 @@
+package dev.ritsem.service.console.action;
+
+import dev.ritsem.model.ShellWords;
+import dev.ritsem.security.access.RequestAccess;
+import java.util.Locale;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.utils.internals.SecurityUtils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The permission that the brokers demand for an action. The console looks at it only to say so
+ * before: the brokers decide.
+ *
+ * @param type of what the action is about
+ * @param option of {@code ritsem acls allow} that gives the permission, before the name
+ */
+record Permission(AclOperation operation, ResourceType type, String option) {
+  static Permission onCluster(AclOperation operation) {
+    return new Permission(
+        operation,
+        ResourceType.CLUSTER,
+        "--cluster " + operation.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+  }
+
+  /** The parameter with the name, as {@code topic}. */
+  String parameter() {
+    return type.name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * The reason that the page shows if the user lacks the permission; null if the user has it.
+   *
+   * @param name empty for any
+   */
+  @Nullable String missing(RequestAccess access, String name) {
+    boolean allowed =
+        type == ResourceType.CLUSTER
+            ? access.allowsQuietlyOnCluster(operation)
+            : name.isEmpty()
+                ? access.allowsOnAny(operation, type)
+                    || access.allowsQuietly(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+                : access.allowsQuietly(operation, type, name);
+    return allowed ? null : explain(access, name);
+  }
+
+  /** Which permission is needed, and who can give it. */
+  String explain(RequestAccess access, String name) {
+    String user = access.request().principal().getName();
+    return "%s may not do this: it needs the %s permission on the %s. An administrator gives it with: ritsem acls allow %s %s"
+        .formatted(
+            user,
+            SecurityUtils.operationName(operation),
+            parameter(),
+            ShellWords.option("--user", user),
+            type == ResourceType.CLUSTER
+                ? option
+                : ShellWords.option(option, name.isEmpty() ? "NAME" : name));
+  }
+}

@@ -1,0 +1,77 @@
+package dev.ritsem.service.console.action;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpMethod;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.service.console.action.ConsoleAction.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** What users do with the schemas of the cluster's registry. It is read by its own paths. */
+final class SchemaActions {
+  /** A schema has to fit into one record of its topic. */
+  private static final int BODY_BYTES_MAX = 1_000_000;
+
+  private static final String SUBJECT = "/api/schemas/{subject}";
+
+  private SchemaActions() {}
+
+  static List<ConsoleAction> all() {
+    return List.of(
+        new ConsoleAction(
+            "register-schema",
+            HttpPath.change(
+                HttpMethod.POST,
+                SUBJECT,
+                "Registers a schema, as the registry does.",
+                BODY_BYTES_MAX),
+            new Permission(AclOperation.WRITE, ResourceType.TOPIC, "--write"),
+            SchemaActions::register),
+        new ConsoleAction(
+            "delete-schemas",
+            HttpPath.change(
+                HttpMethod.DELETE,
+                SUBJECT,
+                "Deletes a subject; records with its schemas stay readable.",
+                0),
+            new Permission(AclOperation.DELETE, ResourceType.TOPIC, "--delete"),
+            SchemaActions::delete));
+  }
+
+  private static CompletionStage<Outcome> register(HttpCall call, UserCluster cluster) {
+    String subject = call.part("subject");
+    return cluster
+        .registry()
+        .call(
+            "POST /subjects/{subject}/versions", Map.of("subject", subject), Map.of(), call.json())
+        .thenApply(
+            schema ->
+                Outcome.recorded(
+                    "%s has this schema as version %d, with id %d."
+                        .formatted(
+                            subject, schema.path("version").asInt(), schema.path("id").asInt()),
+                    "schema",
+                    subject,
+                    "version %d registered".formatted(schema.path("version").asInt())));
+  }
+
+  private static CompletionStage<Outcome> delete(HttpCall call, UserCluster cluster) {
+    String subject = call.part("subject");
+    return cluster
+        .registry()
+        .call("DELETE /subjects/{subject}", Map.of("subject", subject), Map.of(), NullNode.instance)
+        .thenApply(JsonNode::size)
+        .thenApply(
+            versions ->
+                Outcome.recorded(
+                    "Deleted %s, versions: %d.".formatted(subject, versions),
+                    "schema",
+                    subject,
+                    "deleted, versions: %d".formatted(versions)));
+  }
+}

@@ -1,0 +1,54 @@
+package dev.ritsem.service.console.action;
+
+import dev.ritsem.browse.RecordResender;
+import dev.ritsem.browse.RecordWriter;
+import dev.ritsem.client.Admin;
+import dev.ritsem.registryclient.RemoteRegistry;
+import dev.ritsem.registryclient.ValueEncoder;
+import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.routing.ClusterClient;
+import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.service.console.action.ConsoleActions.Parts;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The cluster for one user of the console. */
+record UserCluster(RequestAccess user, Parts parts) {
+
+  /** By which the changes of the console are recorded. */
+  static final String CLIENT_ID = "console";
+
+  static UserCluster of(RequestAccess user, Parts parts) {
+    return new UserCluster(user, parts);
+  }
+
+  private BrokerClient brokers() {
+    return parts.node().brokersOf(user, CLIENT_ID);
+  }
+
+  ClusterClient client() {
+    return new ClusterClient(brokers(), parts.node().nodeId());
+  }
+
+  Admin admin() {
+    return parts.node().adminOf(user, CLIENT_ID);
+  }
+
+  /** The schema registry of the cluster. */
+  RemoteRegistry registry() {
+    return new RemoteRegistry(brokers(), parts.node().nodeId());
+  }
+
+  /** The latest schema of a topic's values, to write with; empty if there is none. */
+  CompletionStage<Optional<ValueEncoder>> schema(String topic) {
+    return ValueEncoder.ofValues(topic, registry(), parts.threads());
+  }
+
+  RecordWriter writer() {
+    return new RecordWriter(client(), parts.node().clock());
+  }
+
+  RecordResender resender() {
+    return new RecordResender(client(), parts.node().clock());
+  }
+}

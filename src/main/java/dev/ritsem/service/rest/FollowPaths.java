@@ -1,0 +1,229 @@
+package dev.ritsem.service.rest;
+
+import dev.ritsem.browse.RecordFilter;
+import dev.ritsem.http.EventStream;
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.http.HttpReply;
+import dev.ritsem.http.UserLimit;
+import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.registryclient.SchemaDecoder;
+import dev.ritsem.routing.TopicLeaders;
+import dev.ritsem.security.access.RequestAccess;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** The path by which clients follow a topic. */
+final class FollowPaths {
+  private static final int STREAMS_MAX = 200;
+  private static final int STREAMS_OF_USER_MAX = 50;
+  private static final int UNAVAILABLE = 503;
+  private static final long LEADER_PAUSE_MS = 200;
+  private static final int LEADER_PAUSES_MAX = 50;
+
+  private final UserTopics topics;
+  private final TopicReader reader;
+  private final NewRecords newRecords;
+  private final Function<RequestAccess, SchemaDecoder> schemas;
+  private final UserQuotas quotas;
+  private final UserLimit streams =
+      new UserLimit("event streams", STREAMS_MAX, STREAMS_OF_USER_MAX);
+
+  FollowPaths(
+      UserTopics topics,
+      TopicReader reader,
+      NewRecords newRecords,
+      Function<RequestAccess, SchemaDecoder> schemas,
+      UserQuotas quotas) {
+    this.topics = topics;
+    this.reader = reader;
+    this.newRecords = newRecords;
+    this.schemas = schemas;
+    this.quotas = quotas;
+  }
+
+  List<HttpPath> below(String prefix) {
+    return List.of(
+        HttpPath.get(
+                prefix + "/topics/{topic}/records",
+                "Sends records as they come, as server-sent events.")
+            .option(
+                "from", "start, end (default), or a time: ms since 1970 or 2026-12-22T10:00:00Z.")
+            .option("max", "Ends the stream after so many records.")
+            .option("partition", "Only these partitions, for example 0,2.")
+            .option("cloudevents", "Set: only CloudEvents, in structured mode.")
+            .option("where", "A condition, as for: ritsem tail --where.")
+            .answerLater(this::follow));
+  }
+
+  private CompletionStage<HttpReply> follow(HttpCall call) {
+    TopicLeaders topic = topics.toRead(call.access(), call.part("topic"));
+    streams.checkRoom(call.owner());
+    RecordFilter filter = RecordFilter.parse(call.parameter("where").orElse(""));
+    long max = call.number("max", Long.MAX_VALUE, Long.MAX_VALUE);
+    return position(call, topic)
+        .thenApply(
+            position ->
+                new HttpReply.Events(
+                    stream ->
+                        begin(
+                            call,
+                            stream,
+                            new TopicFollower.Topic(
+                                topic.name(),
+                                filter,
+                                schemas.apply(call.access()),
+                                call.parameter("cloudevents").isPresent(),
+                                max),
+                            position)));
+  }
+
+  private void begin(
+      HttpCall call, EventStream stream, TopicFollower.Topic topic, StreamPosition position) {
+    streams.add(call.owner());
+    stream.onClose(() -> streams.remove(call.owner()));
+    new TopicFollower(
+            topic,
+            new TopicFollower.Client(
+                stream,
+                () ->
+                    call.access()
+                        .allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic.name()),
+                bytes -> quotas.read(call.access(), bytes)),
+            reader,
+            newRecords,
+            position)
+        .begin();
+  }
+
+  /** Where to begin: behind the last event that the client has received, or as it wants. */
+  private CompletionStage<StreamPosition> position(HttpCall call, TopicLeaders topic) {
+    List<Integer> partitions = partitions(call, topic);
+    SortedMap<Integer, Long> known =
+        call.header("Last-Event-ID")
+            .filter(id -> !id.isEmpty())
+            .map(id -> StreamPosition.parse(id).offsets())
+            .orElseGet(TreeMap::new);
+    // Partitions that were added meanwhile are read from their start.
+    long from = known.isEmpty() ? time(call.parameter("from").orElse("end")) : ClusterReader.START;
+    List<TopicPartition> others =
+        partitions.stream()
+            .filter(partition -> !known.containsKey(partition))
+            .map(partition -> new TopicPartition(topic.name(), partition))
+            .toList();
+    return find(others, from, LEADER_PAUSES_MAX)
+        .thenApply(
+            offsets -> {
+              SortedMap<Integer, Long> all = new TreeMap<>();
+              partitions.forEach(
+                  partition ->
+                      all.put(
+                          partition,
+                          known.getOrDefault(
+                              partition,
+                              offsets.getOrDefault(
+                                  new TopicPartition(topic.name(), partition), 0L))));
+              return new StreamPosition(all);
+            });
+  }
+
+  /** Waits for leaders, but not for long: a new topic gets them at once. */
+  private CompletionStage<Map<TopicPartition, Long>> find(
+      List<TopicPartition> partitions, long from, int pausesLeft) {
+    return offsets(partitions, from)
+        .thenCompose(
+            found -> {
+              if (found.keySet().containsAll(partitions)) {
+                return CompletableFuture.completedFuture(found);
+              }
+              if (pausesLeft == 0) {
+                throw new HttpException(
+                    UNAVAILABLE, "some partitions cannot be read at the moment; try again later");
+              }
+              return CompletableFuture.supplyAsync(
+                      () -> from,
+                      CompletableFuture.delayedExecutor(
+                          LEADER_PAUSE_MS, TimeUnit.MILLISECONDS, Runnable::run))
+                  .thenCompose(again -> find(partitions, again, pausesLeft - 1));
+            });
+  }
+
+  /** Partitions without a record from this time on begin at their end. */
+  private CompletionStage<Map<TopicPartition, Long>> offsets(
+      List<TopicPartition> partitions, long from) {
+    if (partitions.isEmpty()) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    CompletionStage<Map<TopicPartition, Long>> ends = reader.offsets(partitions, ClusterReader.END);
+    return from == ClusterReader.END
+        ? ends
+        : ends.thenCombine(
+            reader.offsets(partitions, from),
+            (last, found) -> {
+              Map<TopicPartition, Long> all = new HashMap<>(last);
+              all.keySet().retainAll(found.keySet());
+              found.forEach(
+                  (partition, offset) -> {
+                    if (offset != ClusterReader.NONE) {
+                      all.put(partition, offset);
+                    }
+                  });
+              return all;
+            });
+  }
+
+  private static List<Integer> partitions(HttpCall call, TopicLeaders topic) {
+    int count = topic.partitions();
+    List<Integer> wanted =
+        call.parameter("partition")
+            .map(FollowPaths::numbers)
+            .orElseGet(() -> IntStream.range(0, count).boxed().toList());
+    if (wanted.stream().anyMatch(partition -> partition < 0 || partition >= count)) {
+      throw HttpException.badRequest(
+          "topic %s has the partitions 0 to %d".formatted(topic.name(), count - 1));
+    }
+    if (wanted.size() > StreamPosition.PARTITIONS_MAX) {
+      throw HttpException.badRequest(
+          "a stream has at most %d partitions; choose some of the %d with partition=0,1,2"
+              .formatted(StreamPosition.PARTITIONS_MAX, wanted.size()));
+    }
+    return wanted;
+  }
+
+  private static List<Integer> numbers(String text) {
+    try {
+      return Arrays.stream(text.split(",", -1)).map(Integer::valueOf).distinct().toList();
+    } catch (NumberFormatException e) {
+      throw HttpException.badRequest("partition has numbers, for example 0,2, and not " + text);
+    }
+  }
+
+  private static long time(String from) {
+    if (from.equals("end") || from.equals("start")) {
+      return from.equals("end") ? ClusterReader.END : ClusterReader.START;
+    }
+    try {
+      return from.chars().allMatch(Character::isDigit)
+          ? Long.parseLong(from)
+          : Instant.parse(from).toEpochMilli();
+    } catch (NumberFormatException | DateTimeException | ArithmeticException e) {
+      throw HttpException.badRequest(
+          "from is start, end, or a time such as 2026-12-22T10:00:00Z, and not " + from);
+    }
+  }
+}

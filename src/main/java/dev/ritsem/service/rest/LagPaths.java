@@ -1,0 +1,135 @@
+package dev.ritsem.service.rest;
+
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.http.HttpReply;
+import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.GroupLag;
+import dev.ritsem.insight.GroupLag.PartitionLag;
+import dev.ritsem.insight.GroupReader;
+import dev.ritsem.model.ShellWords;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** The groups of consumers with their lag, as REST Proxy v3 has them. */
+record LagPaths(ClusterPaths cluster, ClusterReader reader, GroupReader groups) {
+  private static final String GROUPS = ClusterPaths.CLUSTER + "/consumer-groups";
+  private static final int UNAVAILABLE = 503;
+
+  List<HttpPath> below(String prefix) {
+    return List.of(
+        HttpPath.get(prefix + GROUPS, "The groups that the user may see.")
+            .answerLater(call -> groups(cluster.checked(call), prefix)),
+        HttpPath.get(prefix + GROUPS + "/{group}", "A group.")
+            .answerLater(
+                call ->
+                    group(cluster.checked(call))
+                        .thenApply(
+                            found ->
+                                HttpReply.json(
+                                    describe(
+                                        call,
+                                        prefix,
+                                        found.group(),
+                                        Map.of("state", found.state()))))),
+        HttpPath.get(prefix + GROUPS + "/{group}/lags", "How far a group is behind.")
+            .answerLater(call -> lags(cluster.checked(call), prefix)));
+  }
+
+  private PublicUrl url(HttpCall call, String prefix) {
+    return cluster.url(call, prefix).with("consumer-groups");
+  }
+
+  private static boolean mayDescribe(HttpCall call, String group) {
+    return call.access().allowsQuietly(AclOperation.DESCRIBE, ResourceType.GROUP, group);
+  }
+
+  private CompletionStage<HttpReply> groups(HttpCall call, String prefix) {
+    return reader
+        .state()
+        .thenCompose(groups::names)
+        .thenApply(
+            names -> {
+              if (!names.missing().isEmpty()) {
+                throw new HttpException(
+                    UNAVAILABLE, "not all groups are known: " + String.join("; ", names.missing()));
+              }
+              return Entities.list(
+                  "KafkaConsumerGroup",
+                  url(call, prefix),
+                  names.known().stream()
+                      .filter(group -> mayDescribe(call, group))
+                      .map(group -> describe(call, prefix, group, Map.of()))
+                      .toList());
+            });
+  }
+
+  private CompletionStage<GroupLag> group(HttpCall call) {
+    String name = call.part("group");
+    if (!mayDescribe(call, name)) {
+      throw HttpException.missingPermission(
+          call.access(), "Describe", "group", ShellWords.option("--group", name));
+    }
+    return reader
+        .state()
+        .thenCompose(state -> groups.read(state, name))
+        .thenApply(
+            found ->
+                found.groups().stream()
+                    .findFirst()
+                    .orElseThrow(() -> HttpException.notFound("group " + name)));
+  }
+
+  /**
+   * A group.
+   *
+   * @param more what only its coordinator knows
+   */
+  private Map<String, Object> describe(
+      HttpCall call, String prefix, String group, Map<String, String> more) {
+    PublicUrl self = url(call, prefix).with(group);
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("cluster_id", cluster.node().clusterId());
+    fields.put("consumer_group_id", group);
+    fields.putAll(more);
+    fields.put("lags", Entities.related(self.with("lags")));
+    return Entities.one("KafkaConsumerGroup", self, fields);
+  }
+
+  private CompletionStage<HttpReply> lags(HttpCall call, String prefix) {
+    PublicUrl self = url(call, prefix).with(call.part("group"), "lags");
+    return group(call)
+        .thenApply(
+            group ->
+                Entities.list(
+                    "KafkaConsumerLag",
+                    self,
+                    group.partitions().stream()
+                        .filter(
+                            one ->
+                                call.access()
+                                    .allowsQuietly(
+                                        AclOperation.DESCRIBE, ResourceType.TOPIC, one.topic()))
+                        .map(one -> describe(self, group, one))
+                        .toList()));
+  }
+
+  private Map<String, Object> describe(PublicUrl lags, GroupLag group, PartitionLag one) {
+    String topic = one.topic();
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("cluster_id", cluster.node().clusterId());
+    fields.put("consumer_group_id", group.group());
+    fields.put("topic_name", topic);
+    fields.put("partition_id", one.partition());
+    fields.put("current_offset", one.committed());
+    fields.put("log_end_offset", one.end());
+    fields.put("lag", one.lag());
+    return Entities.one(
+        "KafkaConsumerLag", lags.with(topic, Integer.toString(one.partition())), fields);
+  }
+}

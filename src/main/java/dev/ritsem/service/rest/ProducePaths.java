@@ -1,0 +1,220 @@
+package dev.ritsem.service.rest;
+
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpMethod;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.http.HttpReply;
+import dev.ritsem.http.UserLimit;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.schema.SchemaType;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The paths by which clients write records.
+ *
+ * @param waiting limits the bytes of records that wait until a partition takes them
+ */
+record ProducePaths(
+    UserTopics topics,
+    TopicWriter writer,
+    SchemaEncoder encoder,
+    UserQuotas quotas,
+    UserLimit waiting) {
+  private static final int BODY_BYTES_MAX = 10_000_000;
+  private static final String PARTITION_KEY = "partitionkey";
+  private static final String LINES = "application/x-ndjson";
+
+  /** Of records in the form of REST Proxy v2. */
+  private static final String[] TYPES =
+      Stream.of("json", "text", "binary", "avro", "jsonschema", "protobuf")
+          .map(EmbeddedFormat::typeOf)
+          .toArray(String[]::new);
+
+  private static final int OK = 200;
+  private static final int NOT_FOUND = 404;
+  private static final int TOO_LONG = 413;
+  private static final int REFUSED = 422;
+  private static final int UNAVAILABLE = 503;
+
+  List<HttpPath> below(String prefix) {
+    return List.of(
+        post(prefix + "/topics/{topic}/records", "Writes the body as one record.")
+            .of("*/*", LINES, CloudEvents.STRUCTURED, CloudEvents.BATCH)
+            .option("key", "The key of the record.")
+            .option("partition", "The partition; by default, the key decides.")
+            .option(PARTITION_KEY, "Set: this attribute of a CloudEvent becomes the key.")
+            .answerLater(this::writeBody),
+        post(prefix + "/topics/{topic}", "Writes records, as REST Proxy v2 does.")
+            .of(TYPES)
+            .answerLater(call -> writeRecords(call, null)),
+        post(prefix + "/topics/{topic}/partitions/{partition}", "Writes records to a partition.")
+            .of(TYPES)
+            .answerLater(call -> writeRecords(call, partition(call.part("partition")))));
+  }
+
+  private static HttpPath.Plan post(String path, String about) {
+    return HttpPath.change(HttpMethod.POST, path, about, BODY_BYTES_MAX);
+  }
+
+  private static int partition(String text) {
+    try {
+      return Integer.parseInt(text);
+    } catch (NumberFormatException e) {
+      throw HttpException.badRequest("%s is no partition".formatted(text));
+    }
+  }
+
+  private CompletionStage<HttpReply> writeRecords(HttpCall call, @Nullable Integer partition) {
+    List<RecordToWrite> events = events(call);
+    if (!events.isEmpty()) {
+      return writeAll(call, events);
+    }
+    SchemaType schema = EmbeddedFormat.schemaOf(call.header("Content-Type").orElse(""));
+    if (schema != null) {
+      return writeEncoded(call, partition, schema);
+    }
+    EmbeddedFormat format = EmbeddedFormat.ofType(call.header("Content-Type").orElse(null));
+    return write(call, ProduceBody.parse(call.body(), format, partition), call.body().length)
+        .thenApply(written -> ProduceReply.of(OK, EmbeddedFormat.PLAIN_TYPE, written));
+  }
+
+  private CompletionStage<HttpReply> writeEncoded(
+      HttpCall call, @Nullable Integer partition, SchemaType type) {
+    SchemaFields schemas = SchemaFields.of(call.body(), type);
+    List<TypedRecord> records =
+        ProduceBody.parse(call.body(), EmbeddedFormat.JSON, partition).stream()
+            .map(schemas::typed)
+            .toList();
+    return encode(call, records, call.body().length)
+        .thenCompose(
+            encoded -> {
+              encoded.stream()
+                  .map(EncodedRecord::fault)
+                  .filter(Objects::nonNull)
+                  .findFirst()
+                  .ifPresent(
+                      fault -> {
+                        throw fault;
+                      });
+              EncodedRecord first = encoded.get(0);
+              return write(
+                      call,
+                      encoded.stream().map(EncodedRecord::record).toList(),
+                      call.body().length)
+                  .thenApply(
+                      written ->
+                          ProduceReply.of(
+                              OK,
+                              EmbeddedFormat.PLAIN_TYPE,
+                              written,
+                              idOf(first.keySchema()),
+                              idOf(first.valueSchema())));
+            });
+  }
+
+  private static @Nullable Integer idOf(EncodedRecord.@Nullable Version schema) {
+    return schema == null ? null : schema.id();
+  }
+
+  /** Applies the schemas of records, if the user may write them: this may register a schema. */
+  CompletionStage<List<EncodedRecord>> encode(
+      HttpCall call, List<TypedRecord> records, int sentBytes) {
+    return topics
+        .toWrite(call.access(), call.part("topic"))
+        .thenCompose(
+            topic ->
+                waiting.during(
+                    call.owner(),
+                    sentBytes,
+                    () -> encoder.encode(call.access(), call.owner(), topic.name(), records)));
+  }
+
+  private static List<RecordToWrite> events(HttpCall call) {
+    return CloudEvents.read(
+            call.header("Content-Type").orElse(""),
+            call.headersBehind(CloudEvents.IN_HTTP),
+            call.body(),
+            call.parameter(PARTITION_KEY).isPresent())
+        .orElse(List.of());
+  }
+
+  private CompletionStage<HttpReply> writeBody(HttpCall call) {
+    List<RecordToWrite> events = events(call);
+    if (!events.isEmpty()) {
+      return writeAll(call, events);
+    }
+    ByteBuffer key = call.parameter("key").map(StandardCharsets.UTF_8::encode).orElse(null);
+    Integer partition = call.parameter("partition").map(ProducePaths::partition).orElse(null);
+    List<ByteBuffer> values =
+        call.header("Content-Type").filter(type -> type.startsWith(LINES)).isPresent()
+            ? ProduceBody.lines(call.body())
+            : List.of(ByteBuffer.wrap(call.body()));
+    return writeAll(
+        call,
+        values.stream()
+            .map(value -> new RecordToWrite(partition, key, value, List.of(), null))
+            .toList());
+  }
+
+  private CompletionStage<HttpReply> writeAll(HttpCall call, List<RecordToWrite> records) {
+    return write(call, records, call.body().length)
+        .thenApply(written -> ProduceReply.of(status(written), HttpReply.JSON, written));
+  }
+
+  /**
+   * Writes records with the permissions and the quota of the user.
+   *
+   * @param sentBytes that the client has sent for them; a key that it sent once may be in each
+   */
+  CompletionStage<List<WrittenRecord>> write(
+      HttpCall call, List<RecordToWrite> records, int sentBytes) {
+    long stored = records.stream().mapToLong(RecordToWrite::bytes).sum();
+    if (stored > BODY_BYTES_MAX) {
+      throw new HttpException(
+          TOO_LONG,
+          "The keys and values have more than %,d bytes together: send fewer at once"
+              .formatted(BODY_BYTES_MAX));
+    }
+    int bytes = (int) Math.max(sentBytes, stored);
+    return topics
+        .toWrite(call.access(), call.part("topic"))
+        .thenCompose(
+            topic ->
+                waiting.during(
+                    call.owner(),
+                    bytes,
+                    () ->
+                        quotas
+                            .mayWrite(call.access())
+                            .thenCompose(may -> writer.write(topic, records))))
+        .thenApply(
+            written -> {
+              int unused = quotas.written(call.access(), bytes);
+              return written;
+            });
+  }
+
+  /** Tools such as {@code curl --fail} look only at the status. */
+  private static int status(List<WrittenRecord> records) {
+    return records.stream()
+        .filter(record -> !record.isStored())
+        .findFirst()
+        .map(record -> status(record.error()))
+        .orElse(OK);
+  }
+
+  private static int status(ErrorCode error) {
+    return switch (error) {
+      case UNKNOWN_TOPIC_OR_PARTITION -> NOT_FOUND;
+      case MESSAGE_TOO_LARGE -> TOO_LONG;
+      default -> error.retriable() ? UNAVAILABLE : REFUSED;
+    };
+  }
+}

@@ -1,0 +1,81 @@
+package dev.ritsem.service.rest;
+
+import dev.ritsem.protocol.AbortedTransactions;
+import dev.ritsem.record.BatchIterator;
+import dev.ritsem.record.LogRecord;
+import dev.ritsem.record.RecordBatch;
+import dev.ritsem.record.RecordIterator;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of some batches that a client may get: those from an offset on, without those of
+ * aborted transactions.
+ *
+ * @param next the offset with which to go on
+ * @param isComplete whether all records of the batches are here
+ */
+record ReadRecords(List<ReadRecord> records, long next, boolean isComplete) {
+  /** A small batch can inflate to more than a node's heap. */
+  private static final int COMPRESSED_VALUE_BYTES_MAX = 4 * 1024 * 1024;
+
+  /**
+   * A record.
+   *
+   * @param isWhole false if it is too large for HTTP, and a part of it is missing
+   */
+  record ReadRecord(LogRecord record, boolean isWhole) {}
+
+  /**
+   * Reads batches.
+   *
+   * @param offset of the first record that is wanted
+   * @param aborted the aborted transactions among the batches
+   * @param bytesMax ends with the record that reaches this size
+   */
+  static ReadRecords of(
+      ByteBuffer batches, long offset, List<AbortedTransaction> aborted, int bytesMax) {
+    AbortedTransactions transactions = new AbortedTransactions(aborted);
+    List<ReadRecord> found = new ArrayList<>();
+    long next = offset;
+    long bytes = 0;
+    for (RecordBatch batch : BatchIterator.over(batches)) {
+      if (!transactions.leaveOut(batch)) {
+        try (RecordIterator records =
+            batch.isCompressed()
+                ? RecordIterator.outlines(batch, COMPRESSED_VALUE_BYTES_MAX)
+                : RecordIterator.over(batch)) {
+          while (records.hasNext()) {
+            LogRecord record = records.next();
+            if (record.offset() < next) {
+              continue;
+            }
+            if (bytes >= bytesMax) {
+              return new ReadRecords(found, record.offset(), false);
+            }
+            found.add(new ReadRecord(record, !records.isCut()));
+            bytes += sizeOf(record);
+            next = record.offset() + 1;
+          }
+        }
+      }
+      next = Math.max(next, batch.nextOffset());
+    }
+    return new ReadRecords(found, next, true);
+  }
+
+  private static long sizeOf(LogRecord record) {
+    long size = BYTES_PER_RECORD + (long) sizeOf(record.key()) + sizeOf(record.value());
+    return size + record.headers().stream().mapToLong(header -> sizeOf(header.value())).sum();
+  }
+
+  /** What a record takes besides its key, value and headers. */
+  private static final int BYTES_PER_RECORD = 50;
+
+  private static int sizeOf(@Nullable ByteBuffer bytes) {
+    return bytes == null ? 0 : bytes.remaining();
+  }
+}

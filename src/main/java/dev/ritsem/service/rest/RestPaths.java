@@ -1,0 +1,99 @@
+package dev.ritsem.service.rest;
+
+import akka.Done;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.http.UserLimit;
+import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.GroupReader;
+import dev.ritsem.model.PatternThread;
+import dev.ritsem.registryclient.RemoteRegistry;
+import dev.ritsem.service.ServiceContext;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** The paths of Kafka's REST APIs, for the cluster of one node. */
+final class RestPaths {
+  /** What records that wait to be written may take, of all users and of each. */
+  private static final int WAITING_PART_OF_HEAP = 16;
+
+  private static final int WAITING_OF_USER_PART_OF_HEAP = 32;
+
+  private final ProducePaths produce;
+  private final FollowPaths follow;
+  private final HttpConsumers consumers;
+  private final ConsumerPaths consume;
+  private final ClusterPaths cluster;
+  private final LagPaths lags;
+  private final TopicReader reader;
+
+  /**
+   * @param threads make batches and responses
+   */
+  RestPaths(ServiceContext node, Executor threads) {
+    UserTopics topics = new UserTopics(node);
+    UserQuotas quotas = new UserQuotas(node);
+    ClusterReader state = new ClusterReader(node.brokers(), node.nodeId(), threads);
+    this.cluster = new ClusterPaths(node);
+    this.lags = new LagPaths(cluster, state, new GroupReader(state, node.clock()));
+    this.reader = new TopicReader(state, node.metadata());
+    this.follow =
+        new FollowPaths(topics, reader, new NewRecords(reader, threads), node::schemasOf, quotas);
+    this.consumers =
+        new HttpConsumers(
+            new HttpConsumer.Parts(
+                node.metadata(),
+                reader,
+                new GroupRequests(node.brokers(), node.nodeId()),
+                node::schemasOf),
+            () -> node.nextUuid().toString(),
+            node.clock(),
+            PatternThread.start(),
+            threads);
+    node.answer(ConsumerCall.CALL, consumers::answer);
+    this.consume = new ConsumerPaths(node, threads, consumers, quotas);
+    this.produce =
+        new ProducePaths(
+            topics,
+            new TopicWriter(node.nodeId(), node.metadata(), node.brokers(), node.clock(), threads),
+            new SchemaEncoder(
+                user ->
+                    new RemoteRegistry(node.brokersOf(user, RestService.CLIENT_ID), node.nodeId()),
+                node.clock()),
+            quotas,
+            new UserLimit(
+                "bytes that wait to be written",
+                partOfHeap(WAITING_PART_OF_HEAP),
+                partOfHeap(WAITING_OF_USER_PART_OF_HEAP)));
+  }
+
+  private static int partOfHeap(int part) {
+    return (int) Math.min(Integer.MAX_VALUE / 2, Runtime.getRuntime().maxMemory() / part);
+  }
+
+  /** Ends what needs other nodes. Completes soon. */
+  CompletionStage<Done> close() {
+    return consumers.close().thenApply(closed -> Done.getInstance());
+  }
+
+  /**
+   * All paths.
+   *
+   * @param prefix in front of each; may be empty
+   */
+  List<HttpPath> below(String prefix) {
+    ConfigPaths configs = new ConfigPaths(cluster);
+    return Stream.of(
+            produce.below(prefix),
+            follow.below(prefix),
+            consume.below(prefix),
+            cluster.below(prefix),
+            configs.below(prefix),
+            new TopicPaths(cluster, configs, reader).below(prefix),
+            lags.below(prefix),
+            List.of(new StreamedRecords(produce, cluster).path(prefix)))
+        .flatMap(List::stream)
+        .toList();
+  }
+}

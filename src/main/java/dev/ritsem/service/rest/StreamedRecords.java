@@ -1,0 +1,106 @@
+package dev.ritsem.service.rest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpMethod;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.http.HttpReply;
+import dev.ritsem.http.HttpReply.BodyPart;
+import dev.ritsem.http.HttpReply.PartReply;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The path of REST Proxy v3 that writes records while the request arrives: the client sends one
+ * object after the other, and gets the result of each while the connection stays open.
+ */
+record StreamedRecords(ProducePaths produce, ClusterPaths cluster) {
+  /** Of the largest record as JSON, for the description of the path. */
+  private static final int RECORD_BYTES_MAX = 4_000_000;
+
+  HttpPath path(String prefix) {
+    return HttpPath.change(
+            HttpMethod.POST,
+            prefix + ClusterPaths.TOPIC + "/records",
+            "Writes each JSON object that arrives as a record, as REST Proxy v3 does.",
+            RECORD_BYTES_MAX)
+        .receivedInParts()
+        .answerLater(call -> begin(cluster.checked(call)));
+  }
+
+  private CompletionStage<HttpReply> begin(HttpCall call) {
+    ObjectStream objects = new ObjectStream();
+    return produce
+        .topics()
+        .toWrite(call.access(), call.part("topic"))
+        .thenApply(
+            topic ->
+                new HttpReply.Dialogue(
+                    HttpReply.JSON,
+                    part ->
+                        CompletableFuture.completedFuture(part)
+                            .thenCompose(next -> write(call, objects, next))
+                            .exceptionally(StreamedRecords::refused)));
+  }
+
+  private CompletionStage<PartReply> write(HttpCall call, ObjectStream objects, BodyPart part) {
+    byte[] arrived = new byte[part.bytes().remaining()];
+    part.bytes().duplicate().get(arrived);
+    byte[] whole = objects.add(arrived);
+    if (part.isLast() && objects.isInside()) {
+      throw HttpException.badRequest("the last record is not complete");
+    }
+    if (whole.length == 0) {
+      return CompletableFuture.completedFuture(
+          new PartReply(ByteBuffer.allocate(0), objects.heldBytes(), part.isLast()));
+    }
+    return produce
+        .encode(call, TypedBody.parse(whole), whole.length)
+        .thenCompose(records -> write(call, records, whole.length))
+        .thenApply(results -> new PartReply(results, objects.heldBytes(), part.isLast()));
+  }
+
+  /** Writes the records without a fault. Each record gets a line with a status of its own. */
+  private CompletionStage<ByteBuffer> write(
+      HttpCall call, List<EncodedRecord> records, int sentBytes) {
+    List<RecordToWrite> valid =
+        records.stream().filter(one -> one.fault() == null).map(EncodedRecord::record).toList();
+    return produce
+        .write(call, valid, sentBytes)
+        .thenApply(
+            written -> {
+              Iterator<WrittenRecord> results = written.iterator();
+              ByteArrayOutputStream lines = new ByteArrayOutputStream();
+              for (EncodedRecord record : records) {
+                HttpException fault = record.fault();
+                lines.writeBytes(
+                    HttpReply.jsonBytes(
+                        fault == null
+                            ? record.result(
+                                cluster.node().clusterId(), call.part("topic"), results.next())
+                            : Map.of(
+                                "error_code",
+                                fault.status(),
+                                "message",
+                                String.valueOf(fault.getMessage()))));
+                lines.write('\n');
+              }
+              return ByteBuffer.wrap(lines.toByteArray());
+            });
+  }
+
+  /** The status was sent before, so the last object has the reason. */
+  private static PartReply refused(Throwable failure) {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    line.writeBytes(HttpException.logged(failure).document().body().array());
+    line.writeBytes("\n".getBytes(UTF_8));
+    return new PartReply(ByteBuffer.wrap(line.toByteArray()), 0, true);
+  }
+}

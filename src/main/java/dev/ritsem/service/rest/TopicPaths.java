@@ -1,0 +1,131 @@
+package dev.ritsem.service.rest;
+
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.http.HttpReply;
+import dev.ritsem.insight.ClusterReader;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TopicListing;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+
+/** Brokers, topics and partitions, as REST Proxy v2 has them. */
+record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader) {
+  private static final int NOT_FOUND = 404;
+  private static final int PARTITION_NOT_FOUND = 40_402;
+  private static final int UNAVAILABLE = 503;
+
+  List<HttpPath> below(String prefix) {
+    String topic = prefix + "/topics/{topic}";
+    String partition = topic + "/partitions/{partition}";
+    return List.of(
+        HttpPath.get(prefix + "/topics", "The names of the topics that the user may see.")
+            .answerLater(
+                call ->
+                    cluster
+                        .admin(call)
+                        .listTopics()
+                        .thenApply(
+                            found ->
+                                HttpReply.json(
+                                    found.stream().map(TopicListing::name).sorted().toList()))),
+        HttpPath.get(prefix + "/brokers", "The ids of the brokers.").answerLater(this::brokers),
+        HttpPath.get(topic, "A topic with its settings and partitions.").answerLater(this::topic),
+        HttpPath.get(topic + "/partitions", "The partitions with their replicas.")
+            .answerLater(
+                call -> cluster.topic(call).thenApply(found -> HttpReply.json(partitions(found)))),
+        HttpPath.get(partition, "A partition with its replicas.")
+            .answerLater(
+                call -> partition(call).thenApply(found -> HttpReply.json(describe(found)))),
+        HttpPath.get(partition + "/offsets", "The first offset, and the next one.")
+            .answerLater(this::offsets));
+  }
+
+  private CompletionStage<HttpReply> brokers(HttpCall call) {
+    return cluster
+        .admin(call)
+        .describeCluster()
+        .thenApply(
+            found ->
+                HttpReply.json(
+                    Map.of("brokers", found.brokers().stream().map(Node::id).sorted().toList())));
+  }
+
+  private CompletionStage<HttpReply> topic(HttpCall call) {
+    return cluster
+        .topic(call)
+        .thenCombine(
+            configs.values(call),
+            (topic, values) ->
+                HttpReply.json(
+                    Map.of(
+                        "name", topic.name(), "configs", values, "partitions", partitions(topic))));
+  }
+
+  private static List<Map<String, Object>> partitions(TopicDescription topic) {
+    return topic.partitions().stream().map(TopicPaths::describe).toList();
+  }
+
+  private static Map<String, Object> describe(TopicPartitionInfo partition) {
+    return Map.of(
+        "partition",
+        partition.partition(),
+        "leader",
+        ClusterPaths.leaderOf(partition),
+        "replicas",
+        ClusterPaths.ids(partition.replicas()).stream()
+            .map(
+                broker ->
+                    Map.of(
+                        "broker",
+                        broker,
+                        "leader",
+                        broker == ClusterPaths.leaderOf(partition),
+                        "in_sync",
+                        ClusterPaths.ids(partition.isr()).contains(broker)))
+            .toList());
+  }
+
+  private CompletionStage<TopicPartitionInfo> partition(HttpCall call) {
+    return cluster
+        .topic(call)
+        .thenApply(
+            topic ->
+                topic.partitions().stream()
+                    .filter(one -> Integer.toString(one.partition()).equals(call.part("partition")))
+                    .findFirst()
+                    .orElseThrow(
+                        () ->
+                            new HttpException(
+                                NOT_FOUND,
+                                PARTITION_NOT_FOUND,
+                                "Topic %s has no partition %s"
+                                    .formatted(topic.name(), call.part("partition")))));
+  }
+
+  private CompletionStage<HttpReply> offsets(HttpCall call) {
+    return partition(call)
+        .thenCompose(
+            found -> {
+              TopicPartition partition = new TopicPartition(call.part("topic"), found.partition());
+              return reader
+                  .offsets(List.of(partition), ClusterReader.START)
+                  .thenCombine(
+                      reader.offsets(List.of(partition), ClusterReader.END),
+                      (starts, ends) -> {
+                        Long start = starts.get(partition);
+                        Long end = ends.get(partition);
+                        if (start == null || end == null) {
+                          throw new HttpException(
+                              UNAVAILABLE, "the partition has no leader at the moment; try again");
+                        }
+                        return HttpReply.json(Map.of("beginning_offset", start, "end_offset", end));
+                      });
+            });
+  }
+}

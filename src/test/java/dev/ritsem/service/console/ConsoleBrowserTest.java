@@ -1,0 +1,339 @@
+package dev.ritsem.service.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.ritsem.registryclient.TestRegistry;
+import dev.ritsem.testkit.ClusterPlan;
+import dev.ritsem.testkit.FreePorts;
+import dev.ritsem.testkit.RitsemCluster;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console as its users see it: in Chromium. Screenshots are in target/screenshots. */
+@Tag("pre-merge")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ConsoleBrowserTest {
+  private static final long LIMIT_S = 180;
+  private static final Path SCREENSHOTS = Path.of("target", "screenshots");
+
+  private TestRegistry registry;
+  private RitsemCluster cluster;
+  private Browser browser;
+  private String url;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws Exception {
+    Optional<Path> program = Browser.find();
+    assertThat(program.isPresent() || System.getenv("CI") == null)
+        .as("continuous integration installs Chromium")
+        .isTrue();
+    assumeTrue(program.isPresent(), "there is no Chromium on this machine");
+    int port = FreePorts.next();
+    registry = TestRegistry.start();
+    cluster =
+        RitsemCluster.start(
+            ClusterPlan.of(1)
+                .with("ritsem.http.address", "localhost:" + port)
+                .with("schema.registry.url", registry.url()));
+    url = "http://localhost:" + port;
+    write(200);
+    browser = Browser.start(program.orElseThrow(), directory.resolve("browser"));
+    browser.resize(1_280, 860, false);
+  }
+
+  private void write(int count) {
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer())) {
+      for (int i = 0; i < count; i++) {
+        var unused =
+            producer.send(
+                new ProducerRecord<>(
+                    "orders",
+                    0,
+                    "key-" + i,
+                    "{\"order\":%d,\"customer\":{\"name\":\"<b>Ada</b>\"}}".formatted(i),
+                    List.of(new RecordHeader("source", "web".getBytes(StandardCharsets.UTF_8)))));
+      }
+    }
+  }
+
+  @AfterAll
+  void stop() {
+    if (browser != null) {
+      browser.close();
+    }
+    if (cluster != null) {
+      cluster.close();
+      registry.close();
+    }
+  }
+
+  @Test
+  void valuesWithASchemaAreReadableAndSearchable() throws Exception {
+    try (KafkaProducer<String, byte[]> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers()),
+            new StringSerializer(),
+            new ByteArraySerializer())) {
+      for (int i = 1; i <= 3; i++) {
+        producer.send(new ProducerRecord<>("sales", "k", registry.order(7, i, "Ada " + i))).get();
+      }
+    }
+    // The first view may be shown before the node has read the schema.
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(LIMIT_S))
+        .ignoreExceptions()
+        .pollInterval(Duration.ofSeconds(2))
+        .until(
+            () -> {
+              browser.open(url + "/topics/sales?range=all&where=value.customer%3DAda+2");
+              browser.awaitText("in 3 of 3 records");
+              return browser.text();
+            },
+            text -> text.contains("{\"id\":2,\"customer\":\"Ada 2\"}"));
+  }
+
+  @Test
+  void aLostNodeIsShownAndThePageComesBackByItself() throws Exception {
+    browser.open(url + "/changes");
+    browser.awaitText("orders");
+    cluster.stopNode(1);
+    browser.awaitText("Node 1 does not respond");
+    assertThat(browser.text()).contains("This was the state at ");
+    cluster.startNode(1);
+    browser.awaitNoText("does not respond");
+    // The changes before the restart are still there.
+    browser.awaitText("orders");
+    browser.awaitText("is up");
+    browser.forgetErrors();
+  }
+
+  @Test
+  void anOperatorFindsARecordWithTheKeyboard() throws Exception {
+    browser.open(url);
+    browser.awaitText("The node runs, and all replicas are in sync");
+    browser.screenshot(SCREENSHOTS.resolve("health.png"));
+
+    browser.press("k", true);
+    browser.await("document.activeElement.getAttribute('aria-label')", "Find");
+    browser.type("ord");
+    browser.await("document.querySelector('dialog .chosen span')?.innerText", "orders");
+    browser.press("Enter", false);
+    browser.awaitText("New records appear by themselves");
+    browser.awaitText("key-199");
+
+    browser.press("/", false);
+    browser.type("value.order=42 and header.source=web");
+    browser.press("Enter", false);
+    browser.awaitText("key-42");
+    assertThat(browser.evaluate("document.querySelectorAll('.record').length")).isEqualTo("1");
+    assertThat(browser.evaluate("location.search")).contains("where=value.order");
+    assertThat(browser.text()).contains("<b>Ada</b>");
+    browser.screenshot(SCREENSHOTS.resolve("records.png"));
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void numbersAreShownAsWrittenAndASearchSaysThatItStopped() throws Exception {
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer())) {
+      for (int i = 0; i <= 1_000; i++) {
+        var unused =
+            producer.send(
+                new ProducerRecord<>(
+                    "ids",
+                    0,
+                    "k",
+                    "{\"id\":9007199254740993,\"amount\":10.50,\"tags\":[ ],\"text\":\"a, {b\"}"));
+      }
+    }
+
+    browser.open(url + "/topics/ids?partition=0&offset=0");
+    browser.await(
+        "document.querySelector('.record pre')?.innerText",
+        "{\n  \"id\": 9007199254740993,\n  \"amount\": 10.50,\n  \"tags\": [],\n  \"text\": \"a, {b\"\n}");
+
+    browser.open(url + "/topics/ids?range=all");
+    browser.awaitText("The search stopped after the first 1,000 matches");
+    browser.awaitText("Write these 1,000 again");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void aShorterRetentionMustBeConfirmed() throws Exception {
+    browser.open(url + "/topics/orders");
+    browser.click("Settings");
+    browser.await("!!document.querySelector('dialog option[value=\"retention.ms\"]')", "true");
+    browser.evaluate(
+        "(list => { list.value = 'retention.ms'; return list.dispatchEvent(new Event('change')); })(document.querySelector('dialog select'))");
+    browser.fill("retention.ms", "1000");
+
+    browser.awaitText("The change of retention.ms can delete records forever");
+    assertThat(browser.evaluate("document.querySelector('dialog .danger').disabled"))
+        .isEqualTo("true");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void usersAreManagedWithoutAnAuthorizer() throws Exception {
+    browser.open(url + "/users");
+    browser.awaitText("There is no such user.");
+    browser.click("Create user");
+    browser.fill("Name", "ada");
+    browser.fill("Password", "secret");
+    browser.press("Enter", false);
+
+    browser.awaitText("This cluster has no authorizer");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void aTopicIsCreatedEmptiedAndDeletedAndThePageShowsTheCommands() throws Exception {
+    browser.open(url + "/topics");
+    browser.click("Create topic");
+    browser.fill("Name", "trips");
+    browser.fill("Partitions", "2");
+    browser.awaitText("ritsem topics --create --topic trips --partitions 2");
+    browser.screenshot(SCREENSHOTS.resolve("create.png"));
+    browser.press("Enter", false);
+    browser.awaitText("Created topic trips.");
+    browser.await("location.pathname", "/topics/trips");
+
+    browser.click("Empty");
+    browser.awaitText("The topic is empty.");
+    browser.fill("Type trips", "trip");
+    assertThat(browser.evaluate("document.querySelector('dialog .danger').disabled"))
+        .isEqualTo("true");
+    browser.type("s");
+    browser.click("Delete all records");
+    browser.awaitText("Emptied trips: 0 records deleted.");
+
+    browser.click("Delete");
+    browser.fill("Type trips", "trips");
+    browser.screenshot(SCREENSHOTS.resolve("delete.png"));
+    browser.click("Delete topic");
+    browser.await("location.pathname", "/topics");
+    browser.open(url + "/changes?search=trips");
+    browser.awaitText("User:ANONYMOUS (console, 127.0.0.1)");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void aResetOfOffsetsIsShownBeforeAndItsCommandIsQuoted() throws Exception {
+    try (KafkaConsumer<String, String> consumer =
+        new KafkaConsumer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers(), "group.id", "bill's"),
+            new StringDeserializer(),
+            new StringDeserializer())) {
+      consumer.commitSync(
+          Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(120)),
+          Duration.ofSeconds(LIMIT_S));
+    }
+    browser.open(url + "/groups/bill's");
+    browser.click("Reset offsets");
+    browser.awaitText("120 records will be read again.");
+    browser.awaitText("--group 'bill'\\''s' --all-topics --to-earliest --execute");
+    browser.screenshot(SCREENSHOTS.resolve("reset.png"));
+
+    // The plan for another choice does not arrive, and the earlier one must not be used for it.
+    browser.evaluate(
+        "{ const send = fetch; window.fetch = (url, options) => url.includes('to=latest') ? new Promise(() => {}) : send(url, options); }");
+    chooseTarget("latest");
+    assertThat(browser.evaluate("document.querySelector('dialog[open] .primary').disabled"))
+        .isEqualTo("true");
+    assertThat(browser.text()).doesNotContain("will be read again");
+
+    chooseTarget("earliest");
+    browser.click("Reset 1 offset");
+    browser.awaitText("bill's: 1 offset reset.");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  private void chooseTarget(String target) {
+    browser.evaluate(
+        "{ const to = document.querySelector('dialog[open] select'); to.value = '%s'; to.dispatchEvent(new Event('change')); }"
+            .formatted(target));
+    browser.awaitText("--to-" + target);
+  }
+
+  @Test
+  void versionsOfASchemaAreComparedSideBySide() throws Exception {
+    for (String type : List.of("int", "long")) {
+      browser.open(url + "/schemas");
+      browser.click("Register schema");
+      browser.fill("Subject", "distance");
+      browser.fill("Schema", "{\"type\":\"" + type + "\"}");
+      browser.click("Check");
+      browser.click("Register");
+      browser.awaitText("distance has this schema as version");
+    }
+    browser.await("document.querySelector('.diff .removed')?.innerText.trim()", "\"int\"");
+    browser.await("document.querySelector('.diff .added')?.innerText.trim()", "\"long\"");
+  }
+
+  @Test
+  void clientsAreShownWithTheirNodes() throws Exception {
+    try (Admin admin =
+        Admin.create(
+            Map.of("bootstrap.servers", cluster.bootstrapServers(), "client.id", "shop"))) {
+      admin.describeCluster().clusterId().get(LIMIT_S, TimeUnit.SECONDS);
+      browser.open(url + "/clients?search=shop");
+      browser.await(
+          "document.querySelector('tbody tr').innerText.split('\\t').slice(0, 4).join()",
+          "shop,ANONYMOUS,127.0.0.1,1");
+    }
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void everyViewHasAnAddressInBothThemesAndOnAPhone() throws Exception {
+    Map<String, String> views =
+        Map.of(
+            "/topics?sort=written", "orders",
+            "/groups", "There is no such group",
+            "/partitions", "all replicas are in sync",
+            "/balance", "The balancer:",
+            "/changes?search=orders", "created with");
+    for (var view : views.entrySet()) {
+      browser.open(url + view.getKey());
+      browser.awaitText(view.getValue());
+    }
+    browser.resize(390, 800, true);
+    browser.open(url + "/topics");
+    browser.awaitText("orders");
+    assertThat(browser.evaluate("document.documentElement.dataset.theme")).isEqualTo("dark");
+    assertThat(browser.evaluate("document.documentElement.scrollWidth <= 390")).isEqualTo("true");
+    browser.screenshot(SCREENSHOTS.resolve("phone.png"));
+    browser.resize(1_280, 860, false);
+    assertThat(browser.errors()).isEmpty();
+  }
+}

@@ -1,0 +1,294 @@
+package dev.ritsem.service.rest;
+
+import static dev.ritsem.testing.Patience.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Consumers over HTTP, whose requests come to all nodes in turn, as from a load balancer. */
+@Tag("pre-merge")
+@Timeout(180)
+class RestConsumersTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String PLAIN = "application/vnd.kafka.v2+json";
+
+  private static RestCluster rest;
+  private static int turn;
+
+  @BeforeAll
+  static void start() {
+    rest = new RestCluster();
+  }
+
+  @AfterAll
+  static void stop() {
+    rest.close();
+  }
+
+  @Test
+  void everyNodeServesEveryConsumer() throws Exception {
+    rest.cluster().createTopic("orders", 3, 3, Map.of());
+    write("orders", 0, 10);
+    String one = create("billing", "one", "\"auto.commit.enable\":\"false\"");
+    assertThat(post(one + "/subscription", "{\"topics\":[\"orders\"]}").statusCode())
+        .isEqualTo(204);
+
+    assertThat(read(one, 10)).containsExactlyInAnyOrderElementsOf(values(0, 10));
+
+    assertThat(post(one + "/offsets", "").statusCode()).isEqualTo(204);
+    write("orders", 10, 15);
+    assertThat(read(one, 5)).containsExactlyInAnyOrderElementsOf(values(10, 15));
+    assertThat(rest.delete(next(), one).statusCode()).isEqualTo(204);
+    assertThat(get(one + "/records").body()).contains("\"error_code\":40403");
+
+    // What was not committed comes again.
+    String two = create("billing", "two", "\"auto.commit.enable\":\"false\"");
+    post(two + "/subscription", "{\"topic_pattern\":\"ord.*\"}");
+    assertThat(read(two, 5)).containsExactlyInAnyOrderElementsOf(values(10, 15));
+    rest.delete(next(), two);
+  }
+
+  @Test
+  void aCommitNamesTheLastRecordThatWasHandled() throws Exception {
+    rest.cluster().createTopic("handled", 3, 3, Map.of());
+    write("handled", 0, 30);
+    String one = create("handlers", "one", "\"auto.commit.enable\":\"false\"");
+    String partition = "{\"topic\":\"handled\",\"partition\":0";
+    post(one + "/assignments", "{\"partitions\":[" + partition + "}]}");
+
+    assertThat(get(one + "/records?timeout=10000&max_bytes=300").body()).hasSizeBetween(100, 300);
+    for (int last : List.of(4, -1)) {
+      assertThat(
+              post(one + "/offsets", "{\"offsets\":[%s,\"offset\":%d}]}".formatted(partition, last))
+                  .statusCode())
+          .isEqualTo(204);
+      HttpResponse<String> committed =
+          RestCluster.send(
+              rest.request(next(), one + "/offsets")
+                  .method("GET", BodyPublishers.ofString("{\"partitions\":[" + partition + "}]}")));
+      assertThat(JSON.readTree(committed.body()).at("/offsets/0/offset").asInt(-5))
+          .as(committed.body())
+          .isEqualTo(last + 1);
+    }
+    assertThat(JSON.readTree(get("/brokers").body()).path("brokers")).hasSize(3);
+    rest.delete(next(), one);
+  }
+
+  @Test
+  void theConsumersOfAGroupShareThePartitions() throws Exception {
+    rest.cluster().createTopic("jobs", 4, 3, Map.of());
+    List<String> consumers = List.of(create("workers", "a", ""), create("workers", "b", ""));
+    for (String consumer : consumers) {
+      post(consumer + "/subscription", "{\"topics\":[\"jobs\"]}");
+    }
+    await(
+        "both have two partitions",
+        () -> partitions(consumers.get(0)).size() == 2 && partitions(consumers.get(1)).size() == 2);
+    write("jobs", 0, 20);
+
+    Set<Integer> all = new HashSet<>();
+    for (String consumer : consumers) {
+      List<Integer> own = read(consumer, 10);
+      assertThat(own).as(consumer).hasSize(10);
+      all.addAll(own);
+    }
+
+    assertThat(all).containsExactlyInAnyOrderElementsOf(values(0, 20));
+    assertThat(rest.delete(next(), consumers.get(0)).statusCode()).isEqualTo(204);
+    await("the other one has all", () -> partitions(consumers.get(1)).size() == 4);
+    rest.delete(next(), consumers.get(1));
+  }
+
+  @Test
+  void aConsumerWithItsOwnPartitionsCanGoBack() throws Exception {
+    rest.cluster().createTopic("log", 1, 3, Map.of());
+    write("log", 0, 3);
+    String reader = create("auditors", "r", "");
+    String log = "{\"partitions\":[{\"topic\":\"log\",\"partition\":0}]}";
+    post(reader + "/assignments", log);
+    assertThat(read(reader, 3)).containsExactly(0, 1, 2);
+
+    assertThat(post(reader + "/positions/beginning", log).statusCode()).isEqualTo(204);
+    assertThat(read(reader, 3)).containsExactly(0, 1, 2);
+    post(reader + "/positions", "{\"offsets\":[{\"topic\":\"log\",\"partition\":0,\"offset\":2}]}");
+
+    assertThat(read(reader, 1)).containsExactly(2);
+    assertThat(
+            RestCluster.send(
+                    rest.request(next(), reader + "/records")
+                        .header("Accept", "application/vnd.kafka.binary.v2+json"))
+                .statusCode())
+        .isEqualTo(406);
+    rest.delete(next(), reader);
+  }
+
+  /** Such a pattern takes gigabytes when it is compiled as it is. */
+  @Test
+  void aPatternThatIsTooExpensiveIsRefused() throws Exception {
+    String consumer = create("searchers", "a", "");
+
+    HttpResponse<String> large =
+        post(consumer + "/subscription", "{\"topic_pattern\":\"(((((x{9}){9}){9}){9}){9})\"}");
+
+    assertThat(large.statusCode()).as(large.body()).isEqualTo(400);
+    assertThat(post(consumer + "/subscription", "{\"topic_pattern\":\"(\"}").statusCode())
+        .isEqualTo(400);
+    assertThat(get(consumer + "/subscription").body()).isEqualTo("{\"topics\":[]}");
+    rest.delete(next(), consumer);
+  }
+
+  @Test
+  void shortRecordsThatAreLongAsJsonAreFollowedInSeveralSteps() throws Exception {
+    rest.cluster().createTopic("names", 1, 3, Map.of());
+    String name = "a".repeat(40_000);
+    ObjectNode body =
+        JSON.createObjectNode()
+            .put(
+                "value_schema",
+                "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"%s\",\"type\":\"int\"}]}"
+                    .formatted(name));
+    int count = 60;
+    for (int i = 0; i < count; i++) {
+      body.withArray("records").addObject().putObject("value").put(name, i);
+    }
+    HttpResponse<String> written =
+        rest.post(next(), "/topics/names", "application/vnd.kafka.avro.v2+json", body.toString());
+    assertThat(written.statusCode()).as(written.body()).isEqualTo(200);
+
+    try (RestCluster.Events events =
+        RestCluster.events(rest.request(next(), "/topics/names/records?from=start"))) {
+      for (int i = 0; i < count; i++) {
+        assertThat(events.next().path("value").path(name).asInt(-1)).isEqualTo(i);
+      }
+    }
+  }
+
+  @Test
+  void recordsWithSchemasAreWrittenAndReadAsJson() throws Exception {
+    rest.cluster().createTopic("rides", 1, 3, Map.of());
+    HttpResponse<String> written =
+        rest.post(
+            next(),
+            "/topics/rides",
+            "application/vnd.kafka.avro.v2+json",
+            """
+            {"value_schema": "{\\"type\\":\\"record\\",\\"name\\":\\"Ride\\",\\"fields\\":[{\\"name\\":\\"km\\",\\"type\\":\\"int\\"}]}",
+              "records": [{"value": {"km": 5}}]}""");
+    JsonNode reply = JSON.readTree(written.body());
+    assertThat(reply.path("value_schema_id").asInt()).as(written.body()).isPositive();
+    assertThat(
+            rest.post(
+                    next(),
+                    "/topics/rides",
+                    "application/vnd.kafka.avro.v2+json",
+                    "{\"value_schema_id\":%d,\"records\":[{\"value\":{\"km\":\"far\"}}]}"
+                        .formatted(reply.path("value_schema_id").asInt()))
+                .body())
+        .contains("\"error_code\":42203");
+    assertThat(
+            rest.post(
+                    next(),
+                    "/topics/rides",
+                    "application/vnd.kafka.avro.v2+json",
+                    "{\"value_schema_id\":%d,\"records\":[{\"value\":[{}%s]}]}"
+                        .formatted(reply.path("value_schema_id").asInt(), ",{}".repeat(1_400_000)))
+                .statusCode())
+        .as("a tree of it could fill the memory")
+        .isEqualTo(413);
+    rest.post(
+        next(),
+        "/consumers/riders",
+        PLAIN,
+        "{\"name\":\"a\",\"format\":\"avro\",\"auto.offset.reset\":\"earliest\"}");
+    String rider = "/consumers/riders/instances/a";
+    post(rider + "/assignments", "{\"partitions\":[{\"topic\":\"rides\",\"partition\":0}]}");
+
+    await("the record", () -> get(rider + "/records").body().contains("\"value\":{\"km\":5}"));
+    rest.delete(next(), rider);
+  }
+
+  private static int next() {
+    return turn++ % 3;
+  }
+
+  private static HttpResponse<String> get(String path) throws IOException, InterruptedException {
+    return rest.get(next(), path);
+  }
+
+  private static HttpResponse<String> post(String path, String body)
+      throws IOException, InterruptedException {
+    return rest.post(next(), path, PLAIN, body);
+  }
+
+  /** Creates a consumer that reads from the start; returns its path. */
+  private static String create(String group, String name, String option)
+      throws IOException, InterruptedException {
+    String settings =
+        "{\"name\":\"%s\",\"format\":\"json\",\"auto.offset.reset\":\"earliest\"%s}"
+            .formatted(name, option.isEmpty() ? "" : "," + option);
+    int node = next();
+    JsonNode created =
+        JSON.readTree(rest.post(node, "/consumers/" + group, PLAIN, settings).body());
+    assertThat(created.path("instance_id").asText()).as(created.toString()).isEqualTo(name);
+    String uri = created.path("base_uri").asText();
+    assertThat(uri).startsWith(rest.url(node));
+    assertThat(post("/consumers/" + group, settings).statusCode()).isEqualTo(409);
+    return uri.substring(rest.url(node).length());
+  }
+
+  private static void write(String topic, int from, int to)
+      throws IOException, InterruptedException {
+    List<String> records = new ArrayList<>();
+    int partitions = topic.equals("log") ? 1 : topic.equals("jobs") ? 4 : 3;
+    for (int i = from; i < to; i++) {
+      records.add("{\"partition\":%d,\"value\":%d}".formatted(i % partitions, i));
+    }
+    assertThat(
+            rest.post(
+                    next(),
+                    "/topics/" + topic,
+                    "application/vnd.kafka.json.v2+json",
+                    "{\"records\":[" + String.join(",", records) + "]}")
+                .statusCode())
+        .isEqualTo(200);
+  }
+
+  private static List<Integer> values(int from, int to) {
+    return IntStream.range(from, to).boxed().toList();
+  }
+
+  private static List<Integer> read(String consumer, int count)
+      throws IOException, InterruptedException {
+    List<Integer> values = new ArrayList<>();
+    await(
+        count + " records",
+        () -> {
+          HttpResponse<String> response = get(consumer + "/records?timeout=500");
+          assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+          JSON.readTree(response.body())
+              .forEach(record -> values.add(record.path("value").asInt()));
+          return values.size() >= count;
+        });
+    return values;
+  }
+
+  private static JsonNode partitions(String consumer) throws IOException, InterruptedException {
+    return JSON.readTree(get(consumer + "/assignments").body()).path("partitions");
+  }
+}

@@ -1,0 +1,76 @@
+package dev.ritsem.service.rest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.Clock;
+import dev.ritsem.registry.RegistryReplies;
+import dev.ritsem.registryclient.RemoteRegistry;
+import dev.ritsem.schema.SchemaType;
+import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.security.access.SomeRequest;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class SchemaEncoderTest {
+  /** Each look at it takes a second, so each record has a turn of its own. */
+  private static final class SlowClock implements Clock {
+    private final AtomicLong seconds = new AtomicLong();
+
+    @Override
+    public long nowMs() {
+      return 0;
+    }
+
+    @Override
+    public long nanoTime() {
+      return TimeUnit.SECONDS.toNanos(seconds.incrementAndGet());
+    }
+  }
+
+  private final SchemaEncoder encoder =
+      new SchemaEncoder(
+          user ->
+              new RemoteRegistry(
+                  RegistryReplies.always(
+                      "{\"subject\":\"rides-value\",\"schema\":\"\\\"int\\\"\"}"),
+                  new BrokerId(1)),
+          new SlowClock());
+
+  @Test
+  void recordsKeepTheirOrderOverSeveralTurns() throws Exception {
+    assertThat(encode(3))
+        .extracting(one -> one.record().value())
+        .containsExactly(avro(0), avro(1), avro(2));
+  }
+
+  @Test
+  void aRequestThatTakesTooLongIsRefused() {
+    assertThatThrownBy(() -> encode(12)).hasMessageContaining("send fewer at once");
+  }
+
+  /** Encodes the numbers from 0 on. */
+  private List<EncodedRecord> encode(int count) throws Exception {
+    SchemaFields schemas =
+        SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8), SchemaType.AVRO);
+    List<TypedRecord> records =
+        IntStream.range(0, count)
+            .mapToObj(i -> new RecordToWrite(0, null, UTF_8.encode("" + i), List.of(), null))
+            .map(schemas::typed)
+            .toList();
+    return encoder
+        .encode(new RequestAccess(new SomeRequest("ada"), null), "ada", "rides", records)
+        .toCompletableFuture()
+        .get(60, TimeUnit.SECONDS);
+  }
+
+  private static ByteBuffer avro(int number) {
+    return ByteBuffer.wrap(new byte[] {0, 0, 0, 0, 7, (byte) (2 * number)});
+  }
+}

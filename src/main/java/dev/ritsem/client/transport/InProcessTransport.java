@@ -140,7 +140,7 @@ final class InProcessTransport implements Transport {
     }
   }
 
-  private static ProduceRequestData copy(ProduceRequestData request) {
+  static ProduceRequestData copy(ProduceRequestData request) {
     TopicProduceDataCollection topics = new TopicProduceDataCollection();
     for (TopicProduceData topic : request.topicData()) {
       TopicProduceData copy =

@@ -1,66 +1,81 @@
 package dev.ritsem.service.rest;
 
-import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.ErrorCode;
-import dev.ritsem.model.WireException;
-import dev.ritsem.routing.BrokerClient;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
+import akka.actor.typed.ActorSystem;
+import dev.ritsem.client.ConnectionKeys;
+import dev.ritsem.client.ProducerKeys;
+import dev.ritsem.client.ProducerSettings;
+import dev.ritsem.client.SendProducer;
+import dev.ritsem.client.transport.Connector;
+import dev.ritsem.model.Clock;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.CompletionStage;
-import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.serialization.Serializer;
+import org.apache.kafka.common.utils.Utils;
 
 /**
- * The producers of a node that no request uses. There are as many as there were requests at the
- * same time, so the brokers have to remember few. Thread-safe.
+ * Lends each request a producer. A producer reports its results in order, so one that is shared
+ * would let a partition without a leader delay all users. There are as many as there were requests
+ * at the same time. Thread-safe.
  */
 final class ProducerPool {
   private static final int FREE_MAX = 256;
 
-  private final BrokerClient brokers;
-  private final BrokerId self;
+  /** How long a request waits for a partition that does not take records. */
+  private static final long DELIVERY_MS = 20_000;
 
-  /** The last used one first, because its sequences are mostly those that are needed. */
-  private final Deque<PooledProducer> free = new ArrayDeque<>();
+  private static final int REQUEST_MS = 3_000;
 
-  /**
-   * @param self gives ids to new producers
-   */
-  ProducerPool(BrokerClient brokers, BrokerId self) {
-    this.brokers = brokers;
-    this.self = self;
+  /** Most topics take batches of a megabyte. */
+  private static final int BATCH_BYTES = 900_000;
+
+  /** More than a request has, so that the topic decides what is too large. */
+  private static final int REQUEST_BYTES_MAX = 16 << 20;
+
+  private final Supplier<SendProducer<ByteBuffer, ByteBuffer>> producers;
+
+  /** The last used one first, because it mostly knows the topic. */
+  private final BlockingDeque<SendProducer<ByteBuffer, ByteBuffer>> free =
+      new LinkedBlockingDeque<>(FREE_MAX);
+
+  ProducerPool(Connector connector, Clock clock, ActorSystem<?> system) {
+    this.producers = () -> SendProducer.create(settings(connector, clock), system);
   }
 
-  /** A producer for one request. */
-  CompletionStage<PooledProducer> take() {
-    synchronized (this) {
-      PooledProducer last = free.pollFirst();
-      if (last != null) {
-        return CompletableFuture.completedFuture(last);
-      }
-    }
-    return brokers
-        .send(
-            self,
-            ApiKeys.INIT_PRODUCER_ID,
-            new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(-1))
-        .thenApply(
-            response -> {
-              InitProducerIdResponseData given = (InitProducerIdResponseData) response;
-              ErrorCode error = ErrorCode.of(given.errorCode());
-              if (error != ErrorCode.NONE) {
-                throw new WireException(error, "this node has no id for a producer; try again");
+  private static ProducerSettings<ByteBuffer, ByteBuffer> settings(
+      Connector connector, Clock clock) {
+    Serializer<ByteBuffer> bytes = (topic, buffer) -> Utils.toNullableArray(buffer);
+    return ProducerSettings.create(bytes, bytes)
+        .withConnector(connector)
+        .withClock(clock)
+        .withLingerMs(0)
+        .with(ConnectionKeys.REQUEST_TIMEOUT_MS, REQUEST_MS)
+        .withBatchSize(BATCH_BYTES)
+        .withBufferMemory(2L * REQUEST_BYTES_MAX)
+        .with(ProducerKeys.MAX_REQUEST_SIZE, REQUEST_BYTES_MAX)
+        .with(ProducerKeys.MAX_BLOCK_MS, DELIVERY_MS)
+        .with(ProducerKeys.DELIVERY_TIMEOUT_MS, DELIVERY_MS);
+  }
+
+  /** Lends a producer until the work ends. One whose work has failed is not used again. */
+  <T> CompletionStage<T> lend(
+      Function<SendProducer<ByteBuffer, ByteBuffer>, CompletionStage<T>> work) {
+    SendProducer<ByteBuffer, ByteBuffer> producer =
+        Objects.requireNonNullElseGet(free.pollFirst(), producers);
+    return work.apply(producer)
+        .whenComplete(
+            (result, failure) -> {
+              if (failure != null || !free.offerFirst(producer)) {
+                producer.close();
               }
-              return new PooledProducer(given.producerId(), given.producerEpoch());
             });
   }
 
-  /** Takes a producer back all of whose batches were stored or refused. */
-  synchronized void release(PooledProducer producer) {
-    if (producer.isReusable() && free.size() < FREE_MAX) {
-      free.addFirst(producer);
-    }
+  void close() {
+    free.forEach(SendProducer::close);
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.service.rest;
 
 import akka.Done;
+import dev.ritsem.client.transport.NodeConnector;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.UserLimit;
 import dev.ritsem.insight.ClusterReader;
@@ -21,6 +22,7 @@ final class RestPaths {
   private static final int WAITING_OF_USER_PART_OF_HEAP = 32;
 
   private final ProducePaths produce;
+  private final ProducerPool producers;
   private final FollowPaths follow;
   private final HttpConsumers consumers;
   private final ConsumerPaths consume;
@@ -53,10 +55,13 @@ final class RestPaths {
             threads);
     node.answer(ConsumerCall.CALL, consumers::answer);
     this.consume = new ConsumerPaths(node, threads, consumers, quotas);
+    this.producers =
+        new ProducerPool(
+            new NodeConnector(node.brokers(), node.nodeId()), node.clock(), node.system());
     this.produce =
         new ProducePaths(
             topics,
-            new TopicWriter(node.nodeId(), node.metadata(), node.brokers(), node.clock(), threads),
+            new TopicWriter(producers),
             new SchemaEncoder(
                 user ->
                     new RemoteRegistry(node.brokersOf(user, RestService.CLIENT_ID), node.nodeId()),
@@ -74,6 +79,7 @@ final class RestPaths {
 
   /** Ends what needs other nodes. Completes soon. */
   CompletionStage<Done> close() {
+    producers.close();
     return consumers.close().thenApply(closed -> Done.getInstance());
   }
 

@@ -2,11 +2,12 @@ package dev.ritsem.service.rest;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.ritsem.browse.ReadRecords;
+import dev.ritsem.browse.ReadRecords.ReadRecord;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordHeader;
 import dev.ritsem.registryclient.SchemaDecoder;
-import dev.ritsem.service.rest.ReadRecords.ReadRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -42,10 +42,10 @@ final class ConsumerPaths {
 
   private final ServiceContext node;
   private final Executor threads;
-  private final HttpConsumers own;
+  private final LocalConsumers own;
   private final UserQuotas quotas;
 
-  ConsumerPaths(ServiceContext node, Executor threads, HttpConsumers own, UserQuotas quotas) {
+  ConsumerPaths(ServiceContext node, Executor threads, LocalConsumers own, UserQuotas quotas) {
     this.node = node;
     this.threads = threads;
     this.own = own;

@@ -1,6 +1,7 @@
 package dev.ritsem.service.rest;
 
 import dev.ritsem.browse.RecordFilter;
+import dev.ritsem.browse.TopicReader;
 import dev.ritsem.http.EventStream;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;

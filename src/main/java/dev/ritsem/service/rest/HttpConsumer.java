@@ -1,13 +1,16 @@
 package dev.ritsem.service.rest;
 
+import dev.ritsem.browse.GroupRequests;
+import dev.ritsem.browse.PolledGroupMember;
+import dev.ritsem.browse.PolledGroupMember.Next;
+import dev.ritsem.browse.ReadRecords.ReadRecord;
+import dev.ritsem.browse.TopicReader;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.routing.LocalMetadata;
 import dev.ritsem.security.access.RequestAccess;
-import dev.ritsem.service.rest.HttpGroupMember.Next;
-import dev.ritsem.service.rest.ReadRecords.ReadRecord;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -24,14 +27,10 @@ import org.apache.kafka.common.errors.StaleMemberEpochException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer that HTTP clients use by its name, in the node that has it. Its tasks run one after
- * the other, on any thread, so its state needs no lock.
+ * A consumer that HTTP clients use by its name, in the node that has it. Not thread-safe: its
+ * {@link HttpConsumerActor} begins an operation only when the last one has ended.
  */
 final class HttpConsumer {
-  /** Requests and heartbeats that wait for their turn. */
-  private static final int TASKS_MAX = 20;
-
-  private static final int RETRY_S = 1;
 
   /** In one turn. */
   private static final int BEATS_MAX = 3;
@@ -67,7 +66,7 @@ final class HttpConsumer {
   private final @Nullable SchemaDecoder schemas;
 
   /** Null for a consumer that chooses its partitions itself. */
-  private @Nullable HttpGroupMember member;
+  private @Nullable PolledGroupMember member;
 
   /** What a member wants, and else the partitions that were chosen. */
   private Supplier<CompletionStage<Set<String>>> topics = () -> done(Set.of());
@@ -83,11 +82,6 @@ final class HttpConsumer {
   /** Why the group does not take this member; null if it does. */
   private @Nullable RuntimeException refusal;
 
-  /** Ends with the last task. Guarded by this, as the number of tasks. */
-  private CompletionStage<?> last = CompletableFuture.completedFuture(null);
-
-  private int tasks;
-
   HttpConsumer(String group, Options options, Parts parts, RequestAccess user) {
     this.schemas = options.withSchemas() ? parts.schemas().apply(user).inStandardJson() : null;
     this.group = group;
@@ -97,22 +91,6 @@ final class HttpConsumer {
 
   Options options() {
     return options;
-  }
-
-  private synchronized <T> CompletionStage<T> enqueue(Supplier<CompletionStage<T>> task) {
-    if (tasks == TASKS_MAX) {
-      throw HttpException.tooManyRequests(
-          "%d requests to this consumer wait already".formatted(TASKS_MAX), RETRY_S);
-    }
-    tasks++;
-    CompletionStage<T> result =
-        last.handle((done, failure) -> true).thenCompose(free -> task.get());
-    last = result.whenComplete((done, failure) -> endTask());
-    return result;
-  }
-
-  private synchronized void endTask() {
-    tasks--;
   }
 
   private static <T> CompletionStage<T> done(T value) {
@@ -127,16 +105,14 @@ final class HttpConsumer {
    */
   CompletionStage<Boolean> subscribe(
       Supplier<CompletionStage<Set<String>>> wanted, String memberId) {
-    return enqueue(
-        () -> {
-          topics = wanted;
-          chosen = Set.of();
-          if (member == null) {
-            forget();
-            member = new HttpGroupMember(group, memberId);
-          }
-          return done(true);
-        });
+
+    topics = wanted;
+    chosen = Set.of();
+    if (member == null) {
+      forget();
+      member = new PolledGroupMember(group, memberId);
+    }
+    return done(true);
   }
 
   private void forget() {
@@ -146,25 +122,23 @@ final class HttpConsumer {
 
   /** Reads these partitions, whatever others of the group do; leaves the group. */
   CompletionStage<Boolean> assign(Set<TopicPartition> partitions) {
-    return enqueue(
-        () ->
-            leave()
-                .thenApply(
-                    left -> {
-                      forget();
-                      chosen = Set.copyOf(partitions);
-                      return true;
-                    }));
+    return leave()
+        .thenApply(
+            left -> {
+              forget();
+              chosen = Set.copyOf(partitions);
+              return true;
+            });
   }
 
   /** The topics of the subscription; empty if there is none. */
   CompletionStage<Set<String>> subscription() {
-    return enqueue(() -> member == null ? done(Set.of()) : topics.get());
+    return member == null ? done(Set.of()) : topics.get();
   }
 
   /** Sends a heartbeat, if this is a member; more of them while its partitions change. */
   CompletionStage<Next> beat() {
-    return enqueue(() -> beat(BEATS_MAX));
+    return beat(BEATS_MAX);
   }
 
   private CompletionStage<Next> beat(int left) {
@@ -173,7 +147,7 @@ final class HttpConsumer {
   }
 
   private CompletionStage<Next> beatNow() {
-    HttpGroupMember current = member;
+    PolledGroupMember current = member;
     if (current == null) {
       return done(Next.WAIT);
     }
@@ -200,7 +174,7 @@ final class HttpConsumer {
   }
 
   /** Others may read on in lost partitions, and commit what this consumer must not take back. */
-  private Next keepOwn(HttpGroupMember current, Next next) {
+  private Next keepOwn(PolledGroupMember current, Next next) {
     keep(current.partitions(this::nameOf));
     return next;
   }
@@ -219,21 +193,18 @@ final class HttpConsumer {
 
   /** The records that follow; none if there are none now. */
   CompletionStage<ConsumedRecords> read(int bytesMax) {
-    return enqueue(
-        () ->
-            commitForNextRead()
-                .thenCompose(committed -> findPositions())
-                .thenCompose(found -> parts.reader().offsets(positions.keySet(), ClusterReader.END))
-                .thenCompose(
-                    ends -> {
-                      List<TopicPartition> longer =
-                          positions.entrySet().stream()
-                              .filter(
-                                  entry -> ends.getOrDefault(entry.getKey(), 0L) > entry.getValue())
-                              .map(Map.Entry::getKey)
-                              .toList();
-                      return read(longer, new ConsumedRecords(options.format(), schemas, bytesMax));
-                    }));
+    return commitForNextRead()
+        .thenCompose(committed -> findPositions())
+        .thenCompose(found -> parts.reader().offsets(positions.keySet(), ClusterReader.END))
+        .thenCompose(
+            ends -> {
+              List<TopicPartition> longer =
+                  positions.entrySet().stream()
+                      .filter(entry -> ends.getOrDefault(entry.getKey(), 0L) > entry.getValue())
+                      .map(Map.Entry::getKey)
+                      .toList();
+              return read(longer, new ConsumedRecords(options.format(), schemas, bytesMax));
+            });
   }
 
   private CompletionStage<ConsumedRecords> read(
@@ -320,22 +291,18 @@ final class HttpConsumer {
    * @param offsets of partitions that it reads
    */
   CompletionStage<Boolean> seek(Map<TopicPartition, Long> offsets) {
-    return enqueue(
-        () ->
-            findPositions()
-                .thenApply(
-                    found -> {
-                      if (!positions.keySet().containsAll(offsets.keySet())) {
-                        throw HttpException.badRequest(
-                            "the consumer does not have all these partitions");
-                      }
-                      positions.putAll(offsets);
-                      // The client may go back because a response was lost.
-                      received.replaceAll(
-                          (partition, next) ->
-                              Math.min(next, offsets.getOrDefault(partition, next)));
-                      return true;
-                    }));
+    return findPositions()
+        .thenApply(
+            found -> {
+              if (!positions.keySet().containsAll(offsets.keySet())) {
+                throw HttpException.badRequest("the consumer does not have all these partitions");
+              }
+              positions.putAll(offsets);
+              // The client may go back because a response was lost.
+              received.replaceAll(
+                  (partition, next) -> Math.min(next, offsets.getOrDefault(partition, next)));
+              return true;
+            });
   }
 
   /**
@@ -344,12 +311,12 @@ final class HttpConsumer {
    * @param offsets empty for all that was received
    */
   CompletionStage<Boolean> commit(Map<TopicPartition, Long> offsets) {
-    return enqueue(() -> offsets.isEmpty() ? commitReceived() : commitNow(offsets));
+    return offsets.isEmpty() ? commitReceived() : commitNow(offsets);
   }
 
   /** What the group has committed; partitions without an offset are missing. */
   CompletionStage<Map<TopicPartition, Long>> committed(Set<TopicPartition> partitions) {
-    return enqueue(() -> parts.groups().committed(group, partitions));
+    return parts.groups().committed(group, partitions);
   }
 
   private CompletionStage<Boolean> commitReceived() {
@@ -380,7 +347,7 @@ final class HttpConsumer {
   }
 
   private CompletionStage<Boolean> send(Map<TopicPartition, Long> offsets) {
-    HttpGroupMember current = member;
+    PolledGroupMember current = member;
     return parts
         .groups()
         .commit(
@@ -393,11 +360,11 @@ final class HttpConsumer {
 
   /** Ends the consumer: others of its group get its partitions. */
   CompletionStage<Boolean> close() {
-    return enqueue(this::leave);
+    return leave();
   }
 
   private CompletionStage<Boolean> leave() {
-    HttpGroupMember current = member;
+    PolledGroupMember current = member;
     CompletionStage<Boolean> committed = commitForNextRead();
     return current == null
         ? committed
@@ -413,6 +380,6 @@ final class HttpConsumer {
 
   /** The partitions that it reads at the moment. */
   CompletionStage<Set<TopicPartition>> partitions() {
-    return enqueue(() -> findPositions().thenApply(found -> Set.copyOf(positions.keySet())));
+    return findPositions().thenApply(found -> Set.copyOf(positions.keySet()));
   }
 }

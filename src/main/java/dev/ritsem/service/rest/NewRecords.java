@@ -1,5 +1,6 @@
 package dev.ritsem.service.rest;
 
+import dev.ritsem.browse.TopicReader;
 import dev.ritsem.insight.ClusterReader;
 import java.util.ArrayList;
 import java.util.HashSet;

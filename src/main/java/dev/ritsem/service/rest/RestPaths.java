@@ -1,6 +1,8 @@
 package dev.ritsem.service.rest;
 
 import akka.Done;
+import dev.ritsem.browse.GroupRequests;
+import dev.ritsem.browse.TopicReader;
 import dev.ritsem.client.transport.NodeConnector;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.UserLimit;
@@ -24,7 +26,7 @@ final class RestPaths {
   private final ProducePaths produce;
   private final ProducerPool producers;
   private final FollowPaths follow;
-  private final HttpConsumers consumers;
+  private final LocalConsumers consumers;
   private final ConsumerPaths consume;
   private final ClusterPaths cluster;
   private final LagPaths lags;
@@ -43,16 +45,18 @@ final class RestPaths {
     this.follow =
         new FollowPaths(topics, reader, new NewRecords(reader, threads), node::schemasOf, quotas);
     this.consumers =
-        new HttpConsumers(
-            new HttpConsumer.Parts(
-                node.metadata(),
-                reader,
-                new GroupRequests(node.brokers(), node.nodeId()),
-                node::schemasOf),
-            () -> node.nextUuid().toString(),
-            node.clock(),
-            PatternThread.start(),
-            threads);
+        new LocalConsumers(
+            node.system(),
+            new HttpConsumers.Parts(
+                new HttpConsumer.Parts(
+                    node.metadata(),
+                    reader,
+                    new GroupRequests(node.brokers(), node.nodeId()),
+                    node::schemasOf),
+                () -> node.nextUuid().toString(),
+                node.clock(),
+                PatternThread.start(),
+                threads));
     node.answer(ConsumerCall.CALL, consumers::answer);
     this.consume = new ConsumerPaths(node, threads, consumers, quotas);
     this.producers =
@@ -80,7 +84,7 @@ final class RestPaths {
   /** Ends what needs other nodes. Completes soon. */
   CompletionStage<Done> close() {
     producers.close();
-    return consumers.close().thenApply(closed -> Done.getInstance());
+    return consumers.close();
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.ritsem.service.rest;
 
+import dev.ritsem.browse.TopicReader;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.browse.GroupRequests;
+import dev.ritsem.browse.TopicReader;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImagePublisher;

@@ -1,4 +1,4 @@
-package dev.ritsem.service.rest;
+package dev.ritsem.browse;
 
 import dev.ritsem.protocol.AbortedTransactions;
 import dev.ritsem.record.BatchIterator;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param next the offset with which to go on
  * @param isComplete whether all records of the batches are here
  */
-record ReadRecords(List<ReadRecord> records, long next, boolean isComplete) {
+public record ReadRecords(List<ReadRecord> records, long next, boolean isComplete) {
   /** A small batch can inflate to more than a node's heap. */
   private static final int COMPRESSED_VALUE_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -27,7 +27,7 @@ record ReadRecords(List<ReadRecord> records, long next, boolean isComplete) {
    *
    * @param isWhole false if it is too large for HTTP, and a part of it is missing
    */
-  record ReadRecord(LogRecord record, boolean isWhole) {}
+  public record ReadRecord(LogRecord record, boolean isWhole) {}
 
   /**
    * Reads batches.
@@ -36,7 +36,7 @@ record ReadRecords(List<ReadRecord> records, long next, boolean isComplete) {
    * @param aborted the aborted transactions among the batches
    * @param bytesMax ends with the record that reaches this size
    */
-  static ReadRecords of(
+  public static ReadRecords of(
       ByteBuffer batches, long offset, List<AbortedTransaction> aborted, int bytesMax) {
     AbortedTransactions transactions = new AbortedTransactions(aborted);
     List<ReadRecord> found = new ArrayList<>();

@@ -1,4 +1,4 @@
-package dev.ritsem.service.rest;
+package dev.ritsem.browse;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

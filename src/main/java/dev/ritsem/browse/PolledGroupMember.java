@@ -1,4 +1,4 @@
-package dev.ritsem.service.rest;
+package dev.ritsem.browse;
 
 import dev.ritsem.model.ErrorCode;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * A member of a consumer group, as clients of the consumer protocol see it (KIP-848): makes the
  * heartbeats, and learns from their responses which partitions it has. Not thread-safe.
  */
-final class HttpGroupMember {
+public final class PolledGroupMember {
   private static final int JOINING = 0;
   private static final int LEAVING = -1;
   private static final int REBALANCE_MS_MAX = 60_000;
@@ -35,7 +35,7 @@ final class HttpGroupMember {
   private Map<Uuid, List<Integer>> owned = Map.of();
 
   /** What follows from a heartbeat's response. */
-  enum Next {
+  public enum Next {
     /** The next heartbeat is due after the interval. */
     WAIT,
     /** The group must know at once that this member has its new partitions. */
@@ -47,26 +47,26 @@ final class HttpGroupMember {
   /**
    * @param id must be unique
    */
-  HttpGroupMember(String groupId, String id) {
+  public PolledGroupMember(String groupId, String id) {
     this.groupId = groupId;
     this.id = id;
   }
 
-  String id() {
+  public String id() {
     return id;
   }
 
-  int epoch() {
+  public int epoch() {
     return epoch;
   }
 
   /** Whether the group knows this member. */
-  boolean isMember() {
+  public boolean isMember() {
     return epoch > JOINING;
   }
 
   /** A heartbeat with all that the group has to know. */
-  ConsumerGroupHeartbeatRequestData heartbeat(Collection<String> topics) {
+  public ConsumerGroupHeartbeatRequestData heartbeat(Collection<String> topics) {
     List<TopicPartitions> partitions = new ArrayList<>();
     owned.forEach(
         (topic, numbers) ->
@@ -81,7 +81,7 @@ final class HttpGroupMember {
   }
 
   /** The heartbeat of a member that leaves the group. */
-  ConsumerGroupHeartbeatRequestData goodbye() {
+  public ConsumerGroupHeartbeatRequestData goodbye() {
     return new ConsumerGroupHeartbeatRequestData()
         .setGroupId(groupId)
         .setMemberId(id)
@@ -93,7 +93,7 @@ final class HttpGroupMember {
    *
    * @throws org.apache.kafka.common.errors.ApiException if the group does not take this member
    */
-  Next onResponse(ConsumerGroupHeartbeatResponseData response) {
+  public Next onResponse(ConsumerGroupHeartbeatResponseData response) {
     ErrorCode error = ErrorCode.of(response.errorCode());
     if (error == ErrorCode.FENCED_MEMBER_EPOCH || error == ErrorCode.UNKNOWN_MEMBER_ID) {
       // The partitions have other members now, perhaps.
@@ -124,7 +124,7 @@ final class HttpGroupMember {
    *
    * @param names of topics by their ids; null for one that this node does not know yet
    */
-  Set<TopicPartition> partitions(Function<Uuid, @Nullable String> names) {
+  public Set<TopicPartition> partitions(Function<Uuid, @Nullable String> names) {
     Set<TopicPartition> partitions = new HashSet<>();
     owned.forEach(
         (topic, numbers) -> {

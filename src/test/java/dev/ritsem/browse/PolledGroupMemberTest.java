@@ -1,10 +1,10 @@
-package dev.ritsem.service.rest;
+package dev.ritsem.browse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.browse.PolledGroupMember.Next;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.service.rest.HttpGroupMember.Next;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -14,10 +14,10 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assign
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicPartitions;
 import org.junit.jupiter.api.Test;
 
-class HttpGroupMemberTest {
+class PolledGroupMemberTest {
   private static final Uuid RIDES = new Uuid(1, 1);
 
-  private final HttpGroupMember member = new HttpGroupMember("billing", "m");
+  private final PolledGroupMember member = new PolledGroupMember("billing", "m");
 
   @Test
   void theGroupLearnsAtOnceWhichPartitionsTheMemberHas() {

@@ -1,4 +1,4 @@
-package dev.ritsem.service.rest;
+package dev.ritsem.browse;
 
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.insight.RecordFetch;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Reads committed records from the leaders. Thread-safe; does not block. */
-record TopicReader(ClusterReader reader, LocalMetadata metadata) {
+public record TopicReader(ClusterReader reader, LocalMetadata metadata) {
   private static final int FETCH_BYTES_MAX = 1_000_000;
 
   /**
@@ -30,7 +30,7 @@ record TopicReader(ClusterReader reader, LocalMetadata metadata) {
    * @param bytesMax ends with the record that reaches this size
    * @return fails with a retriable exception if there is no leader now
    */
-  CompletionStage<ReadRecords> read(TopicPartition partition, long offset, int bytesMax) {
+  public CompletionStage<ReadRecords> read(TopicPartition partition, long offset, int bytesMax) {
     TopicLeaders topic = topic(partition.topic());
     BrokerId leader = topic.leader(partition.partition());
     if (leader == null) {
@@ -73,7 +73,7 @@ record TopicReader(ClusterReader reader, LocalMetadata metadata) {
     return topic;
   }
 
-  boolean exists(TopicPartition partition) {
+  public boolean exists(TopicPartition partition) {
     return metadata.topic(partition.topic()) != null;
   }
 
@@ -84,7 +84,7 @@ record TopicReader(ClusterReader reader, LocalMetadata metadata) {
    * @return {@link ClusterReader#NONE} if there is no record from this time on; partitions that
    *     cannot be read are missing
    */
-  CompletionStage<Map<TopicPartition, Long>> offsets(
+  public CompletionStage<Map<TopicPartition, Long>> offsets(
       Collection<TopicPartition> partitions, long timestamp) {
 
     Map<BrokerId, List<TopicPartition>> byLeader = new HashMap<>();

@@ -1,4 +1,4 @@
-package dev.ritsem.service.rest;
+package dev.ritsem.browse;
 
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.routing.BrokerClient;
@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /** Sends the requests of consumers to the coordinator of their group. */
-final class GroupRequests {
+public final class GroupRequests {
   /** The last versions with the names of topics. */
   private static final short OFFSETS_VERSION = 9;
 
@@ -35,7 +35,7 @@ final class GroupRequests {
   /**
    * @param self finds the coordinators
    */
-  GroupRequests(BrokerClient brokers, BrokerId self) {
+  public GroupRequests(BrokerClient brokers, BrokerId self) {
     this.brokers = brokers;
     this.cluster = new ClusterClient(brokers, self);
   }
@@ -49,7 +49,7 @@ final class GroupRequests {
         .thenApply(response::cast);
   }
 
-  CompletionStage<ConsumerGroupHeartbeatResponseData> heartbeat(
+  public CompletionStage<ConsumerGroupHeartbeatResponseData> heartbeat(
       ConsumerGroupHeartbeatRequestData request) {
     return send(
         request.groupId(),
@@ -60,7 +60,7 @@ final class GroupRequests {
   }
 
   /** The committed offsets of a group; partitions without one are missing. */
-  CompletionStage<Map<TopicPartition, Long>> committed(
+  public CompletionStage<Map<TopicPartition, Long>> committed(
       String group, Collection<TopicPartition> partitions) {
     List<OffsetFetchRequestTopics> topics = new ArrayList<>();
     byTopic(partitions)
@@ -113,7 +113,7 @@ final class GroupRequests {
    *
    * @param memberId empty, with epoch -1, for a consumer that chooses its partitions itself
    */
-  CompletionStage<Void> commit(
+  public CompletionStage<Void> commit(
       String group, String memberId, int epoch, Map<TopicPartition, Long> offsets) {
     List<OffsetCommitRequestTopic> topics = new ArrayList<>();
     byTopic(offsets.keySet())

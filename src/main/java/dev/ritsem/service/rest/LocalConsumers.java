@@ -1,0 +1,80 @@
+package dev.ritsem.service.rest;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.AskPattern;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.model.ShellWords;
+import dev.ritsem.security.access.RequestAccess;
+import dev.ritsem.service.rest.ConsumerCall.Reply;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way to this node's {@link HttpConsumers}, which start with the first request. Thread-safe.
+ */
+final class LocalConsumers {
+  /** Longer than the requests that may wait at a consumer. */
+  private static final Duration ANSWER_MAX = Duration.ofMinutes(2);
+
+  private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
+
+  private final ActorSystem<?> system;
+  private final HttpConsumers.Parts parts;
+
+  /** Guarded by this; null before the first request. */
+  private @Nullable ActorRef<HttpConsumers.Command> parent;
+
+  LocalConsumers(ActorSystem<?> system, HttpConsumers.Parts parts) {
+    this.system = system;
+    this.parts = parts;
+  }
+
+  /** Answers a request. Errors are responses, too. */
+  CompletionStage<Reply> answer(ConsumerCall call, RequestAccess user) {
+    return CompletableFuture.completedFuture(call)
+        .thenComposeAsync(one -> ask(one, user), parts.threads())
+        .exceptionally(Reply::of);
+  }
+
+  private CompletionStage<Reply> ask(ConsumerCall call, RequestAccess user) {
+    if (!user.allows(AclOperation.READ, ResourceType.GROUP, call.group())) {
+      throw HttpException.missingPermission(
+          user, "Read", "group", ShellWords.option("--group", call.group()));
+    }
+    HttpConsumer.Options options =
+        call.operation() == ConsumerOperation.CREATE
+            ? ConsumerBody.parse(call.body()).options()
+            : null;
+    return AskPattern.ask(
+        parent(),
+        replyTo ->
+            options == null
+                ? new HttpConsumers.Request(call, user, replyTo)
+                : new HttpConsumers.Create(call, options, user, replyTo),
+        ANSWER_MAX,
+        system.scheduler());
+  }
+
+  private synchronized ActorRef<HttpConsumers.Command> parent() {
+    if (parent == null) {
+      parent = system.systemActorOf(HttpConsumers.create(parts), "http-consumers", Props.empty());
+    }
+    return parent;
+  }
+
+  /** Ends all consumers. The groups remove those that cannot leave in time after their sessions. */
+  synchronized CompletionStage<Done> close() {
+    return parent == null
+        ? CompletableFuture.completedFuture(Done.getInstance())
+        : AskPattern.<HttpConsumers.Command, Done>ask(
+                parent, HttpConsumers.Stop::new, CLOSE_MAX, system.scheduler())
+            .exceptionally(late -> Done.getInstance());
+  }
+}

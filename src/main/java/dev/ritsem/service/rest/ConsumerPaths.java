@@ -1,5 +1,6 @@
 package dev.ritsem.service.rest;
 
+import akka.pattern.Patterns;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
@@ -10,12 +11,12 @@ import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.rest.ConsumerCall.Reply;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
@@ -41,13 +42,12 @@ final class ConsumerPaths {
   private static final int EMPTY_BYTES = 2;
 
   private final ServiceContext node;
-  private final Executor threads;
   private final LocalConsumers own;
   private final UserQuotas quotas;
 
-  ConsumerPaths(ServiceContext node, Executor threads, LocalConsumers own, UserQuotas quotas) {
+  ConsumerPaths(ServiceContext node, LocalConsumers own, UserQuotas quotas) {
     this.node = node;
-    this.threads = threads;
+
     this.own = own;
     this.quotas = quotas;
   }
@@ -181,11 +181,10 @@ final class ConsumerPaths {
             reply -> {
               boolean isEmpty = reply.status() == OK && reply.body().length == EMPTY_BYTES;
               return isEmpty && node.clock().nanoTime() - untilNanos < 0
-                  ? CompletableFuture.supplyAsync(
-                          () -> read,
-                          CompletableFuture.delayedExecutor(
-                              PAUSE_MS, TimeUnit.MILLISECONDS, threads))
-                      .thenCompose(next -> readUntil(next, call, untilNanos))
+                  ? Patterns.after(
+                      Duration.ofMillis(PAUSE_MS),
+                      node.system(),
+                      () -> readUntil(read, call, untilNanos))
                   : CompletableFuture.completedFuture(reply);
             });
   }

@@ -1,5 +1,14 @@
 package dev.ritsem.service.rest;
 
+import akka.Done;
+import akka.NotUsed;
+import akka.actor.typed.ActorSystem;
+import akka.pattern.Patterns;
+import akka.stream.KillSwitches;
+import akka.stream.UniqueKillSwitch;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.Sink;
 import dev.ritsem.browse.RecordFilter;
 import dev.ritsem.browse.TopicReader;
 import dev.ritsem.http.EventStream;
@@ -13,6 +22,7 @@ import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.routing.TopicLeaders;
 import dev.ritsem.security.access.RequestAccess;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,11 +32,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** The path by which clients follow a topic. */
@@ -42,18 +52,20 @@ final class FollowPaths {
   private final NewRecords newRecords;
   private final Function<RequestAccess, SchemaDecoder> schemas;
   private final UserQuotas quotas;
+  private final ActorSystem<?> system;
   private final UserLimit streams =
       new UserLimit("event streams", STREAMS_MAX, STREAMS_OF_USER_MAX);
 
   FollowPaths(
       UserTopics topics,
       TopicReader reader,
-      NewRecords newRecords,
+      ActorSystem<?> system,
       Function<RequestAccess, SchemaDecoder> schemas,
       UserQuotas quotas) {
     this.topics = topics;
     this.reader = reader;
-    this.newRecords = newRecords;
+    this.system = system;
+    this.newRecords = new NewRecords(reader, system);
     this.schemas = schemas;
     this.quotas = quotas;
   }
@@ -96,20 +108,50 @@ final class FollowPaths {
 
   private void begin(
       HttpCall call, EventStream stream, TopicFollower.Topic topic, StreamPosition position) {
+    TopicFollower.Client client =
+        new TopicFollower.Client(
+            () -> call.access().allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic.name()),
+            bytes -> quotas.read(call.access(), bytes));
     streams.add(call.owner());
-    stream.onClose(() -> streams.remove(call.owner()));
-    new TopicFollower(
-            topic,
-            new TopicFollower.Client(
-                stream,
-                () ->
-                    call.access()
-                        .allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic.name()),
-                bytes -> quotas.read(call.access(), bytes)),
-            reader,
-            newRecords,
-            position)
-        .begin();
+    UniqueKillSwitch end =
+        new TopicFollower(topic, client, reader, newRecords, position, system)
+            .events()
+            .viaMat(KillSwitches.single(), Keep.right())
+            .to(sinkOf(stream))
+            .run(system);
+    stream.onClose(
+        () -> {
+          streams.remove(call.owner());
+          end.abort(new DisconnectException("The client has left."));
+        });
+  }
+
+  /**
+   * Takes the next events when the client has received the last ones. A failure is the last event.
+   */
+  private static Sink<byte[], NotUsed> sinkOf(EventStream stream) {
+    return Flow.<byte[]>create()
+        .mapAsync(
+            1,
+            events -> {
+              CompletableFuture<Done> sent = new CompletableFuture<>();
+              stream.send(events, () -> sent.complete(Done.getInstance()));
+              return sent;
+            })
+        .to(
+            Sink.onComplete(
+                result -> {
+                  if (result.isFailure() && !stream.isClosed()) {
+                    stream.send(
+                        "fault",
+                        HttpReply.jsonBytes(
+                            Map.of(
+                                "error",
+                                String.valueOf(
+                                    HttpException.logged(result.failed().get()).getMessage()))));
+                  }
+                  stream.end();
+                }));
   }
 
   /** Where to begin: behind the last event that the client has received, or as it wants. */
@@ -156,11 +198,10 @@ final class FollowPaths {
                 throw new HttpException(
                     UNAVAILABLE, "some partitions cannot be read at the moment; try again later");
               }
-              return CompletableFuture.supplyAsync(
-                      () -> from,
-                      CompletableFuture.delayedExecutor(
-                          LEADER_PAUSE_MS, TimeUnit.MILLISECONDS, Runnable::run))
-                  .thenCompose(again -> find(partitions, again, pausesLeft - 1));
+              return Patterns.after(
+                  Duration.ofMillis(LEADER_PAUSE_MS),
+                  system,
+                  () -> find(partitions, from, pausesLeft - 1));
             });
   }
 

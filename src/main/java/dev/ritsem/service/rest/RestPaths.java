@@ -42,8 +42,7 @@ final class RestPaths {
     this.cluster = new ClusterPaths(node);
     this.lags = new LagPaths(cluster, state, new GroupReader(state, node.clock()));
     this.reader = new TopicReader(state, node.metadata());
-    this.follow =
-        new FollowPaths(topics, reader, new NewRecords(reader, threads), node::schemasOf, quotas);
+    this.follow = new FollowPaths(topics, reader, node.system(), node::schemasOf, quotas);
     this.consumers =
         new LocalConsumers(
             node.system(),
@@ -58,7 +57,7 @@ final class RestPaths {
                 PatternThread.start(),
                 threads));
     node.answer(ConsumerCall.CALL, consumers::answer);
-    this.consume = new ConsumerPaths(node, threads, consumers, quotas);
+    this.consume = new ConsumerPaths(node, consumers, quotas);
     this.producers =
         new ProducerPool(
             new NodeConnector(node.brokers(), node.nodeId()), node.clock(), node.system());

@@ -1,5 +1,11 @@
 package dev.ritsem.service.rest;
 
+import akka.Done;
+import akka.NotUsed;
+import akka.actor.typed.ActorSystem;
+import akka.japi.Pair;
+import akka.pattern.Patterns;
+import akka.stream.javadsl.Source;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.ritsem.browse.FoundRecord;
@@ -7,12 +13,11 @@ import dev.ritsem.browse.ReadRecords;
 import dev.ritsem.browse.ReadRecords.ReadRecord;
 import dev.ritsem.browse.RecordFilter;
 import dev.ritsem.browse.TopicReader;
-import dev.ritsem.http.EventStream;
 import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpReply;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.registryclient.SchemaDecoder;
+import dev.ritsem.routing.Retries;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -30,14 +36,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongToIntFunction;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
 
 /**
- * Sends the records of a topic to one client as they come, as server-sent events. Each event has
- * the position behind it as its id, with which the client continues after a broken connection. The
- * next records are read when the client has received the last ones. One step at a time.
+ * The records of a topic for one client as they come, as server-sent events. Each event has the
+ * position behind it as its id, with which the client continues after a broken connection. The next
+ * records are read when the client has received the last ones. One step at a time.
  */
 final class TopicFollower {
   private static final int STEP_BYTES = 128 * 1024;
@@ -48,12 +52,15 @@ final class TopicFollower {
   /** While a partition has no leader. */
   private static final Duration PAUSE = Duration.ofMillis(300);
 
+  private static final int FORBIDDEN = 403;
+  private static final byte[] NONE = new byte[0];
   private static final JsonFactory JSON = new JsonFactory();
 
   private final Topic topic;
   private final Client client;
   private final TopicReader reader;
   private final NewRecords newRecords;
+  private final ActorSystem<?> system;
   private final StreamPosition position;
 
   /** The partitions that may have more records. */
@@ -62,8 +69,11 @@ final class TopicFollower {
   /** How many records the client has got. */
   private long count;
 
-  private NewRecords.@Nullable Waiting waiting;
-  private volatile boolean ended;
+  /** The pause before the next step, for a quota or a missing leader. */
+  private Duration pause = Duration.ZERO;
+
+  /** Completes when the client has left. */
+  private final CompletableFuture<Done> left = new CompletableFuture<>();
 
   /**
    * What the client wants to see.
@@ -80,14 +90,16 @@ final class TopicFollower {
    * @param mayRead whether the user still has the right
    * @param charge charges read bytes; returns for how many ms no more must be read
    */
-  record Client(EventStream stream, BooleanSupplier mayRead, LongToIntFunction charge) {}
+  record Client(BooleanSupplier mayRead, LongToIntFunction charge) {}
 
   TopicFollower(
       Topic topic,
       Client client,
       TopicReader reader,
       NewRecords newRecords,
-      StreamPosition position) {
+      StreamPosition position,
+      ActorSystem<?> system) {
+    this.system = system;
     this.topic = topic;
     this.client = client;
     this.reader = reader;
@@ -107,79 +119,70 @@ final class TopicFollower {
   }
 
   /**
-   * Begins to send. The client gets its position first: the connection may break before records.
+   * The events, some in each element; can run once. The position comes first, because the
+   * connection may break before a record.
    */
-  void begin() {
-    client.stream().onClose(this::leave);
-    client.stream().send(positionOnly(), this::step);
+  Source<byte[], NotUsed> events() {
+    return Source.single(positionOnly())
+        .concatLazy(
+            Source.unfoldAsync(
+                NotUsed.getInstance(),
+                same -> next().thenApply(events -> events.map(bytes -> Pair.create(same, bytes)))))
+        .filter(events -> events.length > 0)
+        .watchTermination(
+            (notUsed, end) -> {
+              var unused = end.whenComplete((done, failure) -> left.complete(done));
+              return notUsed;
+            });
+  }
+
+  /** The events of the next step, which may be none; empty at the end of the stream. */
+  private CompletionStage<Optional<byte[]>> next() {
+    if (count == topic.max()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    Duration wait = pause;
+    pause = Duration.ZERO;
+    return (wait.isZero() ? step() : Patterns.after(wait, system, this::step))
+        .thenApply(Optional::of);
+  }
+
+  private CompletionStage<byte[]> step() {
+    if (!client.mayRead().getAsBoolean()) {
+      return CompletableFuture.failedFuture(
+          new HttpException(FORBIDDEN, "You may not read this topic any more"));
+    }
+    if (open.isEmpty()) {
+      return newRecords
+          .await(positions(), left)
+          .thenApply(
+              longer -> {
+                open.addAll(longer);
+                return NONE;
+              });
+    }
+    TopicPartition partition = open.iterator().next();
+    long offset = position.offsets().getOrDefault(partition.partition(), 0L);
+    return CompletableFuture.completedFuture(partition)
+        .thenCompose(next -> reader.read(next, offset, STEP_BYTES))
+        .thenCompose(
+            read ->
+                decode(partition, read).thenApply(found -> events(partition, offset, read, found)))
+        .exceptionallyCompose(this::pauseIfRetriable);
+  }
+
+  private CompletionStage<byte[]> pauseIfRetriable(Throwable failure) {
+    if (!Retries.isRetriable(CompletionCause.of(failure))
+        && !(CompletionCause.of(failure) instanceof UnknownTopicIdException)) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    pause = PAUSE;
+    return CompletableFuture.completedFuture(NONE);
   }
 
   /** Clients keep the id of an event without data. */
   private byte[] positionOnly() {
     return ("id: " + position + "\n\n").getBytes(StandardCharsets.US_ASCII);
-  }
-
-  private synchronized void leave() {
-    ended = true;
-    if (waiting != null) {
-      waiting.cancel();
-    }
-  }
-
-  private synchronized void await() {
-    if (!ended) {
-      waiting =
-          newRecords.await(
-              positions(),
-              longer -> {
-                open.addAll(longer);
-                step();
-              });
-    }
-  }
-
-  private void step() {
-    if (ended) {
-      return;
-    }
-    if (!client.mayRead().getAsBoolean()) {
-      end("You may not read this topic any more");
-      return;
-    }
-    if (open.isEmpty()) {
-      await();
-      return;
-    }
-    TopicPartition partition = open.iterator().next();
-    long offset = position.offsets().getOrDefault(partition.partition(), 0L);
-    var unused =
-        CompletableFuture.completedFuture(partition)
-            .thenCompose(next -> reader.read(next, offset, STEP_BYTES))
-            .thenCompose(
-                read ->
-                    decode(partition, read)
-                        .thenApply(found -> send(partition, offset, read, found)))
-            .whenComplete(
-                (sent, failure) -> {
-                  if (failure != null) {
-                    onFailure(CompletionCause.of(failure));
-                  }
-                });
-  }
-
-  private void onFailure(Throwable cause) {
-    if (cause instanceof RetriableException
-        && !(cause instanceof UnknownTopicOrPartitionException)) {
-      client.stream().later(PAUSE, this::step);
-    } else {
-      end(String.valueOf(HttpException.logged(cause).getMessage()));
-    }
-  }
-
-  private void end(String reason) {
-    leave();
-    client.stream().send("fault", HttpReply.jsonBytes(Map.of("error", reason)));
-    client.stream().end();
   }
 
   /** Decodes records; reads schemas that are not known before. */
@@ -204,7 +207,7 @@ final class TopicFollower {
     return found;
   }
 
-  private boolean send(
+  private byte[] events(
       TopicPartition partition, long offset, ReadRecords read, List<FoundRecord> found) {
     ByteArrayOutputStream events = new ByteArrayOutputStream();
     long bytes = 0;
@@ -217,27 +220,18 @@ final class TopicFollower {
       }
     }
     if (count == topic.max()) {
-      client.stream().send(events.toByteArray(), client.stream()::end);
-      return true;
+      return events.toByteArray();
     }
     if (found.size() == read.records().size()) {
       position.advance(partition.partition(), read.next());
     }
     if (read.next() == offset) {
       open.remove(partition);
-    }
-    int waitMs = bytes == 0 ? 0 : client.charge().applyAsInt(bytes);
-    Runnable next =
-        waitMs == 0
-            ? this::step
-            : () -> client.stream().later(Duration.ofMillis(waitMs), this::step);
-    if (read.next() == offset) {
-      next.run();
     } else {
       events.writeBytes(positionOnly());
-      client.stream().send(events.toByteArray(), next);
     }
-    return true;
+    pause = Duration.ofMillis(bytes == 0 ? 0 : client.charge().applyAsInt(bytes));
+    return events.toByteArray();
   }
 
   private void write(ByteArrayOutputStream events, ReadRecord one, FoundRecord found) {

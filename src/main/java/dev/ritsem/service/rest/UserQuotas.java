@@ -1,8 +1,10 @@
 package dev.ritsem.service.rest;
 
+import akka.pattern.Patterns;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.service.ServiceContext;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +32,7 @@ record UserQuotas(ServiceContext node) {
     return after(read(user, 0), user, "consumer_byte_rate");
   }
 
-  private static CompletionStage<Boolean> after(int waitMs, RequestAccess user, String quota) {
+  private CompletionStage<Boolean> after(int waitMs, RequestAccess user, String quota) {
     if (waitMs > WAIT_MS_MAX) {
       throw HttpException.tooManyRequests(
           "%s is above the quota %s".formatted(user.request().principal().getName(), quota),
@@ -38,9 +40,10 @@ record UserQuotas(ServiceContext node) {
     }
     return waitMs == 0
         ? CompletableFuture.completedFuture(true)
-        : CompletableFuture.supplyAsync(
-            () -> true,
-            CompletableFuture.delayedExecutor(waitMs, TimeUnit.MILLISECONDS, Runnable::run));
+        : Patterns.after(
+            Duration.ofMillis(waitMs),
+            node.system(),
+            () -> CompletableFuture.completedFuture(true));
   }
 
   /** Charges written bytes. Returns for how many ms the user must not write more. */

@@ -85,7 +85,7 @@ class RitsemCallsTest {
         });
 
     assertThat(
-            send("RITSEM BalancerCommand 0\n{\"command\":\"EMPTY\",\"brokers\":[{\"value\":1}],\"later\":1}")
+            send("RITSEM ControlBalancer 0\n{\"command\":\"EMPTY\",\"brokers\":[{\"value\":1}],\"later\":1}")
                 .errorCode())
         .isZero();
   }
@@ -103,13 +103,17 @@ class RitsemCallsTest {
   void aMalformedRequestIsRefused(String body) {
     node.add(RitsemCalls.CONTROL_BALANCER, command -> new Empty());
 
-    assertThat(send("RITSEM BalancerCommand 0" + body).errorCode())
+    assertThat(send("RITSEM ControlBalancer 0" + body).errorCode())
         .isEqualTo(ErrorCode.INVALID_REQUEST.code());
   }
 
   @Test
   void aLargeRequestIsRefused() {
-    assertThat(send("R".repeat(RitsemCall.REQUEST_BYTES_MAX + 1)).errorCode())
+    node.add(RitsemCalls.DESCRIBE_CPU, empty -> new RitsemCalls.CpuReport(1));
+    String request = "RITSEM DescribeCpu 0\n{}";
+
+    assertThat(send(request).errorCode()).isZero();
+    assertThat(send(request + " ".repeat(RitsemCall.REQUEST_BYTES_MAX)).errorCode())
         .isEqualTo(ErrorCode.INVALID_REQUEST.code());
   }
 
@@ -138,7 +142,10 @@ class RitsemCallsTest {
   }
 
   private EnvelopeResponseData send(String text) {
-    return send(new EnvelopeRequestData().setRequestData(StandardCharsets.UTF_8.encode(text)));
+    return send(
+        new EnvelopeRequestData()
+            .setRequestPrincipal(null)
+            .setRequestData(StandardCharsets.UTF_8.encode(text)));
   }
 
   private EnvelopeResponseData send(EnvelopeRequestData request) {

@@ -410,6 +410,9 @@ class DataRequestsTest {
           .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       assertThat(ErrorCode.of(WireNode.describe(client, "no such name!").errorCode()))
           .isEqualTo(ErrorCode.INVALID_TOPIC_EXCEPTION);
+      assertThat(ErrorCode.of(WireNode.describe(client, "wanted").errorCode()))
+          .as("the request that creates the topic")
+          .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       MetadataResponseTopic created = WireNode.describe(client, "wanted");
       assertThat(created.errorCode()).isZero();
       assertThat(created.partitions()).hasSize(1);

@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
-import dev.ritsem.registry.RegistryReplies;
+import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.registryclient.RemoteRegistry;
 import dev.ritsem.schema.SchemaType;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.security.access.SomeRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -38,8 +39,11 @@ class SchemaEncoderTest {
       new SchemaEncoder(
           user ->
               new RemoteRegistry(
-                  RegistryReplies.always(
-                      "{\"subject\":\"rides-value\",\"schema\":\"\\\"int\\\"\"}"),
+                  (broker, api, request, version) ->
+                      CompletableFuture.completedFuture(
+                          RegistryReply.text(
+                                  "{\"subject\":\"rides-value\",\"schema\":\"\\\"int\\\"\"}")
+                              .toEnvelope()),
                   new BrokerId(1)),
           new SlowClock());
 

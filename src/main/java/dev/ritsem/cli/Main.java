@@ -55,7 +55,7 @@ public final class Main {
     try {
       return NodeProcess.run(request, new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     } catch (Exception failure) {
-      return Failures.report("ritsem start", failure, false, err);
+      return Failures.report("ritsem start", NodeProcess.withExitCode(failure), false, err);
     }
   }
 }

@@ -29,6 +29,7 @@ import dev.ritsem.cli.plan.PlanCommand;
 import dev.ritsem.cli.process.ClusterCommand;
 import dev.ritsem.cli.process.JoinCommand;
 import dev.ritsem.cli.process.LeavingNodes;
+import dev.ritsem.cli.process.NodeProcess;
 import dev.ritsem.cli.process.ReleaseCommand;
 import dev.ritsem.cli.process.StartCommand;
 import dev.ritsem.cli.process.StatusCommand;
@@ -281,7 +282,7 @@ final class Ritsem extends RitsemCommand {
       boolean verbose = at.getCommand() instanceof RitsemCommand command && command.verbose();
       return Failures.report(
           at.getCommandSpec().qualifiedName(),
-          thrown,
+          NodeProcess.withExitCode(thrown),
           verbose,
           new SafeWriter(at.getErr(), /* flushesLines= */ true));
     }

@@ -1,5 +1,6 @@
 package dev.ritsem.connect;
 
+import dev.ritsem.connectclient.WorkerCredentials;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

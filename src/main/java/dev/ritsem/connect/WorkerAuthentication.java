@@ -1,5 +1,6 @@
 package dev.ritsem.connect;
 
+import dev.ritsem.connectclient.WorkerCredentials;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerRequestFilter;
 import jakarta.ws.rs.container.ContainerResponseContext;

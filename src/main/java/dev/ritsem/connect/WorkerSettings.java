@@ -1,5 +1,6 @@
 package dev.ritsem.connect;
 
+import dev.ritsem.connectclient.WorkerCredentials;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@
  * process of its own.
  *
  * <p>Uses no other package. Start reading at {@link dev.ritsem.connect.ConnectDirectory} and {@link
- * dev.ritsem.connect.ConnectRest}.
+ * dev.ritsem.connectclient.ConnectRest}.
  */
 @NullMarked
 package dev.ritsem.connect;

@@ -3,7 +3,7 @@ package dev.ritsem.http;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.IdleThreads;
-import dev.ritsem.server.BindFaults;
+import dev.ritsem.transport.BindFaults;
 import dev.ritsem.transport.ClosingIoHandler;
 import dev.ritsem.transport.EventLoops;
 import dev.ritsem.transport.SharedBudget;

@@ -1,7 +1,7 @@
 package dev.ritsem.plan;
 
-import dev.ritsem.connect.ConnectRest;
-import dev.ritsem.connect.ConnectRestException;
+import dev.ritsem.connectclient.ConnectRest;
+import dev.ritsem.connectclient.ConnectRestException;
 import dev.ritsem.insight.ConnectorStatus;
 import dev.ritsem.plan.WantedConnector.State;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package dev.ritsem.plan;
 
 import dev.ritsem.insight.RetentionChanges;
-import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.plan.Change.Step;
 import dev.ritsem.plan.Planner.Verdict;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Compares the topics of files with those of a cluster. */
 final class TopicComparison {
   /** The setting with the owner of a topic. */
-  static final String OWNER = TopicSettings.MANAGED_BY.name();
+  static final String OWNER = "ritsem.managed.by";
 
   private static final String INTERNAL = "__";
 

@@ -2,6 +2,7 @@ package dev.ritsem.security;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
+import dev.ritsem.transport.ConnectionSecurity;
 import dev.ritsem.transport.OpenSslEngineFactory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,8 +40,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class TlsKeys implements AutoCloseable {
-  /** How long before a certificate expires the node begins to log warnings. */
-  public static final Duration EXPIRY_NOTICE = Duration.ofDays(30);
 
   private static final long BETWEEN_WARNINGS_MS = Duration.ofDays(1).toMillis();
 
@@ -181,7 +180,7 @@ public final class TlsKeys implements AutoCloseable {
     }
     Instant now = Instant.ofEpochMilli(nowMs);
     expiry()
-        .filter(end -> now.isAfter(end.minus(EXPIRY_NOTICE)))
+        .filter(end -> now.isAfter(end.minus(ConnectionSecurity.EXPIRY_NOTICE)))
         .ifPresent(
             end -> {
               nextWarningMs = nowMs + BETWEEN_WARNINGS_MS;

@@ -7,6 +7,7 @@ import dev.ritsem.model.Clock;
 import dev.ritsem.security.ScramCredentials;
 import dev.ritsem.server.ConnectionCounters.Event;
 import dev.ritsem.server.quota.ClientQuotas;
+import dev.ritsem.transport.BindFaults;
 import dev.ritsem.transport.BoundedLog;
 import dev.ritsem.transport.EventLoops;
 import dev.ritsem.transport.PendingBytes;

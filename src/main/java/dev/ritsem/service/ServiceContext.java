@@ -6,8 +6,8 @@ import dev.ritsem.calls.RecordedChange;
 import dev.ritsem.calls.RitsemCall;
 import dev.ritsem.client.Admin;
 import dev.ritsem.config.Setting;
+import dev.ritsem.config.Settings;
 import dev.ritsem.http.HttpPath;
-import dev.ritsem.metadata.config.EffectiveSettings;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.registryclient.SchemaDecoder;
@@ -30,7 +30,8 @@ public interface ServiceContext {
   /** Empty until the cluster has one. */
   String clusterId();
 
-  EffectiveSettings settings();
+  /** The node's current settings, with dynamic changes. */
+  Settings settings();
 
   Clock clock();
 

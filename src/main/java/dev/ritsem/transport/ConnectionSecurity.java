@@ -1,6 +1,7 @@
 package dev.ritsem.transport;
 
 import io.netty.channel.ChannelHandler;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * #withSasl} for another mechanism.
  */
 public interface ConnectionSecurity {
+  /** How long before a certificate expires nodes and commands begin to warn. */
+  Duration EXPIRY_NOTICE = Duration.ofDays(30);
+
   /** Neither of both. */
   ConnectionSecurity PLAINTEXT = new ConnectionSecurity() {};
 

@@ -3,6 +3,7 @@ package dev.ritsem.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.connectclient.WorkerCredentials;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.util.Map;

@@ -2,6 +2,7 @@ package dev.ritsem.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.connectclient.WorkerCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package dev.ritsem.cli.connect;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connectclient.ConnectRest;
 import dev.ritsem.insight.ConnectorStatus;
 import dev.ritsem.insight.ConnectorStatus.Part;
 import dev.ritsem.plan.ClusterFiles;

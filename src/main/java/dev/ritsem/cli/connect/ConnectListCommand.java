@@ -6,7 +6,7 @@ import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.JsonOutput;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connectclient.ConnectRest;
 import dev.ritsem.insight.ConnectorStatus;
 import dev.ritsem.insight.ConnectorStatus.Part;
 import java.io.IOException;

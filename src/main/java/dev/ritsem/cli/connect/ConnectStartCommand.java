@@ -11,9 +11,9 @@ import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.cli.tool.ToolLog;
 import dev.ritsem.connect.ClientLogin;
 import dev.ritsem.connect.ConnectDirectory;
-import dev.ritsem.connect.WorkerCredentials;
 import dev.ritsem.connect.WorkerSettings;
-import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.connectclient.WorkerCredentials;
+import dev.ritsem.model.PrivateFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -89,7 +89,7 @@ final class ConnectStartCommand extends RitsemCommand {
     ConnectDirectory place = directory.directory();
     repository.prepare(place, err());
     // The settings have passwords.
-    NioDisk.INSTANCE.closeToOthers(place.root());
+    PrivateFiles.closeToOthers(place.root());
     if (daemon) {
       new BackgroundWorker(place, url, out()).start(foreground(url));
       return ExitCode.OK;

@@ -4,7 +4,7 @@ import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ProcessEnd;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connectclient.ConnectRest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

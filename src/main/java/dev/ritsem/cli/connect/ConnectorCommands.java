@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connectclient.ConnectRest;
 import dev.ritsem.insight.ConnectorStatus;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import dev.ritsem.cli.tool.ToolLog;
 import dev.ritsem.connect.ClientLogin;
 import dev.ritsem.connect.ConnectDirectory;
 import dev.ritsem.connect.MirrorSettings;
-import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.model.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,7 +98,7 @@ public final class MirrorCommand extends RitsemCommand {
     ConnectDirectory place = directory.directory();
     repository.prepare(place, err());
     // The settings have passwords.
-    NioDisk.INSTANCE.closeToOthers(place.root());
+    PrivateFiles.closeToOthers(place.root());
     ToolLog.reduce();
     BootstrapCheck.run(connection);
     Map<String, String> target = connection.adminProperties();

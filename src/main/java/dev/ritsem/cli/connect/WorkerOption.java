@@ -1,8 +1,8 @@
 package dev.ritsem.cli.connect;
 
 import dev.ritsem.connect.ConnectDirectory;
-import dev.ritsem.connect.ConnectRest;
-import dev.ritsem.connect.WorkerCredentials;
+import dev.ritsem.connectclient.ConnectRest;
+import dev.ritsem.connectclient.WorkerCredentials;
 import java.io.IOException;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ public final class WorkerOption {
 
   /** A worker with the credentials of a directory. */
   static ConnectRest rest(URI url, ConnectDirectory directory) throws IOException {
-    return new ConnectRest(url, WorkerCredentials.read(directory).orElse(null));
+    return new ConnectRest(url, WorkerCredentials.read(directory.root()).orElse(null));
   }
 
   /** The address of the chosen worker, or of that in this directory. */

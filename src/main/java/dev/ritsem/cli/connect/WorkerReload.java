@@ -5,7 +5,7 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connect.ConnectDirectory;
-import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connectclient.ConnectRest;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;

@@ -8,7 +8,7 @@ import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.client.Admin;
 import dev.ritsem.connect.ClientLogin;
 import dev.ritsem.connect.ConnectDirectory;
-import dev.ritsem.connect.WorkerCredentials;
+import dev.ritsem.connectclient.WorkerCredentials;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ final class WorkerUser {
 
   /** The credentials of a directory, which are created at its first start. */
   WorkerCredentials credentials(ClientLogin given) throws IOException {
-    Optional<WorkerCredentials> known = WorkerCredentials.read(directory);
+    Optional<WorkerCredentials> known = WorkerCredentials.read(directory.root());
     if (known.isPresent()) {
       return known.get();
     }

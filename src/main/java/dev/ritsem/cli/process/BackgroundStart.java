@@ -7,6 +7,7 @@ import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.model.FileFaults;
+import dev.ritsem.model.PrivateFiles;
 import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.server.SocketServerSettings;
 import java.io.IOException;
@@ -88,7 +89,7 @@ final class BackgroundStart {
     try {
       if (!Files.exists(directory)) {
         NioDisk.INSTANCE.createDirectories(directory);
-        NioDisk.INSTANCE.closeToOthers(directory);
+        PrivateFiles.closeToOthers(directory);
       }
       // Otherwise an error would name the program, not the file.
       Files.writeString(outputFile, "");

@@ -7,6 +7,7 @@ import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.log.directory.LogDirectories;
 import dev.ritsem.log.directory.LogDirectories.Owner;
 import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.model.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -83,11 +84,11 @@ record JoinSettingsFile(Path directory) {
   void create(List<String> settings) throws IOException {
     if (!Files.exists(directory)) {
       NioDisk.INSTANCE.createDirectories(directory);
-      NioDisk.INSTANCE.closeToOthers(directory);
+      PrivateFiles.closeToOthers(directory);
     }
     try {
       // The settings may have passwords.
-      NioDisk.INSTANCE.closeToOthers(Files.createFile(path()));
+      PrivateFiles.closeToOthers(Files.createFile(path()));
       Files.write(path(), settings);
     } catch (FileAlreadyExistsException e) {
       // An interrupted 'join' leaves a node that starts.

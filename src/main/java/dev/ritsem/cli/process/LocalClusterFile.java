@@ -2,7 +2,7 @@ package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.model.PrivateFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
@@ -86,7 +86,7 @@ final class LocalClusterFile {
       // The options may have passwords.
       Files.deleteIfExists(fresh);
       Files.createFile(fresh);
-      NioDisk.INSTANCE.closeToOthers(fresh);
+      PrivateFiles.closeToOthers(fresh);
       try (Writer writer = Files.newBufferedWriter(fresh)) {
         values.store(writer, "The options of 'cluster up'; later calls use them again.");
       }

@@ -3,10 +3,13 @@ package dev.ritsem.cli.process;
 import ch.qos.logback.classic.Level;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.LogOutput;
+import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.SettingsLoader;
+import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.node.BoundEndpoint;
 import dev.ritsem.node.NodeSettings;
+import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.node.SystemResources;
 import dev.ritsem.server.SocketServerSettings;
@@ -142,5 +145,12 @@ public final class NodeProcess {
     return !launched.isEmpty() && launched.chars().allMatch(Character::isDigit)
         ? Long.parseLong(launched) / 1000
         : ManagementFactory.getRuntimeMXBean().getStartTime();
+  }
+
+  /** Gives the failure of a node's start its exit code. Other failures are returned as they are. */
+  public static Throwable withExitCode(Throwable thrown) {
+    return CompletionCause.of(thrown) instanceof NodeStartException failure
+        ? new ToolException(ExitCode.NODE, String.valueOf(failure.getMessage()), failure)
+        : thrown;
   }
 }

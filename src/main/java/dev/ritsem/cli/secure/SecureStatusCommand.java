@@ -5,7 +5,7 @@ import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.cli.tool.TextTable;
-import dev.ritsem.security.TlsKeys;
+import dev.ritsem.transport.ConnectionSecurity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +45,7 @@ final class SecureStatusCommand extends RitsemCommand {
     }
     table.print(out());
     if (certificates.stream()
-        .allMatch(one -> now.plus(TlsKeys.EXPIRY_NOTICE).isBefore(one.end()))) {
+        .allMatch(one -> now.plus(ConnectionSecurity.EXPIRY_NOTICE).isBefore(one.end()))) {
       return ExitCode.OK;
     }
     err().println("Renew them with: " + Launcher.commandLine("secure", "renew"));

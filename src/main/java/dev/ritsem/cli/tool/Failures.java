@@ -4,7 +4,6 @@ import dev.ritsem.client.BrokersUnavailableException;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.FileFaults;
-import dev.ritsem.node.NodeStartException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -39,9 +38,7 @@ public final class Failures {
     if (failure instanceof SettingsException) {
       return ExitCode.SETTINGS;
     }
-    if (failure instanceof NodeStartException) {
-      return ExitCode.NODE;
-    }
+
     return isUnreachable(failure) ? ExitCode.UNREACHABLE : ExitCode.FAILED;
   }
 

@@ -1,5 +1,6 @@
 package dev.ritsem.log.disk;
 
+import dev.ritsem.model.PrivateFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,15 +15,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * The machine's file system, through {@code java.nio}. A thread that is interrupted while it uses a
@@ -31,9 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public enum NioDisk implements Disk {
   INSTANCE;
-
-  private static final Set<PosixFilePermission> OWNERS =
-      PosixFilePermissions.fromString("rwx------");
 
   @Override
   public DiskFile open(Path file) throws IOException {
@@ -107,29 +99,7 @@ public enum NioDisk implements Disk {
 
   @Override
   public void closeToOthers(Path path) {
-    PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
-    if (view == null) {
-      // On Windows a directory has the permissions of its parent.
-      return;
-    }
-    try {
-      Set<PosixFilePermission> permissions = view.readAttributes().permissions();
-      Set<PosixFilePermission> ofOwner = EnumSet.copyOf(OWNERS);
-      ofOwner.retainAll(permissions);
-      if (!ofOwner.equals(permissions)) {
-        view.setPermissions(ofOwner);
-      }
-    } catch (NoSuchFileException e) {
-      // Deleted meanwhile.
-    } catch (IOException e) {
-      LoggerFactory.getLogger(NioDisk.class)
-          .warn(
-              "Other users of this machine may read {} (cannot change its permissions: {}); as its"
-                  + " owner, run: chmod go= {}",
-              path,
-              e.toString(),
-              path);
-    }
+    PrivateFiles.closeToOthers(path);
   }
 
   @Override

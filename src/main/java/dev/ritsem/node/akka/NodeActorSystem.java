@@ -22,7 +22,7 @@ import dev.ritsem.node.cluster.RemotingTls;
 import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.replication.dispatch.EventLoopsSetup;
 import dev.ritsem.replication.journal.LocalJournalSetup;
-import dev.ritsem.server.BindFaults;
+import dev.ritsem.transport.BindFaults;
 import dev.ritsem.transport.EventLoops;
 import java.io.IOException;
 import java.nio.file.Path;

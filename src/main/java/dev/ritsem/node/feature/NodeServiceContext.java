@@ -6,9 +6,9 @@ import dev.ritsem.calls.RecordedChange;
 import dev.ritsem.calls.RitsemCall;
 import dev.ritsem.client.Admin;
 import dev.ritsem.config.Setting;
+import dev.ritsem.config.Settings;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.log.config.TopicSettings;
-import dev.ritsem.metadata.config.EffectiveSettings;
 import dev.ritsem.metadata.history.HistoryImage;
 import dev.ritsem.metadata.history.HistoryRequest.RecordChanges;
 import dev.ritsem.metadata.topic.TopicsImage;
@@ -95,8 +95,8 @@ final class NodeServiceContext implements ServiceContext {
   }
 
   @Override
-  public EffectiveSettings settings() {
-    return node.configuration().effective();
+  public Settings settings() {
+    return node.configuration().effective().get();
   }
 
   @Override
@@ -175,7 +175,7 @@ final class NodeServiceContext implements ServiceContext {
 
   @Override
   public List<TopicSettingChoice> topicSettings() {
-    return new ConfigDescriptions(settings(), List.of())
+    return new ConfigDescriptions(node.configuration().effective(), List.of())
         .topic(Map.of()).stream()
             .map(
                 one ->

@@ -16,6 +16,6 @@ public final class ConnectService implements Service {
 
   @Override
   public void start(ServiceContext node) {
-    node.serve(ConnectPaths.of(new ConnectWorkers(node.settings()), PREFIX));
+    node.serve(ConnectPaths.of(new ConnectWorkers(node::settings), PREFIX));
   }
 }

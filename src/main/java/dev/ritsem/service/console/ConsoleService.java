@@ -59,6 +59,6 @@ public final class ConsoleService implements Service {
                 node,
                 IdleThreads.of("ritsem-console-actions", THREADS, ACTIONS_WAITING_MAX, 0),
                 () -> reader.state().thenCompose(connectors::read),
-                () -> ConnectWorkers.clients(node.settings().get()))));
+                () -> ConnectWorkers.clients(node.settings()))));
   }
 }

@@ -1,7 +1,7 @@
 package dev.ritsem.service.console.action;
 
-import dev.ritsem.connect.ConnectRest;
-import dev.ritsem.connect.ConnectRestException;
+import dev.ritsem.connectclient.ConnectRest;
+import dev.ritsem.connectclient.ConnectRestException;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;

@@ -1,7 +1,7 @@
 package dev.ritsem.service.console.action;
 
 import dev.ritsem.calls.RecordedChange;
-import dev.ritsem.connect.ConnectRest;
+import dev.ritsem.connectclient.ConnectRest;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;

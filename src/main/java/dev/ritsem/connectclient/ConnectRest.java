@@ -1,10 +1,11 @@
-package dev.ritsem.connect;
+package dev.ritsem.connectclient;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.ritsem.connect.FailedTaskRestarts;
 import dev.ritsem.insight.ConnectorStatus;
 import java.io.IOException;
 import java.net.URI;

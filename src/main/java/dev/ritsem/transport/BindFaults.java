@@ -1,4 +1,4 @@
-package dev.ritsem.server;
+package dev.ritsem.transport;
 
 import java.net.InetSocketAddress;
 

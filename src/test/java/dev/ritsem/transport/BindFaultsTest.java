@@ -1,4 +1,4 @@
-package dev.ritsem.server;
+package dev.ritsem.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

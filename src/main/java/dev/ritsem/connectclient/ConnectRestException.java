@@ -1,4 +1,4 @@
-package dev.ritsem.connect;
+package dev.ritsem.connectclient;
 
 /** A worker of Kafka Connect has rejected a request. */
 public final class ConnectRestException extends RuntimeException {

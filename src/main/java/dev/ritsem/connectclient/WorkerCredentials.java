@@ -1,4 +1,4 @@
-package dev.ritsem.connect;
+package dev.ritsem.connectclient;
 
 import java.io.IOException;
 import java.io.Reader;
@@ -22,9 +22,9 @@ public record WorkerCredentials(String password) {
   /** The name of the password in that file, and in the settings of workers and nodes. */
   public static final String SETTING = "ritsem.connect.password";
 
-  /** Those of a directory; empty before its first start. */
-  public static Optional<WorkerCredentials> read(ConnectDirectory directory) throws IOException {
-    Path file = directory.root().resolve(FILE);
+  /** Those of a worker's directory; empty before its first start. */
+  public static Optional<WorkerCredentials> read(Path directory) throws IOException {
+    Path file = directory.resolve(FILE);
     if (!Files.exists(file)) {
       return Optional.empty();
     }

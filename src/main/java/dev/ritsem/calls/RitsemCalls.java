@@ -6,8 +6,16 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 
 import dev.ritsem.calls.MeasuredLoads.Traffic;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.model.WireException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of Ritsem's own API, and those of their messages that have no file of their own. */
@@ -50,6 +58,11 @@ public final class RitsemCalls {
    */
   public static final RitsemCall<Empty, StorageReport> DESCRIBE_STORAGE =
       new RitsemCall<>("DescribeStorage", 0, DESCRIBE, Empty.class, StorageReport.class);
+
+  /** Whether a user may do something, and why. The answer can name {@code super.users}. */
+  public static final RitsemCall<AccessRequest, AccessDecision> EXPLAIN_ACCESS =
+      new RitsemCall<>(
+          "ExplainAccess", 0, DESCRIBE_CONFIGS, AccessRequest.class, AccessDecision.class);
 
   /** A message without fields. */
   public record Empty() {}
@@ -95,6 +108,42 @@ public final class RitsemCalls {
    * @param start false to get only the status
    */
   public record VerifyRequest(@Nullable String topic, boolean start) {}
+
+  /**
+   * The request of {@link #EXPLAIN_ACCESS}.
+   *
+   * @param address the 4 or 16 bytes of the user's IP address in hexadecimal, so that the node
+   *     looks up no name
+   */
+  public record AccessRequest(
+      String user, String address, AclOperation operation, ResourceType type, String name) {
+    public AccessRequest {
+      Stream.of(user, address, operation, type, name).forEach(Objects::requireNonNull);
+    }
+
+    public static AccessRequest of(
+        String user, InetAddress client, AclOperation operation, ResourcePattern resource) {
+      return new AccessRequest(
+          user,
+          HexFormat.of().formatHex(client.getAddress()),
+          operation,
+          resource.resourceType(),
+          resource.name());
+    }
+
+    /**
+     * The address.
+     *
+     * @throws WireException INVALID_REQUEST if it is malformed
+     */
+    public InetAddress client() {
+      try {
+        return InetAddress.getByAddress(HexFormat.of().parseHex(address));
+      } catch (UnknownHostException | IllegalArgumentException e) {
+        throw WireException.invalidRequest("The address is malformed: " + e.getMessage());
+      }
+    }
+  }
 
   private RitsemCalls() {}
 }

@@ -2,8 +2,10 @@ package dev.ritsem.client;
 
 import akka.Done;
 import akka.actor.ClassicActorSystemProvider;
+import dev.ritsem.calls.AccessDecision;
 import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.calls.BalancerCommand;
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.client.internal.ClientThreads;
 import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.admin.AdminConnection;
@@ -21,6 +23,7 @@ import dev.ritsem.insight.ReplicaMover.Move;
 import dev.ritsem.insight.ReplicaMover.Ongoing;
 import dev.ritsem.routing.ClusterClient;
 import dev.ritsem.routing.Retries;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -59,6 +62,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.jspecify.annotations.Nullable;
@@ -462,6 +466,20 @@ public final class Admin implements AutoCloseable {
    */
   public CompletionStage<List<AclBinding>> describeAcls(AclBindingFilter filter) {
     return permissions.acls(filter);
+  }
+
+  /**
+   * Whether a user may perform an operation on a resource, and which ACL or setting decides that.
+   * Only Ritsem answers this. It needs Describe and DescribeConfigs on the cluster, and fails with
+   * {@link org.apache.kafka.common.errors.InvalidRequestException} if a plugin makes the decisions.
+   *
+   * @param user the name without {@code User:}
+   * @param client the address from which the user connects
+   * @param resource its type and name; the pattern type is not used
+   */
+  public CompletionStage<AccessDecision> explainAccess(
+      String user, InetAddress client, AclOperation operation, ResourcePattern resource) {
+    return permissions.explain(RitsemCalls.AccessRequest.of(user, client, operation, resource));
   }
 
   /** Creates ACLs. If one is refused, others may have been created. */

@@ -1,26 +1,15 @@
 package dev.ritsem.cli.secure;
 
+import dev.ritsem.calls.AccessDecision;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.client.Admin;
-import dev.ritsem.security.access.AccessDecision;
-import dev.ritsem.security.access.AccessQuestion;
-import dev.ritsem.security.access.AclAuthorizer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.Arrays;
-import java.util.Optional;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.acl.AccessControlEntryFilter;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -79,7 +68,7 @@ final class AclWhyCommand extends SecuritySubcommand {
   void run(Admin admin) {
     ResourcePattern pattern = resource.pattern();
     AclOperation wanted = AclSelection.operation(operation);
-    AccessDecision decision = decision(admin, pattern, wanted);
+    AccessDecision decision = get(admin.explainAccess(user, address(), wanted, pattern));
     String sentence =
         "User:%s %s %s %s: %s"
             .formatted(
@@ -94,43 +83,11 @@ final class AclWhyCommand extends SecuritySubcommand {
     out().println(sentence);
   }
 
-  private AccessDecision decision(Admin admin, ResourcePattern pattern, AclOperation wanted) {
-    Config broker = broker(admin);
-    KafkaPrincipal principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
-    if (setting(broker, "authorizer.class.name").isEmpty()) {
-      return new AccessDecision(true, "access control is off (authorizer.class.name)");
-    }
-    if (Arrays.asList(setting(broker, "super.users").split("\\s*;\\s*", -1))
-        .contains(principal.toString())) {
-      return new AccessDecision(true, "it is among super.users");
-    }
-    return AclAuthorizer.explain(
-        get(admin.describeAcls(applyingTo(pattern))),
-        new AccessQuestion(principal, address(), wanted, pattern.resourceType(), pattern.name()),
-        setting(broker, "allow.everyone.if.no.acl.found").equals("true"));
-  }
-
   private InetAddress address() {
     try {
       return InetAddress.getByName(host);
     } catch (UnknownHostException e) {
       throw new ToolException(ExitCode.USAGE, "'%s' is no address".formatted(host), e);
     }
-  }
-
-  private Config broker(Admin admin) {
-    String id = get(admin.describeCluster()).brokers().iterator().next().idString();
-    ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, id);
-    return get(admin.describeConfig(resource));
-  }
-
-  private static String setting(Config config, String name) {
-    return Optional.ofNullable(config.get(name)).map(ConfigEntry::value).orElse("");
-  }
-
-  private static AclBindingFilter applyingTo(ResourcePattern pattern) {
-    return new AclBindingFilter(
-        new ResourcePatternFilter(pattern.resourceType(), pattern.name(), PatternType.MATCH),
-        AccessControlEntryFilter.ANY);
   }
 }

@@ -1,11 +1,14 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.security.access.AccessExplanations;
 import dev.ritsem.security.access.AccessSettings;
 import dev.ritsem.server.handler.access.CreateAclsHandler;
 import dev.ritsem.server.handler.access.DeleteAclsHandler;
 import dev.ritsem.server.handler.access.DescribeAclsHandler;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.authorizer.Authorizer;
@@ -26,6 +29,13 @@ public final class AccessFeature implements Feature {
       node.handlers().addService(services -> services.with(authorizer));
       node.shutdown().onEnd(() -> Utils.closeQuietly(authorizer, "authorizer"));
     }
+    AccessExplanations explanations = new AccessExplanations(authorizer);
+    node.handlers()
+        .calls()
+        .addAsync(
+            RitsemCalls.EXPLAIN_ACCESS,
+            (request, caller) ->
+                CompletableFuture.completedFuture(explanations.explain(request, caller)));
     node.handlers()
         .add(ApiKeys.CREATE_ACLS, new CreateAclsHandler(authorizer))
         .add(ApiKeys.DESCRIBE_ACLS, new DescribeAclsHandler(authorizer))

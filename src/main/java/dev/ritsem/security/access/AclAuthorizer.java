@@ -1,5 +1,6 @@
 package dev.ritsem.security.access;
 
+import dev.ritsem.calls.AccessDecision;
 import dev.ritsem.metadata.access.AclFilter;
 import dev.ritsem.metadata.access.AclsImage;
 import dev.ritsem.metadata.controller.Controller;
@@ -7,7 +8,6 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.ClientNames;
 import dev.ritsem.model.Clock;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -56,7 +56,7 @@ public final class AclAuthorizer implements Authorizer {
       Clock clock) {
     this.audit = new AuditLog(clock);
     this.superUsers = Set.copyOf(superUsers);
-    this.withoutAcl = openWithoutAcl ? AccessDecision.OPEN : AccessDecision.CLOSED;
+    this.withoutAcl = openWithoutAcl ? AclSearchCore.OPEN : AclSearchCore.CLOSED;
     this.images = images;
     this.changes = new AclChanges(controller);
   }
@@ -133,11 +133,16 @@ public final class AclAuthorizer implements Authorizer {
     return known.decision;
   }
 
+  /** Decides a question as for a request, but logs nothing. */
+  AccessDecision explain(AccessQuestion question) {
+    return search(AclsImage.of(images.current()), question);
+  }
+
   private AccessDecision search(AclsImage acls, AccessQuestion question) {
     String principal =
         question.principal().getPrincipalType() + ":" + question.principal().getName();
     return superUsers.contains(principal)
-        ? AccessDecision.SUPER_USER
+        ? AclSearchCore.SUPER_USER
         : AclSearchCore.decide(acls, question, withoutAcl);
   }
 
@@ -156,20 +161,6 @@ public final class AclAuthorizer implements Authorizer {
   private static int place(AccessQuestion question) {
     int hash = question.hashCode();
     return (hash ^ hash >>> 16) & CACHED_DECISIONS - 1;
-  }
-
-  /**
-   * Explains what ACLs decide that were read from a cluster.
-   *
-   * @param request by whom and from where
-   * @param openWithoutAcl whether every user may use a resource that has no ACL
-   */
-  public static AccessDecision explain(
-      Collection<AclBinding> acls, AccessQuestion request, boolean openWithoutAcl) {
-    return AclSearchCore.decide(
-        AclsImage.of(acls.stream().map(AclBindings::newRecord).toList()),
-        request,
-        openWithoutAcl ? AccessDecision.OPEN : AccessDecision.CLOSED);
   }
 
   @Override

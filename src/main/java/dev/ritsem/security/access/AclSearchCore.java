@@ -1,5 +1,6 @@
 package dev.ritsem.security.access;
 
+import dev.ritsem.calls.AccessDecision;
 import dev.ritsem.metadata.access.AclRecord;
 import dev.ritsem.metadata.access.AclsImage;
 import java.util.Iterator;
@@ -22,6 +23,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The number of steps depends on the ACLs of the resource and the principal, not on all ACLs.
  */
 final class AclSearchCore {
+  static final AccessDecision SUPER_USER =
+      new AccessDecision(true, "the principal is among super.users");
+  static final AccessDecision OPEN =
+      new AccessDecision(
+          true, "the resource has no ACL, and allow.everyone.if.no.acl.found is true");
+  static final AccessDecision CLOSED = new AccessDecision(false, "no ACL allows it");
+
   private static final String ALL_PRINCIPALS = "User:*";
 
   private final AclsImage acls;
@@ -64,7 +72,7 @@ final class AclSearchCore {
     if (allowing != null) {
       return new AccessDecision(true, text(allowing));
     }
-    return found ? AccessDecision.CLOSED : withoutAcl;
+    return found ? CLOSED : withoutAcl;
   }
 
   /** Visits the prefixed patterns that fit, from the longest to the shortest. */

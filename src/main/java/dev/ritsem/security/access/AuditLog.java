@@ -1,5 +1,6 @@
 package dev.ritsem.security.access;
 
+import dev.ritsem.calls.AccessDecision;
 import dev.ritsem.model.ClientNames;
 import dev.ritsem.model.Clock;
 import dev.ritsem.transport.BoundedLog;

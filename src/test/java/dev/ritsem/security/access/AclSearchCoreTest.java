@@ -2,6 +2,7 @@ package dev.ritsem.security.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.AccessDecision;
 import dev.ritsem.metadata.access.AclEvent.AclCreated;
 import dev.ritsem.metadata.access.AclEvent.AclDeleted;
 import dev.ritsem.metadata.access.AclRecord;
@@ -70,7 +71,7 @@ class AclSearchCoreTest {
           AclsImage image = image();
           for (int i = 0; i < 30; i++) {
             AccessQuestion question = randomQuestion(random);
-            assertThat(AclSearchCore.decide(image, question, AccessDecision.OPEN).allowed())
+            assertThat(AclSearchCore.decide(image, question, AclSearchCore.OPEN).allowed())
                 .as("%s by %s", question, acls)
                 .isEqualTo(reference(question));
           }
@@ -199,7 +200,7 @@ class AclSearchCoreTest {
                 AclOperation.READ,
                 ResourceType.TOPIC,
                 "abc"),
-            AccessDecision.OPEN);
+            AclSearchCore.OPEN);
 
     assertThat(decision.allowed()).isEqualTo(allowed);
     assertThat(decision.rule()).startsWith(rule);
@@ -215,7 +216,7 @@ class AclSearchCoreTest {
             ResourceType.TOPIC,
             "t");
 
-    assertThat(AclSearchCore.decide(image(), question, AccessDecision.OPEN).allowed()).isTrue();
-    assertThat(AclSearchCore.decide(image(), question, AccessDecision.CLOSED).allowed()).isFalse();
+    assertThat(AclSearchCore.decide(image(), question, AclSearchCore.OPEN).allowed()).isTrue();
+    assertThat(AclSearchCore.decide(image(), question, AclSearchCore.CLOSED).allowed()).isFalse();
   }
 }

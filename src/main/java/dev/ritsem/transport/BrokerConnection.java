@@ -333,8 +333,11 @@ public final class BrokerConnection {
     timerSet = false;
     if (calls.anyOverdue(options.clock().nanoTime())) {
       // Responses come in order, so none can come before the overdue one.
+      long timeoutMs = options.requestTimeoutMs();
       String reason =
-          "%s did not answer within %d ms".formatted(address, options.requestTimeoutMs());
+          "%s did not answer within %s"
+              .formatted(
+                  address, timeoutMs % 1_000 == 0 ? timeoutMs / 1_000 + " s" : timeoutMs + " ms");
       if (isReady()) {
         closeSocket();
         disconnected(reason, new TimeoutException(reason));

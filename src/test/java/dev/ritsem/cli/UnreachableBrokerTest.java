@@ -73,7 +73,7 @@ class UnreachableBrokerTest {
   @ParameterizedTest
   @ValueSource(strings = {"export", "acls list"})
   @Timeout(60)
-  void commandsWithTheAdminClientOfKafkaSayForWhatTheyWait(String commandLine) throws Exception {
+  void administrativeCommandsSayWhatTheyWaitFor(String commandLine) throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String server = "127.0.0.1:" + silent.getLocalPort();
 

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -39,6 +41,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
@@ -155,18 +158,44 @@ public final class ClusterTopics {
 
   public CompletionStage<Done> createPartitions(
       String topic, int totalCount, boolean validateOnly) {
+    return retries
+        .run(
+            "Adding partitions to topic " + topic,
+            () ->
+                cluster
+                    .atController(
+                        ApiKeys.CREATE_PARTITIONS,
+                        requests.createPartitions(topic, totalCount).setValidateOnly(validateOnly),
+                        CreatePartitionsResponseData.class)
+                    .thenApply(
+                        response -> {
+                          var result = only(response.results(), topic);
+                          return check(result.errorCode(), topic, result.errorMessage());
+                        }))
+        .thenCompose(
+            done ->
+                validateOnly
+                    ? CompletableFuture.completedFuture(done)
+                    : awaitPartitions(topic, totalCount));
+  }
+
+  /** The broker that describes topics to this client can be behind the controller. */
+  private CompletionStage<Done> awaitPartitions(String topic, int totalCount) {
     return retries.run(
-        "Adding partitions to topic " + topic,
+        "Topic %s has its new partitions. Waiting for a broker to show them".formatted(topic),
         () ->
             cluster
-                .atController(
-                    ApiKeys.CREATE_PARTITIONS,
-                    requests.createPartitions(topic, totalCount).setValidateOnly(validateOnly),
-                    CreatePartitionsResponseData.class)
+                .metadata(List.of(topic))
                 .thenApply(
-                    response -> {
-                      var result = only(response.results(), topic);
-                      return check(result.errorCode(), topic, result.errorMessage());
+                    metadata -> {
+                      MetadataResponseTopic found = metadata.topics().find(topic);
+                      if (found != null
+                          && found.errorCode() == ErrorCode.NONE.code()
+                          && found.partitions().size() < totalCount) {
+                        throw new LeaderNotAvailableException(
+                            "it shows " + found.partitions().size());
+                      }
+                      return Done.getInstance();
                     }));
   }
 

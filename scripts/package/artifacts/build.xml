@@ -62,7 +62,7 @@
   </macrodef>
 
   <target name="all">
-    <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client"/>
+    <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client,dev.ritsem.calls,dev.ritsem.insight"/>
     <artifact id="ritsem" module="dev.ritsem" api="dev.ritsem.node,dev.ritsem.testkit"/>
     <copy todir="${out}" overwrite="true">
       <fileset dir="${here}" includes="ritsem*.xml"/>

@@ -71,7 +71,7 @@ import org.jspecify.annotations.Nullable;
  * A client that administers a cluster: topics, configs, groups, transactions, users, ACLs, quotas,
  * replicas, health and balance. Thread-safe.
  *
- * <p>Each returned stage completes with the result, or fails with the exception of {@link
+ * <p>Each returned stage completes with the result, or fails with the exception of {@code
  * org.apache.kafka.common.errors} that Kafka's admin client would throw. Retriable errors (no
  * leader, no controller, no connection) are retried until {@code default.api.timeout.ms} is over.
  * After a change another broker can return the earlier state for a moment.

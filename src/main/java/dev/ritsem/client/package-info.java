@@ -50,7 +50,7 @@
  *
  * <p>Clients connect over TCP, with the TLS and SASL properties of Kafka's clients, or without a
  * socket to a node in the same JVM ({@code withConnector} of the settings). Failures are the
- * exceptions of {@link org.apache.kafka.common.errors}, and the few of this package. Everything
+ * exceptions of {@code org.apache.kafka.common.errors}, and the few of this package. Everything
  * below {@code client.internal} can change in any version.
  */
 @NullMarked

@@ -30,7 +30,7 @@ public final class Balancing {
     this.cluster = cluster;
   }
 
-  /** What the balancer does, and a plan; see {@link BalanceReport#request}. */
+  /** What the balancer does, and a plan. */
   public CompletionStage<BalanceReport> report(
       ClusterState state, @Nullable BalancerCommand command) {
     return cluster.call(

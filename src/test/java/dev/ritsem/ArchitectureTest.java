@@ -4,7 +4,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
-import static com.tngtech.archunit.lang.conditions.ArchConditions.dependOnClassesThat;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -25,15 +24,12 @@ import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.ritsem.node.feature.FeatureRules;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 
 /**
- * The house's plan as a test: which package may use which, which library stays behind which door,
- * and where time, chance and the console may be touched. docs/architecture.md has the same table
- * with the reasons.
+ * The architecture as a test: which package may use which package and library, and where the clock,
+ * randomness and the console may be used. docs/architecture.md gives the reasons.
  */
 @AnalyzeClasses(
     packages = "dev.ritsem",
@@ -46,207 +42,10 @@ class ArchitectureTest {
   private static final String RELOCATED =
       "io\\.netty\\..*|org\\.apache\\.kafka\\..*\\.(internals?|message|network|protocol|requests|utils)\\..*";
 
-  /** Each package and those that it may use, besides itself, the JDK and libraries. */
-  private static final Map<String, List<String>> MAY_USE =
-      Map.ofEntries(
-          Map.entry("model", List.of()),
-          Map.entry("calls", List.of("model", "metadata", "replication")),
-          Map.entry("config", List.of("model")),
-          Map.entry("akkainternal", List.of("model")),
-          Map.entry("metrics", List.of("model")),
-          Map.entry("record", List.of("model")),
-          Map.entry("schema", List.of("model")),
-          Map.entry("connect", List.of()),
-          Map.entry("protocol", List.of("model", "record")),
-          Map.entry("transport", List.of("model", "config", "record", "protocol")),
-          Map.entry("routing", List.of("model", "config", "record", "protocol", "transport")),
-          Map.entry("security", List.of("model", "config", "transport", "metadata")),
-          Map.entry("log", List.of("model", "config", "metrics", "record")),
-          Map.entry("metadata", List.of("model", "config", "metrics", "record", "log")),
-          Map.entry("liveness", List.of("model", "akkainternal", "config", "metadata")),
-          Map.entry(
-              "replication",
-              List.of("model", "akkainternal", "config", "metrics", "record", "log", "metadata")),
-          Map.entry(
-              "coordinator",
-              List.of("model", "config", "metrics", "record", "log", "metadata", "replication")),
-          Map.entry(
-              "tier",
-              List.of(
-                  "model",
-                  "config",
-                  "metrics",
-                  "record",
-                  "protocol",
-                  "routing",
-                  "log",
-                  "metadata",
-                  "replication")),
-          Map.entry(
-              "server",
-              List.of(
-                  "model",
-                  "calls",
-                  "config",
-                  "metrics",
-                  "record",
-                  "schema",
-                  "protocol",
-                  "transport",
-                  "routing",
-                  "security",
-                  "log",
-                  "metadata",
-                  "liveness",
-                  "replication",
-                  "coordinator")),
-          Map.entry(
-              "registry",
-              List.of(
-                  "model",
-                  "record",
-                  "schema",
-                  "transport",
-                  "routing",
-                  "security",
-                  "log",
-                  "metadata",
-                  "coordinator",
-                  "server")),
-          Map.entry(
-              "insight",
-              List.of(
-                  "model",
-                  "calls",
-                  "config",
-                  "metrics",
-                  "record",
-                  "schema",
-                  "connect",
-                  "protocol",
-                  "transport",
-                  "routing",
-                  "security",
-                  "log",
-                  "metadata",
-                  "liveness",
-                  "replication",
-                  "coordinator",
-                  "server",
-                  "registry")),
-          Map.entry(
-              "http",
-              List.of(
-                  "model",
-                  "calls",
-                  "config",
-                  "metrics",
-                  "record",
-                  "schema",
-                  "connect",
-                  "protocol",
-                  "transport",
-                  "routing",
-                  "security",
-                  "log",
-                  "metadata",
-                  "liveness",
-                  "replication",
-                  "coordinator",
-                  "server",
-                  "registry",
-                  "insight",
-                  "client")),
-          Map.entry(
-              "client", List.of("model", "config", "record", "protocol", "transport", "routing")),
-          Map.entry(
-              "node",
-              List.of(
-                  "model",
-                  "calls",
-                  "akkainternal",
-                  "config",
-                  "metrics",
-                  "record",
-                  "schema",
-                  "protocol",
-                  "transport",
-                  "routing",
-                  "security",
-                  "log",
-                  "metadata",
-                  "liveness",
-                  "replication",
-                  "tier",
-                  "coordinator",
-                  "server",
-                  "registry",
-                  "connect",
-                  "insight",
-                  "http",
-                  "client")),
-          Map.entry(
-              "cli",
-              List.of(
-                  "model",
-                  "calls",
-                  "config",
-                  "metrics",
-                  "record",
-                  "schema",
-                  "protocol",
-                  "transport",
-                  "routing",
-                  "security",
-                  "log",
-                  "metadata",
-                  "liveness",
-                  "replication",
-                  "tier",
-                  "coordinator",
-                  "server",
-                  "registry",
-                  "insight",
-                  "http",
-                  "client",
-                  "node",
-                  "plan",
-                  "connect")),
-          Map.entry("plan", List.of("model", "config", "log", "metadata", "registry", "connect")),
-          Map.entry("testkit", List.of("model", "config", "log", "transport", "client", "node")));
-
   // Included here because reading all classes takes most of this test's time, and much of the heap.
+  @ArchTest static final ArchTests layers = ArchTests.in(LayerRules.class);
   @ArchTest static final ArchTests actor_protocols = ArchTests.in(ActorProtocolRules.class);
   @ArchTest static final ArchTests features = ArchTests.in(FeatureRules.class);
-
-  @ArchTest
-  static void every_package_uses_only_those_below_it(JavaClasses all) {
-    MAY_USE.forEach(
-        (name, allowed) -> {
-          String[] open =
-              Stream.concat(Stream.of(name), allowed.stream())
-                  .map(ArchitectureTest::inside)
-                  .toArray(String[]::new);
-          noClasses()
-              .that(resideInAPackage(inside(name)))
-              .should(
-                  dependOnClassesThat(
-                      resideInAPackage("dev.ritsem..").and(resideOutsideOfPackages(open))))
-              .as("package " + name + " uses only " + allowed)
-              .allowEmptyShould(true)
-              .check(all);
-        });
-  }
-
-  @ArchTest
-  static void every_class_stands_in_a_package_of_the_table(JavaClasses all) {
-    assertThat(all.stream().map(JavaClass::getPackageName))
-        .allSatisfy(
-            name ->
-                assertThat(MAY_USE.keySet())
-                    .anyMatch(known -> (name + ".").startsWith("dev.ritsem." + known + ".")));
-    assertThat(all).as("the rules see the project").hasSizeGreaterThan(10);
-  }
 
   @ArchTest
   static final ArchRule akka_stays_out_of_the_lower_packages_and_the_cores =
@@ -295,7 +94,10 @@ class ArchitectureTest {
               inside("registry"),
               inside("tier"),
               inside("insight"),
+              inside("browse"),
+              inside("registryclient"),
               inside("http"),
+              inside("service"),
               inside("client"),
               inside("node"),
               inside("plan"),

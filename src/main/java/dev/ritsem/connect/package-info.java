@@ -1,10 +1,8 @@
 /**
- * Kafka Connect beside a cluster: its libraries and plugins from Maven repositories, the settings
- * of a worker, and the REST API of a running one. Connect itself is Apache Kafka's, unchanged, in a
- * process of its own.
+ * Kafka Connect beside a cluster: its libraries and plugins from Maven repositories, and the
+ * settings of a worker. Connect itself is Apache Kafka's, unchanged, in a process of its own.
  *
- * <p>Uses no other package. Start reading at {@link dev.ritsem.connect.ConnectDirectory} and {@link
- * dev.ritsem.connectclient.ConnectRest}.
+ * <p>May use: the client layer. Start reading at {@link dev.ritsem.connect.ConnectDirectory} .
  */
 @NullMarked
 package dev.ritsem.connect;

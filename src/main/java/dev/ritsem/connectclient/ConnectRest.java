@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.ritsem.connect.FailedTaskRestarts;
 import dev.ritsem.insight.ConnectorStatus;
 import java.io.IOException;
 import java.net.URI;

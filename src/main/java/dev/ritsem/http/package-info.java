@@ -6,8 +6,8 @@
  * clients cannot hold up those of Kafka's protocol. Clients log in as they do at the node's
  * listeners.
  *
- * <p>May use: everything but {@code node} and {@code cli}. Start reading at {@link
- * dev.ritsem.http.HttpPath} and {@link dev.ritsem.http.HttpConnection}.
+ * <p>May use: the client layer and the broker. Start reading at {@link dev.ritsem.http.HttpPath}
+ * and {@link dev.ritsem.http.HttpConnection}.
  */
 @NullMarked
 package dev.ritsem.http;

@@ -4,8 +4,7 @@
  * the changes. The comparison is pure; the cluster is read and changed through Kafka's protocol and
  * the REST API of Kafka Connect, so that it may be one of Apache Kafka.
  *
- * <p>May use: {@code config}, {@code log}, {@code metadata}, {@code registry}, {@code connect}.
- * Start reading at {@link dev.ritsem.plan.Planner}.
+ * <p>May use: the client layer. Start reading at {@link dev.ritsem.plan.Planner}.
  */
 @NullMarked
 package dev.ritsem.plan;

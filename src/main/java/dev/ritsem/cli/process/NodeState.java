@@ -1,7 +1,7 @@
 package dev.ritsem.cli.process;
 
-import dev.ritsem.cli.tool.ListenerProbe;
 import dev.ritsem.cli.tool.PidFile;
+import dev.ritsem.transport.ListenerProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.tool;
 
 import dev.ritsem.transport.BrokerAddress;
+import dev.ritsem.transport.ListenerProbe;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;

@@ -4,7 +4,7 @@
  * src/main/resources/dev/ritsem/service/console}. What they show comes from {@link
  * dev.ritsem.insight}, as in the tools.
  *
- * <p>May use: as {@code http}. Start reading at {@link dev.ritsem.service.console.ConsolePaths}.
+ * <p>May use: as {@code service}. Start reading at {@link dev.ritsem.service.console.ConsolePaths}.
  */
 @NullMarked
 package dev.ritsem.service.console;

@@ -6,9 +6,10 @@ import com.fasterxml.jackson.core.JsonToken;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordHeader;
-import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -138,7 +139,7 @@ final class CloudEvents {
   /** Headers of HTTP have other characters than ASCII as percent signs and digits. */
   private static String decoded(String value) {
     try {
-      return QueryStringDecoder.decodeComponent(value.replace("+", "%2B"));
+      return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
       throw HttpException.badRequest("an attribute is badly encoded: " + value);
     }

@@ -5,9 +5,8 @@
  * <p>Users have the permissions and quotas that they have at the node's listeners. The node then
  * writes and reads for them, so it needs the permissions in front of each request to a broker.
  *
- * <p>May use: as {@code http}. Start reading at {@link dev.ritsem.service.rest.RestPaths}. The pure
- * cores are {@code ProduceBody}, which reads the bodies of requests, and {@code TopicWrite}, which
- * decides what is sent to the leaders next.
+ * <p>May use: as {@code service}. Start reading at {@link dev.ritsem.service.rest.RestPaths}. The
+ * pure core {@code ProduceBody} reads the bodies of requests.
  */
 @NullMarked
 package dev.ritsem.service.rest;

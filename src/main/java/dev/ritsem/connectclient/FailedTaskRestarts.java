@@ -1,4 +1,4 @@
-package dev.ritsem.connect;
+package dev.ritsem.connectclient;
 
 import dev.ritsem.insight.ConnectorStatus;
 import dev.ritsem.insight.ConnectorStatus.Part;

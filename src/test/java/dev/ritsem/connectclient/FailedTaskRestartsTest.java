@@ -1,11 +1,11 @@
-package dev.ritsem.connect;
+package dev.ritsem.connectclient;
 
-import static dev.ritsem.connect.FailedTaskRestarts.FIRST_PAUSE;
-import static dev.ritsem.connect.FailedTaskRestarts.LONGEST_PAUSE;
+import static dev.ritsem.connectclient.FailedTaskRestarts.FIRST_PAUSE;
+import static dev.ritsem.connectclient.FailedTaskRestarts.LONGEST_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.connect.FailedTaskRestarts.Place;
-import dev.ritsem.connect.FailedTaskRestarts.Restart;
+import dev.ritsem.connectclient.FailedTaskRestarts.Place;
+import dev.ritsem.connectclient.FailedTaskRestarts.Restart;
 import dev.ritsem.insight.ConnectorStatus;
 import dev.ritsem.insight.ConnectorStatus.Part;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.ritsem.cli.tool;
+package dev.ritsem.transport;
 
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.protocol.RequestEncoder;
@@ -44,7 +44,7 @@ public final class ListenerProbe {
   /**
    * @param client the protocol that the client is going to use
    */
-  ListenerProbe(InetSocketAddress server, SecurityProtocol client) {
+  public ListenerProbe(InetSocketAddress server, SecurityProtocol client) {
     this.server = server;
     this.client = client;
   }
@@ -56,7 +56,7 @@ public final class ListenerProbe {
    * @throws SocketTimeoutException if the server does not respond: it is starting, or stands still
    * @throws ProtocolException if it is no listener
    */
-  @Nullable String missing(Socket connected) throws IOException {
+  public @Nullable String missing(Socket connected) throws IOException {
     connected.setSoTimeout(RESPONSE_MS_MAX);
     boolean usesTls = client == SecurityProtocol.SSL || client == SecurityProtocol.SASL_SSL;
     try {

@@ -105,8 +105,9 @@ class UpstreamTestsIT {
         names.add(simpleName(words[0]));
       }
     }
-    assertThat(names).isNotEmpty().doesNotHaveDuplicates();
-    return names;
+    assertThat(names).isNotEmpty();
+    // Two pairs of classes share a simple name; their results are listed together.
+    return names.stream().distinct().toList();
   }
 
   private void runAll(String classPath) throws Exception {

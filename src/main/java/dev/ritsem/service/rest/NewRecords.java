@@ -69,6 +69,8 @@ final class NewRecords {
     return reader.offsets(partitions, ClusterReader.END);
   }
 
+  // The futures are keys by their identity.
+  @SuppressWarnings("CollectionUndefinedEquality")
   private void wake(Map<TopicPartition, Long> ends) {
     waiting.forEach(
         (result, one) -> {

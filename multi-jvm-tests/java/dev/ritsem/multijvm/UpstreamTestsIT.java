@@ -102,12 +102,12 @@ class UpstreamTestsIT {
       if (!line.isBlank() && !line.startsWith("#") && simpleName(words[0]).matches(CLASSES)) {
         Files.writeString(
             queue.resolve("%03d".formatted(names.size())), words.length > 1 ? line : line + " .*");
-        names.add(simpleName(words[0]));
+        names.add(words[0]);
       }
     }
-    assertThat(names).isNotEmpty();
+    assertThat(names).isNotEmpty().doesNotHaveDuplicates();
     // Two pairs of classes share a simple name; their results are listed together.
-    return names.stream().distinct().toList();
+    return names.stream().map(UpstreamTestsIT::simpleName).distinct().toList();
   }
 
   private void runAll(String classPath) throws Exception {

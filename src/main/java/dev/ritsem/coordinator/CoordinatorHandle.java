@@ -11,27 +11,35 @@ final class CoordinatorHandle {
 
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /** Set while the partition is loaded. */
-  private volatile @Nullable ActorRef<PartitionCoordinator.Command> active;
+  private volatile @Nullable ActorRef<PartitionCoordinator.Command> actor;
+  private volatile boolean wasLoaded;
+  private volatile boolean hasEnded;
 
-  private volatile boolean wasActive;
-
-  @Nullable ActorRef<PartitionCoordinator.Command> active() {
-    return active;
+  /** The coordinator, also while it loads; null before it has started and once it stops. */
+  @Nullable ActorRef<PartitionCoordinator.Command> actor() {
+    return hasEnded ? null : actor;
   }
 
-  void activate(ActorRef<PartitionCoordinator.Command> actor) {
-    wasActive = true;
-    active = actor;
+  /** The coordinator if it has loaded its partition; else null. */
+  @Nullable ActorRef<PartitionCoordinator.Command> active() {
+    return wasLoaded ? actor() : null;
+  }
+
+  void started(ActorRef<PartitionCoordinator.Command> coordinator) {
+    actor = coordinator;
+  }
+
+  void loaded() {
+    wasLoaded = true;
   }
 
   /** Whether the partition has ever been loaded. */
-  boolean wasActive() {
-    return wasActive;
+  boolean wasLoaded() {
+    return wasLoaded;
   }
 
   void deactivate() {
-    active = null;
+    hasEnded = true;
   }
 
   /** Reserves a place in the queue; false if it is full. */

@@ -143,7 +143,7 @@ public final class CoordinatorRuntime<
     }
     int partition = partitionFor(request.entityId());
     CoordinatorHandle found = handles.get(partition);
-    ActorRef<PartitionCoordinator.Command> actor = found == null ? null : found.active();
+    ActorRef<PartitionCoordinator.Command> actor = found == null ? null : found.actor();
     if (found == null || actor == null || !lease.held()) {
       request.refuse(unavailableError(partition), null);
     } else if (found.enter()) {
@@ -163,7 +163,7 @@ public final class CoordinatorRuntime<
   private static <T extends PartitionCoordinator.Command & Undeliverable> void send(
       CoordinatorHandle handle, ActorRef<PartitionCoordinator.Command> actor, T message) {
     actor.tell(message);
-    if (handle.active() == null) {
+    if (handle.actor() == null) {
       message.undelivered();
     }
   }

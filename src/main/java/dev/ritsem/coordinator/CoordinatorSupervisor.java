@@ -252,6 +252,7 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
                                         new PartitionLoaded(partition, entityCount, recordCount)),
                                 image))),
                 parts.dispatcher().apply(id));
+
     getContext().watchWith(actor, new CoordinatorStopped(partition));
     running.put(partition, new Running(actor, handle, leadership));
     loads.started(partition);
@@ -280,7 +281,7 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
     } else {
       // It had been loaded, so the pause starts from the minimum again.
       Duration pause =
-          ended.handle.wasActive()
+          ended.handle.wasLoaded()
               ? PAUSE_MIN
               : pauses.getOrDefault(partition, PAUSE_MIN.dividedBy(2)).multipliedBy(2);
       Duration bounded = pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;

@@ -84,11 +84,15 @@ final class PartitionCoordinator<
       return isFirst;
     }
 
+    void refuse(ErrorCode error) {
+      if (claim()) {
+        request.refuse(error, null);
+      }
+    }
+
     @Override
     public void undelivered() {
-      if (claim()) {
-        request.refuse(ErrorCode.NOT_COORDINATOR, null);
-      }
+      refuse(ErrorCode.NOT_COORDINATOR);
     }
   }
 
@@ -121,6 +125,8 @@ final class PartitionCoordinator<
   record Stop(boolean nodeStops) implements Command {}
 
   record CheckLeadership() implements Command {}
+
+  record HoldExpired() implements Command {}
 
   record LoadEnded(@Nullable Loaded<?> loaded, @Nullable Throwable fault) implements Command {}
 
@@ -165,6 +171,7 @@ final class PartitionCoordinator<
   private final LedEpochs epochs;
   private final Partition partition;
   private final TimerScheduler<Command> timers;
+  private final HeldRequests held;
   private final AppendQueue appends;
   private final RunningStateMachines<E, Q, M> machines;
 
@@ -182,8 +189,10 @@ final class PartitionCoordinator<
       CoordinatorParts<E, Q, M> shared,
       PartitionLeadership leadership,
       Partition partition,
-      StateMachineFactory<M> factory) {
+      StateMachineFactory<M> factory,
+      HeldRequests held) {
     super(context);
+    this.held = held;
     this.shared = shared;
     this.leadership = leadership;
     this.epochs = leadership.epochs();
@@ -207,6 +216,7 @@ final class PartitionCoordinator<
         .onMessage(RunQuery.class, this::onRunQuery)
         .onMessage(TopicsChanged.class, this::onTopicsChanged)
         .onMessage(CheckLeadership.class, message -> this) // Sent before the partition was loaded.
+        .onMessage(HoldExpired.class, message -> onHoldExpired())
         .onMessage(Round.class, this::onRound)
         .onMessage(LeadsOn.class, this::onLeadsOn)
         .onMessage(Stop.class, this::onStop)
@@ -227,26 +237,49 @@ final class PartitionCoordinator<
         new Round<>(
             loaded.machines().entrySet().iterator(),
             one -> machines.start(one.getKey(), one.getValue()),
-            () -> {
-              leadership.handle().activate(getContext().getSelf());
-              leadership.onLoaded().loaded(machines.size(), loaded.recordCount());
-            },
+            () -> serve(loaded),
             () -> {}));
+  }
+
+  private void serve(Loaded<M> loaded) {
+    leadership.handle().loaded();
+    leadership.onLoaded().loaded(machines.size(), loaded.recordCount());
+    for (Request request : held.takeAll()) {
+      if (machines.failure() == null) {
+        handle(request);
+      } else {
+        request.undelivered();
+      }
+    }
+  }
+
+  private Behavior<Command> onHoldExpired() {
+    held.expire();
+    return this;
   }
 
   // Entities.
 
+  private Behavior<Command> onRequest(Request message) {
+    if (leadership.handle().wasLoaded()) {
+      handle(message);
+    } else {
+      held.add(message);
+    }
+    return proceed();
+  }
+
   // Safe: the runtime only accepts requests of type Q.
   @SuppressWarnings("unchecked")
-  private Behavior<Command> onRequest(Request message) {
+  private void handle(Request message) {
     if (!message.claim()) {
-      return this;
+      return;
     }
     if (appends.waitingBytes() > WAITING_BYTES_MAX) {
       message
           .request()
           .refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many bytes wait to be appended");
-      return this;
+      return;
     }
     if (machines.weight() >= shared.entitiesMax()
         && !machines.isRunning(message.request().entityId())) {
@@ -256,10 +289,9 @@ final class PartitionCoordinator<
               ErrorCode.COORDINATOR_NOT_AVAILABLE,
               "%s has %d entities and takes no new one: delete some, or give the node more heap"
                   .formatted(leadership.id().topicPartition(), machines.size()));
-      return this;
+      return;
     }
     machines.handle((Q) message.request());
-    return proceed();
   }
 
   // Safe: the query was made for this coordinator's state machines.
@@ -461,6 +493,7 @@ final class PartitionCoordinator<
       return Behaviors.stopped();
     }
     leadership.handle().deactivate();
+    held.abandon();
     machines.stopAll();
     return Behaviors.receive(Command.class)
         .onMessage(AppendEnded.class, this::onLastAppends)
@@ -483,6 +516,7 @@ final class PartitionCoordinator<
 
   private Behavior<Command> onPostStop() {
     leadership.handle().deactivate();
+    held.abandon();
     if (clientRecords != null) {
       clientRecords.cancel();
     }

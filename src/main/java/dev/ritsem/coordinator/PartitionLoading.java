@@ -10,8 +10,10 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.coordinator.PartitionCoordinator.CheckLeadership;
 import dev.ritsem.coordinator.PartitionCoordinator.Command;
+import dev.ritsem.coordinator.PartitionCoordinator.HoldExpired;
 import dev.ritsem.coordinator.PartitionCoordinator.LeadsOn;
 import dev.ritsem.coordinator.PartitionCoordinator.LoadEnded;
+import dev.ritsem.coordinator.PartitionCoordinator.Request;
 import dev.ritsem.coordinator.PartitionCoordinator.Stop;
 import dev.ritsem.coordinator.PartitionCoordinator.TopicsChanged;
 import dev.ritsem.coordinator.PartitionLoader.Loaded;
@@ -29,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The first state of a coordinator: waits until this broker leads and all that was appended before
- * is committed, then loads the partition. Its {@link CoordinatorHandle} is not active, so no
- * requests arrive. {@link PartitionCoordinator} follows.
+ * is committed, then loads the partition. Requests wait in {@link HeldRequests}. {@link
+ * PartitionCoordinator} follows.
  *
  * @param <E> events
  * @param <Q> requests
@@ -51,6 +53,7 @@ final class PartitionLoading<
   private final TimerScheduler<Command> timers;
   private final StateMachineFactory<M> factory;
   private final long begunNanos;
+  private final HeldRequests held = new HeldRequests();
 
   private ClusterImage image;
 
@@ -80,6 +83,8 @@ final class PartitionLoading<
     this.begunNanos = shared.clock().nanoTime();
     this.image = leadership.image();
     timers.startTimerWithFixedDelay(CHECK_LEADERSHIP, CHECK_LEADERSHIP, CHECK_INTERVAL);
+    leadership.handle().started(context.getSelf());
+    timers.startSingleTimer(new HoldExpired(), HeldRequests.LIMIT);
     context.getSelf().tell(CHECK_LEADERSHIP);
   }
 
@@ -97,6 +102,8 @@ final class PartitionLoading<
     return newReceiveBuilder()
         .onMessage(CheckLeadership.class, message -> onCheckLeadership())
         .onMessage(LoadEnded.class, this::onLoadEnded)
+        .onMessage(Request.class, this::onRequest)
+        .onMessage(HoldExpired.class, message -> onHoldExpired())
         .onMessage(TopicsChanged.class, this::onTopicsChanged)
         .onMessage(LeadsOn.class, this::onLeadsOn)
         .onMessage(Stop.class, message -> Behaviors.stopped())
@@ -162,8 +169,18 @@ final class PartitionLoading<
         loaded.recordCount(),
         (shared.clock().nanoTime() - begunNanos) / NANOS_PER_MS);
     return new PartitionCoordinator<>(
-            getContext(), timers, shared, leadership.with(image), partition, factory)
+            getContext(), timers, shared, leadership.with(image), partition, factory, held)
         .start(loaded);
+  }
+
+  private Behavior<Command> onRequest(Request request) {
+    held.add(request);
+    return this;
+  }
+
+  private Behavior<Command> onHoldExpired() {
+    held.expire();
+    return this;
   }
 
   private Behavior<Command> onTopicsChanged(TopicsChanged changed) {
@@ -178,6 +195,8 @@ final class PartitionLoading<
 
   private Behavior<Command> onPostStop() {
     stopped = true;
+    leadership.handle().deactivate();
+    held.abandon();
     cancelWaiter();
     return this;
   }

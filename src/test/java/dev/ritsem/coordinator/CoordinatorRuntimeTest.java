@@ -196,7 +196,30 @@ class CoordinatorRuntimeTest {
     assertThat(broker.askUntilServed(ENTITY, Action.ADD, 1)).isEqualTo("1");
   }
 
-  // ProducerFencing.
+  @Test
+  void requestsWaitForAShortLoadAndKeepTheirOrder() {
+    broker.createTopic();
+    broker.keepLoads();
+    broker.lead(0, 1);
+    Patience.await("the load is due", () -> broker.keptLoads() == 1);
+    var first = broker.tell(ENTITY, Action.ADD, 1);
+    var second = broker.tell(ENTITY, Action.ADD, 10);
+    broker.runLoads();
+    assertThat(List.of(first.await(), second.await(), add(100))).containsExactly("1", "11", "111");
+  }
+
+  @Test
+  void requestsThatWaitForALoadAreRefusedWhenTheLeadershipMoves() {
+    broker.createTopic();
+    broker.keepLoads();
+    broker.lead(0, 1);
+    Patience.await("the load is due", () -> broker.keptLoads() == 1);
+    var waiting = broker.tell(ENTITY, Action.ADD, 1);
+    broker.elect(0, CoordinatorFixture.OTHER, 2);
+    assertThat(waiting.await()).isEqualTo("NOT_COORDINATOR");
+  }
+
+  // Fencing.
 
   @Test
   void aReplacedCoordinatorThatDoesNotKnowItCommitsNothing() {

@@ -88,11 +88,15 @@ public final class MetricsReporters implements MetricsObserver {
   /**
    * Configures the reporters, and waits a second at most for them. They get the metrics with the
    * first sample.
+   *
+   * @param roles as in {@code process.roles}, which reporters expect although it is optional here
    */
-  public CompletionStage<Void> start(Settings settings, int nodeId, String clusterId) {
+  public CompletionStage<Void> start(
+      Settings settings, int nodeId, String roles, String clusterId) {
     Map<String, Object> configs = new HashMap<>(settings.originals());
     configs.put("broker.id", Integer.toString(nodeId));
     configs.put("node.id", Integer.toString(nodeId));
+    configs.put("process.roles", roles);
     Map<String, String> labels = new HashMap<>();
     labels.put("kafka.cluster.id", clusterId);
     labels.put("kafka.node.id", Integer.toString(nodeId));

@@ -40,7 +40,7 @@ class MetricsReportersTest {
 
   private MetricsReporters started(Settings settings) {
     MetricsReporters reporters = new MetricsReporters(settings);
-    reporters.start(settings, 7, "the-cluster");
+    reporters.start(settings, 7, "broker", "the-cluster");
     metrics.observe(reporters);
     return reporters;
   }

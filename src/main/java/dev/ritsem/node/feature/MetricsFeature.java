@@ -11,6 +11,7 @@ import dev.ritsem.metrics.DiskTraffic;
 import dev.ritsem.metrics.JmxMetrics;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.node.NodeIdentity;
+import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.replication.DiskSpaceMetrics;
 import dev.ritsem.replication.ReplicaMetrics;
 import dev.ritsem.server.MetricsReporters;
@@ -93,6 +94,7 @@ public final class MetricsFeature implements Feature {
         .start(
             node.settings(),
             node.nodeId().value(),
+            roles(node),
             String.valueOf(node.images().current().clusterId()))
         .toCompletableFuture()
         .join();
@@ -114,6 +116,15 @@ public final class MetricsFeature implements Feature {
                   .close()
                   .thenApply(done -> Done.getInstance());
             });
+  }
+
+  private static String roles(NodeContext node) {
+    if (!ClusterSettings.isBroker(node.settings())) {
+      return "controller";
+    }
+    return ClusterSettings.mayControl(node.settings(), node.nodeId())
+        ? "broker,controller"
+        : "broker";
   }
 
   private synchronized void sample(NodeContext node) {

@@ -33,6 +33,7 @@ import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.LeaderReplica;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -60,11 +61,11 @@ public final class PartitionReplica
 
   public sealed interface Command {}
 
-  /** From the host, first: this only starts the actor. */
-  public record Begin() implements Command {}
+  /** From the supervisor, last: it sends nothing more, so the host can stop the actor. */
+  public record Passivate() implements Command {}
 
-  /** From the host: the node leaves the cluster. The supervisor has closed the log before. */
-  public record Leave() implements Command {}
+  /** From the host: after {@link Passivate}, or because the node leaves the cluster. */
+  public record Stop() implements Command {}
 
   /** From the supervisor: the registration and configuration in the newest image. */
   public record Assign(Assignment assignment, LogConfig config) implements Command {}
@@ -116,8 +117,13 @@ public final class PartitionReplica
    * The parts of one replica.
    *
    * @param node the parts that all replicas of the node share
+   * @param passivate asks the host to stop an actor
    */
-  public record Parts(PartitionHandle partition, Node node, DispatcherSelector loop) {}
+  public record Parts(
+      PartitionHandle partition,
+      Node node,
+      DispatcherSelector loop,
+      Consumer<ActorRef<Command>> passivate) {}
 
   /**
    * What all replicas of a node share.
@@ -145,6 +151,7 @@ public final class PartitionReplica
 
   private boolean ownerFailed;
   private boolean suspect;
+  private boolean hasEnded;
 
   /** A later replica of the partition on this broker has the same journal, and must begin empty. */
   private boolean deleted;
@@ -239,8 +246,9 @@ public final class PartitionReplica
   public CommandHandler<Command, ReplicaEvent, ReplicaState> commandHandler() {
     return newCommandHandlerBuilder()
         .forAnyState()
-        .onCommand(Begin.class, command -> onBegin())
-        .onCommand(Leave.class, command -> onLeave())
+        .onCommand(Passivate.class, command -> onPassivate())
+        .onCommand(Stop.class, command -> Effect().stop())
+        .onCommand(command -> hasEnded, command -> Effect().none())
         .onCommand(Assign.class, this::onAssign)
         .onCommand(StayOut.class, (state, command) -> onStayOut(state))
         .onCommand(LogChanged.class, this::onLogChanged)
@@ -250,7 +258,7 @@ public final class PartitionReplica
         .onCommand(GoOffline.class, this::onGoOffline)
         .onCommand(Close.class, this::onClose)
         .onCommand(Delete.class, this::onDelete)
-        .onCommand(OwnerStopped.class, command -> onOwnerStopped())
+        .onCommand(OwnerStopped.class, command -> end())
         .build();
   }
 
@@ -261,14 +269,6 @@ public final class PartitionReplica
   private void onRecoveryFailed(RecoveryFailed failed) {
     owner.tell(new PartitionCommand.GoOffline("The decisions of the replica cannot be read"));
     report("cannot read the replica's decisions", failed.getFailure());
-  }
-
-  private Effect<ReplicaEvent, ReplicaState> onBegin() {
-    return Effect().none();
-  }
-
-  private Effect<ReplicaEvent, ReplicaState> onLeave() {
-    return Effect().stop();
   }
 
   private Effect<ReplicaEvent, ReplicaState> onAssign(ReplicaState state, Assign assign) {
@@ -362,7 +362,7 @@ public final class PartitionReplica
   private Effect<ReplicaEvent, ReplicaState> onClose(Close close) {
     if (ownerFailed) {
       close.replyTo().tell(new PartitionActor.Closed(partition, /* clean= */ false));
-      return Effect().stop();
+      return end();
     }
     owner.tell(new PartitionCommand.Close(close.reason(), close.replyTo()));
     return Effect().none();
@@ -372,16 +372,25 @@ public final class PartitionReplica
     deleted = true;
     if (ownerFailed) {
       // The files are cleared away when the node starts again.
-      return Effect().persist(new ReplicaEvent.Deleted()).thenStop();
+      return Effect().persist(new ReplicaEvent.Deleted()).thenRun(this::reportEnd);
     }
     return Effect()
         .persist(new ReplicaEvent.Deleted())
         .thenRun(state -> owner.tell(new PartitionCommand.Delete(delete.reason())));
   }
 
-  /** The owner has stopped after Close or Delete. */
-  private Effect<ReplicaEvent, ReplicaState> onOwnerStopped() {
-    return Effect().stop();
+  private Effect<ReplicaEvent, ReplicaState> end() {
+    return Effect().none().thenRun(this::reportEnd);
+  }
+
+  private void reportEnd() {
+    hasEnded = true;
+    parts.node().listener().ended(partition);
+  }
+
+  private Effect<ReplicaEvent, ReplicaState> onPassivate() {
+    parts.passivate().accept(context.getSelf());
+    return Effect().none();
   }
 
   /** The replica stays, offline, so that requests get an answer. */

@@ -8,6 +8,9 @@ public interface ReplicaListener {
   /** The replica's actor has started. */
   void started(PartitionHandle partition, ActorRef<PartitionReplica.Command> actor);
 
+  /** The replica's log is closed or deleted. It ignores all commands but those that stop it. */
+  void ended(PartitionHandle partition);
+
   /** The replica has applied its last assignment. */
   void settled(PartitionHandle partition);
 

@@ -1,6 +1,5 @@
 package dev.ritsem.akkainternal;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.AbstractActor;
@@ -10,8 +9,6 @@ import akka.actor.Props;
 import akka.actor.typed.javadsl.Receive;
 import akka.cluster.Cluster;
 import akka.cluster.MemberStatus;
-import akka.cluster.sharding.ClusterSharding;
-import akka.cluster.sharding.ShardRegion;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.Config;
@@ -80,32 +77,6 @@ class AkkaInternalsTest {
   }
 
   @Test
-  void aCoordinatorRegistersARegionAndStops() {
-    joinItself();
-    ActorRef region = ClusterSharding.get(first).start("entities", Props.empty(), new NoEntities());
-    TestKit probe = new TestKit(first);
-    await()
-        .atMost(LIMIT)
-        .until(
-            () -> {
-              region.tell(ShardRegion.getCurrentRegionsInstance(), probe.getRef());
-              return !probe
-                  .expectMsgClass(LIMIT, ShardRegion.CurrentRegions.class)
-                  .getRegions()
-                  .isEmpty();
-            });
-    ActorRef coordinator = probe.getLastSender();
-
-    ShardingInternals.register(probe.getRef(), coordinator);
-    assertThat(probe.receiveOne(LIMIT).toString()).startsWith("RegisterAck");
-
-    TestKit watcher = new TestKit(first);
-    watcher.watch(coordinator);
-    ShardingInternals.stopCoordinators(first);
-    watcher.expectTerminated(LIMIT, coordinator);
-  }
-
-  @Test
   void anActorIsKnownWhileItIsConstructed() {
     TestKit probe = new TestKit(first);
 
@@ -155,17 +126,6 @@ class AkkaInternalsTest {
     @Override
     public Receive createReceive() {
       return receiveBuilder().build();
-    }
-  }
-
-  private static final class NoEntities extends ShardRegion.HashCodeMessageExtractor {
-    NoEntities() {
-      super(1);
-    }
-
-    @Override
-    public String entityId(Object message) {
-      return "unused";
     }
   }
 }

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The rule for when a decision of {@link VoterMajority} is carried out. An unreachable member may
@@ -21,8 +20,8 @@ import java.util.stream.Stream;
  * It is downed earlier if
  *
  * <ul>
- *   <li>it runs a singleton, which moves only when its member is removed: the controller runs on
- *       the oldest voter, and the coordinator of the shards on the oldest member;
+ *   <li>it is the oldest voter, which runs the controller: a singleton moves only when its member
+ *       is removed;
  *   <li>any member joins, leaves or is down, because Akka completes no such change while a member
  *       is unreachable;
  *   <li>its process has ended, and so have those of the other unreachable members;
@@ -73,14 +72,15 @@ final class DowningDelay implements VoterMajority.Delay {
   public boolean isOver(Set<UniqueAddress> toDown, Collection<Member> members) {
     return toDown.contains(self)
         || members.stream().anyMatch(member -> !member.status().equals(MemberStatus.up()))
-        || containsOldest(toDown, members.stream())
-        || containsOldest(toDown, members.stream().filter(one -> one.hasRole(ClusterRoles.VOTER)))
+        || containsOldestVoter(toDown, members)
         || toDown.stream().allMatch(member -> hasEnded.test(member.address()))
         || toDown.stream().anyMatch(this::hasTimedOut);
   }
 
-  private static boolean containsOldest(Set<UniqueAddress> toDown, Stream<Member> members) {
-    return members
+  private static boolean containsOldestVoter(
+      Set<UniqueAddress> toDown, Collection<Member> members) {
+    return members.stream()
+        .filter(member -> member.hasRole(ClusterRoles.VOTER))
         .min(Member.ageOrdering())
         .filter(oldest -> toDown.contains(oldest.uniqueAddress()))
         .isPresent();

@@ -14,7 +14,6 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import dev.ritsem.akkainternal.ClusterInternals;
-import dev.ritsem.akkainternal.ShardingInternals;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.StreamSupport;
@@ -78,7 +77,5 @@ public final class LastToLeave {
     for (int i = 0; i < TICKS_UNTIL_END; i++) {
       internals.runLeaderActions();
     }
-    // A coordinator ends only when a majority has its state, and there is none any more.
-    ShardingInternals.stopCoordinators(system);
   }
 }

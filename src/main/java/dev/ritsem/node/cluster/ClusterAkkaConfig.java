@@ -82,9 +82,8 @@ public final class ClusterAkkaConfig {
       """;
 
   /**
-   * Sharding places replicas by role, without passivation, rebalancing or remembered entities. Its
-   * state is replicated to a majority. By default Akka would wait for all nodes in clusters of up
-   * to five, and so run into a timeout while one is missing.
+   * Replicas decide themselves when they passivate, and the metadata say which ones exist. The
+   * state of Sharding stays on this node, because no other one has its role.
    */
   private static final String SHARDING =
       """
@@ -96,13 +95,11 @@ public final class ClusterAkkaConfig {
         coordinator-failure-backoff = 500 ms
         waiting-for-state-timeout = 1 s
         updating-state-timeout = 500 ms
-        coordinator-state { write-majority-plus = 0, read-majority-plus = 0 }
         handoff-timeout = 5 s
         shard-start-timeout = 5 s
         shard-failure-backoff = 1 s
         rebalance-interval = 1 h
         distributed-data {
-          majority-min-cap = 0
           durable.keys = []
           delta-crdt.enabled = off
           gossip-interval = 10 s

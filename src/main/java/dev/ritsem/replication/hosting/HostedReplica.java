@@ -1,43 +1,47 @@
 package dev.ritsem.replication.hosting;
 
-import akka.actor.typed.ActorRef;
+import akka.actor.typed.RecipientRef;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionReplica;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The supervisor's reference to a replica. Keeps commands until the replica's actor has started.
- */
+/** The supervisor's reference to a replica, from before its actor starts until that has stopped. */
 final class HostedReplica {
   private final PartitionHandle partition;
-  private final List<PartitionReplica.Command> early = new ArrayList<>();
-  private @Nullable ActorRef<PartitionReplica.Command> actor;
+  private final String entityId;
+  private final RecipientRef<PartitionReplica.Command> entity;
+  private boolean isPassivating;
 
-  HostedReplica(PartitionHandle partition) {
+  HostedReplica(
+      PartitionHandle partition, String entityId, RecipientRef<PartitionReplica.Command> entity) {
     this.partition = partition;
+    this.entityId = entityId;
+    this.entity = entity;
   }
 
   PartitionHandle partition() {
     return partition;
   }
 
-  boolean isStarted() {
-    return actor != null;
+  String entityId() {
+    return entityId;
   }
 
+  /**
+   * Drops the command if the replica is passivating; the supervisor gives the next one its role.
+   */
   void tell(PartitionReplica.Command command) {
-    if (actor != null) {
-      actor.tell(command);
-    } else {
-      early.add(command);
+    if (!isPassivating) {
+      entity.tell(command);
     }
   }
 
-  void started(ActorRef<PartitionReplica.Command> startedActor) {
-    actor = startedActor;
-    early.forEach(startedActor::tell);
-    early.clear();
+  /** Sends the last command. A later one would start the entity again. */
+  void passivate() {
+    tell(new PartitionReplica.Passivate());
+    isPassivating = true;
+  }
+
+  boolean isPassivating() {
+    return isPassivating;
   }
 }

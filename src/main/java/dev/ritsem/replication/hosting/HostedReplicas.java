@@ -1,64 +1,95 @@
 package dev.ritsem.replication.hosting;
 
-import dev.ritsem.model.BrokerId;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.RecipientRef;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionReplica;
+import dev.ritsem.replication.dispatch.ActorDispatchers;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * This broker's replicas, each from its start until its actor has stopped. Used on the supervisor's
- * thread, except for {@link #ofEntity}.
+ * thread, except for {@link #behaviorOf}.
  */
 final class HostedReplicas {
-  private final BrokerId self;
-  private final ReplicaHost host;
   private final ReplicaRegistry registry;
   private final Map<TopicIdPartition, HostedReplica> assigned = new HashMap<>();
 
   /** Replicas in deletion. A replica of the same name starts only after their end. */
   private final Map<TopicPartition, HostedReplica> deleting = new HashMap<>();
 
-  private final Map<String, PartitionHandle> entities = new ConcurrentHashMap<>();
+  /** Replicas without an actor yet, by entity id. Whoever removes one decides whether it starts. */
+  private final Map<String, PartitionHandle> starting = new ConcurrentHashMap<>();
 
-  HostedReplicas(BrokerId self, ReplicaHost host, ReplicaRegistry registry) {
-    this.self = self;
-    this.host = host;
-    this.registry = registry;
+  private final PartitionReplica.Node node;
+  private final int eventLoops;
+  private final Function<String, RecipientRef<PartitionReplica.Command>> entities;
+
+  /**
+   * How many actors have stopped without passivation. Commands for such an actor may still be on
+   * their way, so this is a part of later entity ids.
+   */
+  private int crashes;
+
+  HostedReplicas(
+      ActorContext<?> supervisor, ReplicaSupervisor.Parts parts, PartitionReplica.Node node) {
+    this.registry = parts.registry();
+    this.node = node;
+    this.eventLoops = parts.eventLoops();
+    this.entities = parts.host().start(supervisor, parts.self(), this::behaviorOf);
   }
 
-  /** The replica of an actor that starts; null if it must not start any more. On any thread. */
-  @Nullable PartitionHandle ofEntity(String entityId) {
-    return entities.get(entityId);
+  private Behavior<PartitionReplica.Command> behaviorOf(
+      String entityId, Consumer<ActorRef<PartitionReplica.Command>> passivate) {
+    PartitionHandle partition = starting.remove(entityId);
+    return partition == null
+        ? Behaviors.stopped()
+        : PartitionReplica.create(
+            new PartitionReplica.Parts(
+                partition,
+                node,
+                ActorDispatchers.eventLoopOf(partition.id(), eventLoops),
+                passivate));
   }
 
+  /** Adds a replica, whose actor starts with the first command. */
   HostedReplica start(PartitionHandle partition) {
-    String entityId = ReplicaHost.entityId(partition.id(), self);
-    entities.put(entityId, partition);
-    host.start(entityId);
+    TopicIdPartition id = partition.id();
+    String entityId = id.topicId() + ":" + id.partition() + (crashes == 0 ? "" : "." + crashes);
+    starting.put(entityId, partition);
+    HostedReplica replica = new HostedReplica(partition, entityId, entities.apply(entityId));
     registry.add(partition);
-    HostedReplica replica = new HostedReplica(partition);
-    assigned.put(partition.id(), replica);
+    assigned.put(id, replica);
     return replica;
   }
 
-  /** The replica that waits for its actor; null if it is not assigned to this broker. */
-  @Nullable HostedReplica awaitingActor(PartitionHandle partition) {
-    HostedReplica replica = deleting.get(partition.id().topicPartition());
-    if (replica == null || replica.partition() != partition) {
-      replica = assigned.get(partition.id());
+  /** The replica has closed or deleted its log: its actor can stop. */
+  void passivate(PartitionHandle partition) {
+    HostedReplica replica = of(partition);
+    if (replica != null) {
+      replica.passivate();
     }
-    return replica == null || replica.partition() != partition || replica.isStarted()
-        ? null
-        : replica;
+  }
+
+  private @Nullable HostedReplica of(PartitionHandle partition) {
+    HostedReplica deleted = deleting.get(partition.id().topicPartition());
+    return deleted != null && deleted.partition() == partition
+        ? deleted
+        : assigned.get(partition.id());
   }
 
   /** The replicas that are not being deleted. */
@@ -103,22 +134,21 @@ final class HostedReplicas {
 
   /** The replica's actor has stopped. Returns whether it was deleted. */
   boolean stopped(PartitionHandle partition) {
-    TopicIdPartition id = partition.id();
-    entities.remove(ReplicaHost.entityId(id, self), partition);
-    HostedReplica deleted = deleting.get(id.topicPartition());
-    if (deleted != null && deleted.partition() == partition) {
-      deleting.remove(id.topicPartition());
+    HostedReplica replica = of(partition);
+    if (replica == null || !replica.isPassivating()) {
+      crashes++;
+    }
+    if (deleting.remove(partition.id().topicPartition(), replica)) {
       return true;
     }
-    assigned.remove(id);
+    assigned.remove(partition.id());
     return false;
   }
 
   /** Replicas that have not started yet must not open a log any more. */
   void abandonStarts() {
-    entities.clear();
-    assigned.values().removeIf(replica -> !replica.isStarted());
-    deleting.values().removeIf(replica -> !replica.isStarted());
+    assigned.values().removeIf(replica -> starting.remove(replica.entityId()) != null);
+    deleting.values().removeIf(replica -> starting.remove(replica.entityId()) != null);
   }
 
   boolean isEmpty() {

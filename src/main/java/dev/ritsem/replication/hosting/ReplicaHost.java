@@ -1,32 +1,35 @@
 package dev.ritsem.replication.hosting;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.RecipientRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.PartitionReplica;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
  * Where the actors of a node's replicas live: under the node's own supervisor, or as entities of
- * Cluster Sharding. Either way they run on this node, and tell the supervisor when they have
- * started. One host serves one node.
+ * Cluster Sharding. Either way they run on this node.
  */
 public abstract sealed class ReplicaHost permits SpawnedReplicas, ShardedReplicas {
-  /** Separates a replica's partition from its broker in an entity id. */
-  private static final char AT = '@';
-
-  private static final char PARTITION = ':';
+  /** Makes the behavior of a replica. Called on any thread. */
+  interface Factory {
+    /**
+     * @param passivate has the host stop the actor, with {@link PartitionReplica.Stop}
+     */
+    Behavior<PartitionReplica.Command> of(
+        String entityId, Consumer<ActorRef<PartitionReplica.Command>> passivate);
+  }
 
   /** For a node without a cluster: its supervisor's children. */
   public static ReplicaHost spawned() {
     return new SpawnedReplicas();
   }
 
-  /**
-   * For a member of a cluster: each broker's replicas are one shard, which lives on the member that
-   * has the role {@link #role} and never moves.
-   */
+  /** For a member of a cluster, which must have the {@link #role} of its broker. */
   public static ReplicaHost sharded() {
     return new ShardedReplicas();
   }
@@ -37,26 +40,12 @@ public abstract sealed class ReplicaHost permits SpawnedReplicas, ShardedReplica
   }
 
   /**
-   * Once, before the first start.
-   *
-   * @param replicas makes the behavior of the replica with an entity id; called on any thread
+   * Starts the host. The result gives the address of a replica that is to start, by entity id; it
+   * is called on the supervisor's thread. The first message starts the actor, at the latest.
    */
-  abstract void begin(
-      ActorContext<?> supervisor, Function<String, Behavior<PartitionReplica.Command>> replicas);
-
-  /** Starts a replica's actor, which may take a while. */
-  abstract void start(String entityId);
+  abstract Function<String, RecipientRef<PartitionReplica.Command>> start(
+      ActorContext<?> supervisor, BrokerId self, Factory replicas);
 
   /** Whether the replicas stop because the cluster has shut this node out. */
-  boolean isShutOut() {
-    return false;
-  }
-
-  static String entityId(TopicIdPartition id, BrokerId broker) {
-    return id.topicId().toString() + PARTITION + id.partition() + AT + broker;
-  }
-
-  static String shardId(String entityId) {
-    return entityId.substring(entityId.lastIndexOf(AT) + 1);
-  }
+  abstract boolean isShutOut(ActorSystem<?> system);
 }

@@ -31,7 +31,6 @@ import dev.ritsem.replication.PartitionCommand;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionReplica;
 import dev.ritsem.replication.ReplicaListener;
-import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.replication.hosting.DirectoryProbes.Fault;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,6 +67,9 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   /** From a replica: its actor has started. */
   record ReplicaStarted(PartitionHandle partition, ActorRef<PartitionReplica.Command> actor)
       implements Command {}
+
+  /** From a replica: its log is closed or deleted, and it waits for its passivation. */
+  record ReplicaEnded(PartitionHandle partition) implements Command {}
 
   /** From a replica: it has applied its last assignment. */
   record ReplicaSettled(PartitionHandle partition) implements Command {}
@@ -172,7 +174,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     super(context);
     this.timers = timers;
     this.parts = parts;
-    this.replicas = new HostedReplicas(parts.self(), parts.host(), parts.registry());
+
     Settings settings = parts.settings().get();
     every(
         settings.get(LogSettings.RETENTION_CHECK_INTERVAL_MS),
@@ -184,6 +186,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         settings.get(LogSettings.PRODUCER_ID_EXPIRATION_CHECK_INTERVAL_MS),
         new MaintenanceDue(PartitionCommand.Maintenance.PRODUCER_EXPIRATION));
     PartitionReplica.Node node = parts.replicas().apply(new SupervisorReports(context.getSelf()));
+    this.replicas = new HostedReplicas(context, parts, node);
     this.healing = new SelfHealing(context, parts, node, image::get);
     this.directoryMaintenance =
         context.spawn(
@@ -226,21 +229,6 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     this.assigner =
         new ReplicaAssigner(
             parts, replicas, idle, settling, offline, directoryChanges, reopenings, healing);
-    parts
-        .host()
-        .begin(
-            context,
-            entityId -> {
-              PartitionHandle partition = replicas.ofEntity(entityId);
-              if (partition == null) {
-                return Behaviors.stopped();
-              }
-              return PartitionReplica.create(
-                  new PartitionReplica.Parts(
-                      partition,
-                      node,
-                      ActorDispatchers.eventLoopOf(partition.id(), parts.eventLoops())));
-            });
   }
 
   /** Not restarted: without it no replica follows the metadata, so the node must not go on. */
@@ -255,6 +243,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         .onMessage(ImageChanged.class, this::onImageChanged)
         .onMessage(AwaitImage.class, this::onAwaitImage)
         .onMessage(ReplicaStarted.class, this::onReplicaStarted)
+        .onMessage(ReplicaEnded.class, this::onReplicaEnded)
         .onMessage(ReplicaSettled.class, this::onReplicaSettled)
         .onMessage(ReplicaFailed.class, this::onReplicaFailed)
         .onMessage(IntegrityChanged.class, this::onIntegrityChanged)
@@ -287,15 +276,12 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   }
 
   private Behavior<Command> onReplicaStarted(ReplicaStarted message) {
-    PartitionHandle partition = message.partition();
-    HostedReplica replica = replicas.awaitingActor(partition);
-    if (replica == null) {
-      logger.error("{}: stopping a replica that is not assigned to this broker", partition.id());
-      message.actor().tell(new PartitionReplica.Leave());
-      return this;
-    }
-    getContext().watchWith(message.actor(), new ReplicaStopped(partition));
-    replica.started(message.actor());
+    getContext().watchWith(message.actor(), new ReplicaStopped(message.partition()));
+    return this;
+  }
+
+  private Behavior<Command> onReplicaEnded(ReplicaEnded message) {
+    replicas.passivate(message.partition());
     return this;
   }
 
@@ -476,7 +462,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
 
   /** Replicas stop before this actor gets {@link Shutdown}. */
   private boolean systemEnds() {
-    return parts.host().isShutOut()
+    return parts.host().isShutOut(getContext().getSystem())
         || CoordinatedShutdown.get(getContext().getSystem()).getShutdownReason().isPresent();
   }
 

@@ -1,12 +1,9 @@
 package dev.ritsem.replication.hosting;
 
-import akka.actor.Address;
-import akka.actor.typed.ActorRef;
+import akka.actor.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
+import akka.actor.typed.RecipientRef;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Adapter;
-import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.sharding.ShardCoordinator.AbstractShardAllocationStrategy;
 import akka.cluster.sharding.typed.ClusterShardingSettings;
@@ -19,109 +16,59 @@ import akka.cluster.typed.Cluster;
 import akka.dispatch.Futures;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.replication.PartitionReplica;
-import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.IndexedSeq;
 import scala.concurrent.Future;
 
 /**
- * Replicas as entities of Cluster Sharding. Only the controller assigns replicas, so a broker's
- * shard is placed by its role and never rebalanced; a broker that is down has no shard.
+ * Replicas as entities of Cluster Sharding. The controller assigns replicas, and their files cannot
+ * move with a shard. So each broker has one shard, under a role that only its own node has. The
+ * shard's coordinator runs there too: starting a replica needs no other node, and no message to one
+ * crosses the network.
  */
 final class ShardedReplicas extends ReplicaHost {
-  private static final EntityTypeKey<PartitionReplica.Command> KEY =
+  static final EntityTypeKey<PartitionReplica.Command> KEY =
       EntityTypeKey.create(PartitionReplica.Command.class, "PartitionReplica");
 
-  /** A message to a shard's last place is lost if that has just gone. */
-  private static final Duration START_AGAIN = Duration.ofSeconds(1);
-
-  /** The entity ids of replicas that have been started and have no actor yet. */
-  private final Set<String> starting = ConcurrentHashMap.newKeySet();
-
-  /** Whether {@link #startAgain} is scheduled. */
-  private final AtomicBoolean startsAgain = new AtomicBoolean();
-
-  private @Nullable ActorSystem<?> system;
-  private @Nullable ActorRef<ShardingEnvelope<PartitionReplica.Command>> region;
-  private @Nullable Cluster cluster;
-  private akka.actor.@Nullable ActorRef registration;
-
   @Override
-  void begin(
-      ActorContext<?> supervisor, Function<String, Behavior<PartitionReplica.Command>> replicas) {
-    ActorSystem<?> itsSystem = supervisor.getSystem();
-    system = itsSystem;
-    cluster = Cluster.get(itsSystem);
-    region =
-        ClusterSharding.get(itsSystem)
-            .init(
-                Entity.of(
-                        KEY,
-                        entity -> {
-                          starting.remove(entity.getEntityId());
-                          return replicas.apply(entity.getEntityId());
-                        })
-                    .withSettings(
-                        ClusterShardingSettings.create(itsSystem)
-                            .withRememberEntities(false)
-                            .withNoPassivationStrategy())
-                    .withStopMessage(new PartitionReplica.Leave())
-                    .withMessageExtractor(new ByBroker())
-                    .withAllocationStrategy(new OnItsBroker(itsSystem)));
-    akka.actor.ActorRef itsRegion =
-        akka.cluster.sharding.ClusterSharding.get(itsSystem.classicSystem())
-            .shardRegion(KEY.name());
-    registration =
-        Adapter.actorOf(supervisor, RegionRegistration.props(itsRegion), "region-registration");
+  Function<String, RecipientRef<PartitionReplica.Command>> start(
+      ActorContext<?> supervisor, BrokerId self, Factory replicas) {
+    ClusterSharding sharding = ClusterSharding.get(supervisor.getSystem());
+    sharding.init(
+        Entity.of(
+                KEY,
+                entity ->
+                    replicas.of(
+                        entity.getEntityId(),
+                        actor -> entity.getShard().tell(new ClusterSharding.Passivate<>(actor))))
+            .withRole(role(self))
+            .withSettings(
+                ClusterShardingSettings.create(supervisor.getSystem())
+                    .withRememberEntities(false)
+                    .withNoPassivationStrategy())
+            .withStopMessage(new PartitionReplica.Stop())
+            .withMessageExtractor(new OneShard(self.toString()))
+            .withAllocationStrategy(new AtTheRequester()));
+    return entityId -> sharding.entityRefFor(KEY, entityId);
   }
 
   @Override
-  void start(String entityId) {
-    starting.add(entityId);
-    sendBegin(entityId);
-    startAgainLater();
+  boolean isShutOut(ActorSystem<?> system) {
+    Cluster cluster = Cluster.get(system);
+    return cluster.isTerminated() || cluster.selfMember().status() == MemberStatus.down();
   }
 
-  private void sendBegin(String entityId) {
-    Objects.requireNonNull(region)
-        .tell(new ShardingEnvelope<>(entityId, new PartitionReplica.Begin()));
-  }
-
-  private void startAgainLater() {
-    if (!starting.isEmpty() && startsAgain.compareAndSet(false, true)) {
-      ActorSystem<?> itsSystem = Objects.requireNonNull(system);
-      itsSystem
-          .scheduler()
-          .scheduleOnce(START_AGAIN, this::startAgain, itsSystem.executionContext());
-    }
-  }
-
-  private void startAgain() {
-    startsAgain.set(false);
-    if (isShutOut()) {
-      return;
-    }
-    Objects.requireNonNull(registration)
-        .tell(RegionRegistration.Check.MESSAGE, akka.actor.ActorRef.noSender());
-    starting.forEach(this::sendBegin);
-    startAgainLater();
-  }
-
-  @Override
-  boolean isShutOut() {
-    Cluster member = Objects.requireNonNull(cluster);
-    return member.isTerminated() || member.selfMember().status() == MemberStatus.down();
-  }
-
-  private static final class ByBroker
+  private static final class OneShard
       extends ShardingMessageExtractor<
           ShardingEnvelope<PartitionReplica.Command>, PartitionReplica.Command> {
+    private final String shardId;
+
+    OneShard(String shardId) {
+      this.shardId = shardId;
+    }
+
     @Override
     public String entityId(ShardingEnvelope<PartitionReplica.Command> envelope) {
       return envelope.entityId();
@@ -129,7 +76,7 @@ final class ShardedReplicas extends ReplicaHost {
 
     @Override
     public String shardId(String entityId) {
-      return ReplicaHost.shardId(entityId);
+      return shardId;
     }
 
     @Override
@@ -139,50 +86,17 @@ final class ShardedReplicas extends ReplicaHost {
     }
   }
 
-  /** Runs wherever the coordinator of the shards is. */
-  private static final class OnItsBroker extends AbstractShardAllocationStrategy {
-    private final Cluster cluster;
-
-    OnItsBroker(ActorSystem<?> system) {
-      this.cluster = Cluster.get(system);
-    }
-
+  /** Only a broker itself asks for its shard. */
+  private static final class AtTheRequester extends AbstractShardAllocationStrategy {
     @Override
-    public Future<akka.actor.ActorRef> allocateShard(
-        akka.actor.ActorRef requester,
-        String shardId,
-        Map<akka.actor.ActorRef, IndexedSeq<String>> regions) {
-      String role = role(new BrokerId(Integer.parseInt(shardId)));
-      for (akka.actor.ActorRef candidate : regions.keySet()) {
-        Member member = memberOf(candidate);
-        if (member != null && member.hasRole(role)) {
-          return Futures.successful(candidate);
-        }
-      }
-      if (regions.containsKey(requester)) {
-        return Futures.failed(
-            new IllegalStateException("%s asks for the shard of %s".formatted(requester, role)));
-      }
-      // The broker is down. It requests its shard after its restart.
+    public Future<ActorRef> allocateShard(
+        ActorRef requester, String shardId, Map<ActorRef, IndexedSeq<String>> regions) {
       return Futures.successful(requester);
-    }
-
-    private @Nullable Member memberOf(akka.actor.ActorRef region) {
-      Address address = region.path().address();
-      Address canonical = address.hasLocalScope() ? cluster.selfMember().address() : address;
-      for (Member member : cluster.state().getMembers()) {
-        if (member.address().equals(canonical)
-            && member.status() != MemberStatus.down()
-            && member.status() != MemberStatus.removed()) {
-          return member;
-        }
-      }
-      return null;
     }
 
     @Override
     public Future<Set<String>> rebalance(
-        Map<akka.actor.ActorRef, IndexedSeq<String>> regions, Set<String> inProgress) {
+        Map<ActorRef, IndexedSeq<String>> regions, Set<String> inProgress) {
       return Futures.successful(Set.of());
     }
   }

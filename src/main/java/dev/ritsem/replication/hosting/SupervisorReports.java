@@ -38,4 +38,9 @@ record SupervisorReports(ActorRef<ReplicaSupervisor.Command> supervisor)
   public void staysInUse(PartitionHandle partition) {
     supervisor.tell(new ReplicaSupervisor.ReplicaStaysInUse(partition));
   }
+
+  @Override
+  public void ended(PartitionHandle partition) {
+    supervisor.tell(new ReplicaSupervisor.ReplicaEnded(partition));
+  }
 }

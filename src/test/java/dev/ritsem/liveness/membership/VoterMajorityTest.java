@@ -304,11 +304,11 @@ class VoterMajorityTest {
   }
 
   @Test
-  void theNodeOfTheShardCoordinatorIsDownedAtOnce() {
+  void theOldestMemberGetsTimeIfItDoesNotVote() {
     majority.addUnreachable(withAge(broker(FOURTH), 0));
     majority.setReachability(Reachability.empty().unreachable(SELF, FOURTH));
 
-    assertThat(downedNow()).containsExactly(FOURTH);
+    assertThat(downedNow()).isEmpty();
   }
 
   @Test

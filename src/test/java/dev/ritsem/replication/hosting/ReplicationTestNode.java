@@ -106,7 +106,7 @@ final class ReplicationTestNode implements AutoCloseable {
     }
 
     /** Its replicas are entities of Cluster Sharding; the system listens on some port. */
-    static Member sharded(BrokerId id) {
+    static Member sharded(BrokerId id, Settings settings) {
       Config akka =
           ConfigFactory.parseString(
               """
@@ -121,7 +121,7 @@ final class ReplicationTestNode implements AutoCloseable {
                   .formatted(ReplicaHost.role(id)));
       return new Member(
           id,
-          Settings.defaults(),
+          settings,
           PeerLinks.NONE,
           TestController.silent(),
           () -> Leaders.BROKER_EPOCH,

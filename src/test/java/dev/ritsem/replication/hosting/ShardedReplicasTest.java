@@ -3,16 +3,17 @@ package dev.ritsem.replication.hosting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorRef;
-import akka.actor.Address;
-import akka.actor.AddressTerminated;
-import akka.cluster.Member;
-import akka.cluster.sharding.ClusterSharding;
-import akka.cluster.sharding.ShardRegion;
-import akka.cluster.sharding.ShardRegion.CurrentRegions;
+import akka.actor.PoisonPill;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.cluster.MemberStatus;
+import akka.cluster.sharding.ShardRegion.CurrentShardRegionState;
+import akka.cluster.sharding.typed.ClusterShardingQuery;
+import akka.cluster.sharding.typed.GetShardRegionState;
+import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
-import akka.event.AddressTerminatedTopic;
-import akka.pattern.Patterns;
+import dev.ritsem.config.Settings;
+import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent.TopicCreated;
@@ -20,8 +21,8 @@ import dev.ritsem.metadata.topic.TopicEvent.TopicDeleted;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicId;
-import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
+import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.role.AppendOutcomes;
 import dev.ritsem.replication.role.Batches;
 import dev.ritsem.replication.role.Leaders;
@@ -32,7 +33,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,6 +56,12 @@ class ShardedReplicasTest {
               Map.of()));
   private static final ClusterImage FORMATTED =
       Leaders.cluster(ReplicationTestNode.CLUSTER_ID, FIRST, SECOND);
+
+  private static final Settings QUICKLY_IDLE =
+      Settings.of(
+          LogSettings.all(),
+          Map.of(
+              LogSettings.RETENTION_CHECK_INTERVAL_MS.name(), new Settings.Given("50", "a test")));
 
   @TempDir Path home;
 
@@ -84,34 +90,6 @@ class ShardedReplicasTest {
     }
   }
 
-  /**
-   * Akka reports the end of a member by its address. If that reaches the coordinator of the shards
-   * after the member's next incarnation has registered, the coordinator would never place its
-   * shard. The member is healthy, so it must not leave the cluster for that.
-   */
-  @Test
-  void aNodeThatTheCoordinatorOfTheShardsHasForgottenRegistersAgain() {
-    try (ReplicationTestNode first = start(FIRST);
-        ReplicationTestNode second = start(SECOND)) {
-      join(first, first);
-      join(second, first);
-      Member member = Cluster.get(second.system()).selfMember();
-      Address address = member.address();
-      Patience.await("the region has registered", () -> regions(first).contains(address));
-      AddressTerminatedTopic.get(first.system().classicSystem())
-          .publish(AddressTerminated.apply(address));
-      Patience.await("the region is forgotten", () -> !regions(first).contains(address));
-
-      second.publish(TOPIC);
-      second.leader("topic", 1).append(Batches.allReplicas("a"), answers);
-      assertThat(answers.next().isStored()).isTrue();
-      assertThat(regions(first)).contains(address);
-      assertThat(Cluster.get(second.system()).selfMember().uniqueAddress())
-          .isEqualTo(member.uniqueAddress());
-      assertThat(Cluster.get(second.system()).isTerminated()).isFalse();
-    }
-  }
-
   @Test
   void aNodeWhoseReplicasHaveNotStartedStopsCleanly() {
     ReplicationTestNode lonely = start(FIRST);
@@ -122,27 +100,59 @@ class ShardedReplicasTest {
   }
 
   @Test
-  void anEntityIdNamesTopicPartitionAndBroker() {
-    TopicIdPartition id = new TopicIdPartition(TOPIC_ID, "topic", 4);
-    assertThat(ReplicaHost.entityId(id, SECOND)).isEqualTo(TOPIC_ID + ":4@2");
-    assertThat(ReplicaHost.shardId(ReplicaHost.entityId(id, SECOND))).isEqualTo("2");
+  void aReplicaStartsWithoutTheShardingOfOtherNodes() {
+    try (ReplicationTestNode first = start(FIRST);
+        ReplicationTestNode second = start(SECOND)) {
+      join(first, first);
+      join(second, first);
+      Patience.await(
+          "both are members",
+          () -> Cluster.get(second.system()).selfMember().status() == MemberStatus.up());
+      first
+          .system()
+          .classicSystem()
+          .actorSelection("/system/sharding")
+          .tell(PoisonPill.getInstance(), ActorRef.noSender());
+
+      second.publish(TOPIC);
+      second.leader("topic", 1).append(Batches.allReplicas("a"), answers);
+
+      assertThat(answers.next().isStored()).isTrue();
+    }
   }
 
-  /** The regions that the coordinator knows; empty while it is not known itself. */
-  private static Set<Address> regions(ReplicationTestNode asked) {
-    ActorRef region =
-        ClusterSharding.get(asked.system().classicSystem()).shardRegion("PartitionReplica");
-    CurrentRegions known =
-        (CurrentRegions)
-            Patterns.ask(region, ShardRegion.getCurrentRegionsInstance(), Duration.ofSeconds(20))
-                .toCompletableFuture()
-                .join();
-    return known.getRegions();
+  @Test
+  void anIdleReplicaIsAPassivatedEntityThatItsNextRequestStarts() {
+    try (ReplicationTestNode node = start(FIRST)) {
+      join(node, node);
+      node.publish(TOPIC);
+      Partition partition = node.leader("topic", 0);
+      assertThat(entities(node)).isEmpty();
+
+      for (int round = 0; round < 3; round++) {
+        partition.append(Batches.allReplicas("a"), answers);
+        assertThat(answers.next().baseOffset()).isEqualTo(round);
+        Patience.await(
+            "the entity has passivated", () -> partition.isIdle() && entities(node).isEmpty());
+      }
+    }
+  }
+
+  private static List<String> entities(ReplicationTestNode node) {
+    CurrentShardRegionState state =
+        AskPattern.<ClusterShardingQuery, CurrentShardRegionState>ask(
+                ClusterSharding.get(node.system()).shardState(),
+                replyTo -> new GetShardRegionState(ShardedReplicas.KEY, replyTo),
+                Duration.ofSeconds(20),
+                node.system().scheduler())
+            .toCompletableFuture()
+            .join();
+    return state.getShards().stream().flatMap(shard -> shard.getEntityIds().stream()).toList();
   }
 
   private ReplicationTestNode start(BrokerId id) {
     return ReplicationTestNode.member(
-        ReplicationTestNode.Member.sharded(id),
+        ReplicationTestNode.Member.sharded(id, QUICKLY_IDLE),
         FORMATTED,
         home.resolve("node-" + id),
         new ManualClock(1_700_000_000_000L));

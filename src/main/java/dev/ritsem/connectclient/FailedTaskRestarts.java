@@ -2,6 +2,7 @@ package dev.ritsem.connectclient;
 
 import dev.ritsem.insight.ConnectorStatus;
 import dev.ritsem.insight.ConnectorStatus.Part;
+import dev.ritsem.model.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class FailedTaskRestarts {
   static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
   static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
+  private static final Backoff BACKOFF = Backoff.of(FIRST_PAUSE, LONGEST_PAUSE);
 
   /** The failures of those that are not running, or have not run for long. */
   private final Map<Place, Failures> failures = new HashMap<>();
@@ -45,11 +47,9 @@ public final class FailedTaskRestarts {
   /**
    * @param next when it is started again if it is still failed
    */
-  private record Failures(Duration pause, Instant next) {
-    Failures again(Instant now) {
-      Duration longer = pause.multipliedBy(2);
-      Duration pauseThen = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
-      return new Failures(pauseThen, now.plus(pauseThen));
+  private record Failures(int count, Instant next) {
+    static Failures of(int count, Instant now) {
+      return new Failures(count, now.plus(BACKOFF.pause(count)));
     }
   }
 
@@ -80,19 +80,19 @@ public final class FailedTaskRestarts {
     Failures known = failures.get(place);
     if (!part.failed()) {
       // One that fails soon after each start must not count as new each time.
-      if (known != null && !now.isBefore(known.next().plus(known.pause()))) {
+      if (known != null && !now.isBefore(known.next().plus(BACKOFF.pause(known.count())))) {
         failures.remove(place);
       }
       return false;
     }
     if (known == null) {
-      failures.put(place, new Failures(FIRST_PAUSE, now.plus(FIRST_PAUSE)));
+      failures.put(place, Failures.of(1, now));
       return false;
     }
     if (now.isBefore(known.next())) {
       return false;
     }
-    failures.put(place, known.again(now));
+    failures.put(place, Failures.of(known.count() + 1, now));
     return true;
   }
 }

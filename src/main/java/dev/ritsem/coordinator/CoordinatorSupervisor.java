@@ -13,6 +13,7 @@ import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.TopicIdPartition;
@@ -40,11 +41,8 @@ import org.slf4j.LoggerFactory;
 final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor.Command> {
   private static final Logger logger = LoggerFactory.getLogger(CoordinatorSupervisor.class);
 
-  /** Pause after the first failure of a partition's coordinator; doubles with each failure. */
-  private static final Duration PAUSE_MIN = Duration.ofMillis(250);
-
-  /** Upper limit of the pause. */
-  private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
+  /** After failures of a partition's coordinator. */
+  private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(30));
 
   sealed interface Command {}
 
@@ -126,7 +124,7 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
   private final Parts parts;
   private final TimerScheduler<Command> timers;
   private final Map<Integer, Running> running = new HashMap<>();
-  private final Map<Integer, Duration> pauses = new HashMap<>();
+  private final Map<Integer, Integer> failures = new HashMap<>();
 
   /** Partitions whose coordinator failed and waits to be started again. */
   private final Set<Integer> paused = new HashSet<>();
@@ -276,18 +274,14 @@ final class CoordinatorSupervisor extends AbstractBehavior<CoordinatorSupervisor
     Running ended = running.remove(partition);
     loads.stopped(partition);
     if (ended == null || ended.stopping) {
-      pauses.remove(partition);
+      failures.remove(partition);
       start(partition);
     } else {
       // It had been loaded, so the pause starts from the minimum again.
-      Duration pause =
-          ended.handle.wasLoaded()
-              ? PAUSE_MIN
-              : pauses.getOrDefault(partition, PAUSE_MIN.dividedBy(2)).multipliedBy(2);
-      Duration bounded = pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
-      pauses.put(partition, bounded);
+      int count = ended.handle.wasLoaded() ? 1 : failures.getOrDefault(partition, 0) + 1;
+      failures.put(partition, count);
       paused.add(partition);
-      timers.startSingleTimer("pause-" + partition, new PauseOver(partition), bounded);
+      timers.startSingleTimer("pause-" + partition, new PauseOver(partition), BACKOFF.pause(count));
     }
     logLoads();
     completeShutdown();

@@ -7,7 +7,7 @@ import dev.ritsem.replication.peer.FollowerFetchListener;
 import dev.ritsem.replication.peer.FollowerFetchRequest;
 import dev.ritsem.replication.peer.FollowerFetchResponse;
 import dev.ritsem.replication.peer.LeaderLink;
-import java.time.Duration;
+import dev.ritsem.replication.role.FollowerReplica;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * change the log has the replica started, which then fetches by itself. Thread-safe.
  */
 final class IdleFollower implements IdleDuty, FollowerFetchListener {
-  private static final Duration RETRY_DELAY_MIN = Duration.ofMillis(20);
-  private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(500);
 
   /** The records of a response are dropped, and it has one batch at least. */
   private static final int FETCH_BYTES = 1;
@@ -29,7 +27,7 @@ final class IdleFollower implements IdleDuty, FollowerFetchListener {
 
   // Guarded by this.
   private @Nullable FollowedPartition link;
-  private Duration retryDelay = RETRY_DELAY_MIN;
+  private int failures;
   private boolean retries;
   private boolean paused;
 
@@ -54,7 +52,7 @@ final class IdleFollower implements IdleDuty, FollowerFetchListener {
 
   @Override
   public synchronized void linkUp() {
-    retryDelay = RETRY_DELAY_MIN;
+    failures = 0;
     fetch();
   }
 
@@ -98,9 +96,7 @@ final class IdleFollower implements IdleDuty, FollowerFetchListener {
   private synchronized void fetchLater() {
     if (!paused && !retries) {
       retries = true;
-      timer.after(retryDelay, this::retry);
-      Duration doubled = retryDelay.multipliedBy(2);
-      retryDelay = doubled.compareTo(RETRY_DELAY_MAX) < 0 ? doubled : RETRY_DELAY_MAX;
+      timer.after(FollowerReplica.BACKOFF.pause(++failures), this::retry);
     }
   }
 

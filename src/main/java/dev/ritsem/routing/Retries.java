@@ -1,5 +1,6 @@
 package dev.ritsem.routing;
 
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import java.util.Map;

@@ -3,6 +3,7 @@ package dev.ritsem.tier;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.ClosedSegment;
 import dev.ritsem.log.RemoteLogState;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.Sources;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
@@ -323,9 +324,8 @@ final class PartitionWork {
   }
 
   private long backoffMs(int failuresBefore, long msMax) {
-    return Math.min(
-        msMax,
-        settings.get().get(TierSettings.TASK_RETRY_BACKOFF_MS) << Math.min(failuresBefore, 16));
+    return new Backoff(settings.get().get(TierSettings.TASK_RETRY_BACKOFF_MS), msMax, null)
+        .pauseMs(failuresBefore + 1);
   }
 
   private long intervalMs() {

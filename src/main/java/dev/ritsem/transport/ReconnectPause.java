@@ -1,5 +1,6 @@
 package dev.ritsem.transport;
 
+import dev.ritsem.model.Backoff;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
@@ -8,18 +9,17 @@ import java.util.random.RandomGenerator;
  * in a row, up to the longest pause, give or take a fifth by chance.
  */
 final class ReconnectPause {
-  private static final double JITTER = 0.2;
-  private static final int DOUBLINGS_MAX = 30;
 
   private final TransportOptions options;
-  private final RandomGenerator random;
+  private final Backoff backoff;
   private int failures;
   private long notBeforeNanos;
   private String lastFailure = "";
 
   ReconnectPause(TransportOptions options, RandomGenerator random) {
     this.options = options;
-    this.random = random;
+    this.backoff =
+        new Backoff(options.reconnectBackoffMs(), options.reconnectBackoffMaxMs(), random);
     this.notBeforeNanos = options.clock().nanoTime();
   }
 
@@ -36,11 +36,9 @@ final class ReconnectPause {
   void onFailure(String reason) {
     lastFailure = reason;
     failures++;
-    double grown =
-        (double) options.reconnectBackoffMs() * (1L << Math.min(failures - 1, DOUBLINGS_MAX));
-    double bounded = Math.min(grown, (double) options.reconnectBackoffMaxMs());
-    long pauseMs = Math.round(bounded * (1 + JITTER * (2 * random.nextDouble() - 1)));
-    notBeforeNanos = options.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
+
+    notBeforeNanos =
+        options.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoff.pauseMs(failures));
   }
 
   void onSuccess() {

@@ -2,6 +2,7 @@ package dev.ritsem.routing;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.Clock;
 import dev.ritsem.testing.Seeds;
 import java.time.Duration;

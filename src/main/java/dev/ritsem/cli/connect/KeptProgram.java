@@ -1,5 +1,6 @@
 package dev.ritsem.cli.connect;
 
+import dev.ritsem.model.Backoff;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -13,8 +14,7 @@ import java.util.concurrent.TimeUnit;
  * After a crash the program starts again, with growing pauses.
  */
 final class KeptProgram {
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+  private static final Backoff BACKOFF = Backoff.of(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
   /** What has run for so long does not crash at each start. */
   private static final Duration SETTLED = Duration.ofMinutes(5);
@@ -33,7 +33,7 @@ final class KeptProgram {
   private Process process;
 
   private Instant startedAt = Instant.EPOCH;
-  private Duration pause = FIRST_PAUSE;
+  private int failures;
 
   /**
    * Starts the program.
@@ -71,15 +71,15 @@ final class KeptProgram {
   boolean watch(Duration time) throws IOException, InterruptedException {
     if (ends(time) && end.getCount() > 0) {
       if (startedAt.plus(SETTLED).isBefore(Instant.now())) {
-        pause = FIRST_PAUSE;
+        failures = 0;
       }
+      Duration pause = BACKOFF.pause(++failures);
       out.printf(
           "It has ended (exit code %d) and starts again in %d s. Log: %s%n",
           current().exitValue(), pause.toSeconds(), program.log());
       out.flush();
       if (!end.await(pause.toSeconds(), TimeUnit.SECONDS)) {
-        Duration longer = pause.multipliedBy(2);
-        pause = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
+
         restart();
       }
     }

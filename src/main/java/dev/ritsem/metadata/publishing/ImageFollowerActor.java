@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.metadata.image.ClusterImage;
+import dev.ritsem.model.Backoff;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -44,13 +45,14 @@ final class ImageFollowerActor extends AbstractBehavior<ImageFollowerActor.Comma
   private record Written(@Nullable Throwable failure) implements Command {}
 
   private final ImageFollower.Parts parts;
+  private final Backoff backoff;
   private final TimerScheduler<Command> timers;
   private final ImageFollowerCore core;
   private final ActorRef<ImageTransferPart> answers;
   private long fetchedAtNanos;
 
   /** The current retry interval; doubles while no response arrives. */
-  private Duration retryInterval;
+  private int retries;
 
   private boolean writing;
   private long writtenVersion;
@@ -71,7 +73,7 @@ final class ImageFollowerActor extends AbstractBehavior<ImageFollowerActor.Comma
     this.core = new ImageFollowerCore(ClusterImage.EMPTY);
     this.writtenVersion = parts.base().version();
     this.answers = context.messageAdapter(ImageTransferPart.class, Arrived::new);
-    this.retryInterval = parts.retryInterval();
+    this.backoff = Backoff.of(parts.retryInterval(), RETRY_INTERVAL_MAX);
     fetch();
   }
 
@@ -91,7 +93,7 @@ final class ImageFollowerActor extends AbstractBehavior<ImageFollowerActor.Comma
     if (!core.isExpected(part)) {
       return this;
     }
-    retryInterval = parts.retryInterval();
+    retries = 0;
     try {
       Optional<ClusterImage> next = core.take(part);
       next.ifPresent(parts.images()::publish);
@@ -117,8 +119,8 @@ final class ImageFollowerActor extends AbstractBehavior<ImageFollowerActor.Comma
 
   private Behavior<Command> onRetry(Retry command) {
     // Without an image there is no broker session that reports newer versions.
-    if (core.image().version() > 0 && retryInterval.compareTo(RETRY_INTERVAL_MAX) < 0) {
-      retryInterval = retryInterval.multipliedBy(2);
+    if (core.image().version() > 0) {
+      retries++;
     }
     fetch();
     return this;
@@ -177,6 +179,6 @@ final class ImageFollowerActor extends AbstractBehavior<ImageFollowerActor.Comma
   }
 
   private void scheduleRetry() {
-    timers.startSingleTimer(new Retry(), retryInterval);
+    timers.startSingleTimer(new Retry(), backoff.pause(retries + 1));
   }
 }

@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.log.Log;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
@@ -35,8 +36,9 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
   private static final Logger logger = LoggerFactory.getLogger(LogRepairs.class);
 
   private static final int RUNNING_MAX = 4;
-  private static final Duration RETRY_DELAY_MIN = Duration.ofMillis(250);
+
   private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(15);
+  private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), RETRY_DELAY_MAX);
 
   sealed interface Command {}
 
@@ -50,7 +52,7 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
    *
    * @param logged the ranges that the last log line named
    */
-  private record Damaged(List<OffsetRange> logged, long sinceNanos, Duration retryDelay) {}
+  private record Damaged(List<OffsetRange> logged, long sinceNanos, int attempts) {}
 
   private final SelfHealing.Parts parts;
   private final TimerScheduler<Command> timers;
@@ -144,8 +146,7 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
       long found =
           damage.stream().filter(range -> before == null || isNew(range, before.logged())).count();
       parts.registry().repairMetrics().foundDamage(found);
-      damaged.put(
-          id, new Damaged(damage, before == null ? now : before.sinceNanos(), RETRY_DELAY_MIN));
+      damaged.put(id, new Damaged(damage, before == null ? now : before.sinceNanos(), 0));
       logger.error(
           "{}: offsets {} are damaged on this broker; looking for an intact copy. Check the disk",
           id.topicPartition(),
@@ -167,17 +168,12 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
           "{}: the verification or repair failed; retrying", id.topicPartition(), ended.fault());
     }
     Damaged known = damaged.get(id);
-    Duration delay = known == null ? RETRY_DELAY_MIN : known.retryDelay();
+    int attempts = known == null ? 1 : known.attempts() + 1;
     if (known != null) {
-      Duration doubled = delay.multipliedBy(2);
-      damaged.put(
-          id,
-          new Damaged(
-              known.logged(),
-              known.sinceNanos(),
-              doubled.compareTo(RETRY_DELAY_MAX) < 0 ? doubled : RETRY_DELAY_MAX));
+      damaged.put(id, new Damaged(known.logged(), known.sinceNanos(), attempts));
     }
-    timers.startSingleTimer(id, new Check(id), ended.fault() == null ? delay : RETRY_DELAY_MAX);
+    timers.startSingleTimer(
+        id, new Check(id), ended.fault() == null ? BACKOFF.pause(attempts) : RETRY_DELAY_MAX);
     return startWaiting();
   }
 }

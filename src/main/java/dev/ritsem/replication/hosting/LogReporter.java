@@ -17,6 +17,7 @@ import dev.ritsem.metadata.topic.PartitionRef;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.ReportedLog;
 import dev.ritsem.metadata.topic.TopicRequest.ReportLogs;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.OffsetRange;
@@ -47,6 +48,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
 
   private static final Duration RECHECK_DELAY = Duration.ofMillis(50);
   private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(5);
+  private static final Backoff BACKOFF = Backoff.of(RECHECK_DELAY, RETRY_DELAY_MAX);
 
   sealed interface Command {}
 
@@ -68,7 +70,7 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
 
   private long reportedInEpoch;
   private boolean busy;
-  private Duration retryDelay = RECHECK_DELAY;
+  private int failures;
 
   private LogReporter(
       ActorContext<Command> context, TimerScheduler<Command> timers, SelfHealing.Parts parts) {
@@ -230,11 +232,9 @@ final class LogReporter extends AbstractBehavior<LogReporter.Command> {
   }
 
   private Behavior<Command> onAnswered(Answered answered) {
-    if (answered.fault() == null) {
-      retryDelay = RECHECK_DELAY;
-    } else {
-      Duration doubled = retryDelay.multipliedBy(2);
-      retryDelay = doubled.compareTo(RETRY_DELAY_MAX) < 0 ? doubled : RETRY_DELAY_MAX;
+    failures = answered.fault() == null ? 0 : failures + 1;
+    Duration retryDelay = BACKOFF.pause(failures + 1);
+    if (answered.fault() != null) {
       logger.info(
           "Cannot report logs to the controller ({}); retrying in {} ms",
           answered.fault().toString(),

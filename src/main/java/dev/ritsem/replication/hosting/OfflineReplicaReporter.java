@@ -17,6 +17,7 @@ import dev.ritsem.metadata.topic.TopicRequest;
 import dev.ritsem.metadata.topic.TopicRequest.ReportOfflineReplicas;
 import dev.ritsem.metadata.topic.TopicRequest.ReportOnlineReplicas;
 import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicIdPartition;
 import java.time.Duration;
@@ -38,10 +39,7 @@ final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReport
   /** How many partitions one report may name: far below what a message between nodes may hold. */
   private static final int PARTITIONS_PER_REPORT_MAX = 1_000;
 
-  private static final Duration RETRY_DELAY_MIN = Duration.ofMillis(200);
-
-  /** Reached if the controller's own journal lies on the disk that has failed. */
-  private static final Duration RETRY_DELAY_MAX = Duration.ofSeconds(30);
+  private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(200), Duration.ofSeconds(30));
 
   sealed interface Command {}
 
@@ -71,7 +69,7 @@ final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReport
   /** A report is in flight or will be repeated. */
   private boolean reporting;
 
-  private Duration retryDelay = RETRY_DELAY_MIN;
+  private int failures;
 
   private OfflineReplicaReporter(
       ActorContext<Command> context,
@@ -150,18 +148,17 @@ final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReport
 
   private Behavior<Command> onAnswered(Answered answered) {
     if (answered.fault() == null) {
-      retryDelay = RETRY_DELAY_MIN;
+      failures = 0;
     } else {
       logger.info(
           "Cannot report offline replicas to the controller ({}); trying again in {} ms",
           answered.fault().toString(),
-          retryDelay.toMillis());
+          BACKOFF.pauseMs(failures + 1));
     }
     // After a success too: the image that has the report may still be on its way.
-    timers.startSingleTimer(new RetryDue(), retryDelay);
+    timers.startSingleTimer(new RetryDue(), BACKOFF.pause(failures + 1));
     if (answered.fault() != null) {
-      Duration doubled = retryDelay.multipliedBy(2);
-      retryDelay = doubled.compareTo(RETRY_DELAY_MAX) < 0 ? doubled : RETRY_DELAY_MAX;
+      failures++;
     }
     return this;
   }

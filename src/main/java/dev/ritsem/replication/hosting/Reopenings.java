@@ -1,6 +1,7 @@
 package dev.ritsem.replication.hosting;
 
 import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
@@ -20,15 +21,12 @@ import org.slf4j.LoggerFactory;
 final class Reopenings {
   private static final Logger logger = LoggerFactory.getLogger(Reopenings.class);
 
-  private static final Duration DELAY_MIN = Duration.ofSeconds(1);
-
-  /** Each attempt needs the handles that the other replicas and the clients lack. */
-  private static final Duration DELAY_MAX = Duration.ofSeconds(15);
+  private static final Backoff BACKOFF = Backoff.of(Duration.ofSeconds(1), Duration.ofSeconds(15));
 
   private final TimerScheduler<ReplicaSupervisor.Command> timers;
   private final Map<TopicIdPartition, PartitionHandle> waiting = new HashMap<>();
   private final Map<TopicPartition, PartitionHandle> closing = new HashMap<>();
-  private Duration delay = DELAY_MIN;
+  private int attempts;
 
   Reopenings(TimerScheduler<ReplicaSupervisor.Command> timers) {
     this.timers = timers;
@@ -51,8 +49,8 @@ final class Reopenings {
           replica.id().topicPartition(),
           failed.what(),
           FileFaults.find(fault).orElseGet(fault::toString),
-          delay.toSeconds());
-      timers.startSingleTimer(new ReplicaSupervisor.ReopeningDue(), delay);
+          BACKOFF.pause(attempts + 1).toSeconds());
+      timers.startSingleTimer(new ReplicaSupervisor.ReopeningDue(), BACKOFF.pause(attempts + 1));
     }
     waiting.put(replica.id(), replica);
     return true;
@@ -68,8 +66,7 @@ final class Reopenings {
     List<PartitionHandle> due = List.copyOf(waiting.values());
     logger.info("Opening {} replicas again that lacked file handles or memory", due.size());
     waiting.clear();
-    Duration doubled = delay.multipliedBy(2);
-    delay = doubled.compareTo(DELAY_MAX) < 0 ? doubled : DELAY_MAX;
+    attempts++;
     return due;
   }
 
@@ -90,7 +87,7 @@ final class Reopenings {
   /** A replica is in use again. */
   void succeeded() {
     if (waiting.isEmpty()) {
-      delay = DELAY_MIN;
+      attempts = 0;
     }
   }
 }

@@ -7,6 +7,7 @@ import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.directory.LogDirectories.Owner;
 import dev.ritsem.metadata.topic.LogReport;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.model.OffsetRange;
@@ -19,6 +20,7 @@ import dev.ritsem.replication.role.FollowerTruncation.Repair;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,9 +43,8 @@ public final class FollowerReplica implements ReplicaRole {
   private static final Logger logger = LoggerFactory.getLogger(FollowerReplica.class);
 
   /** Pause after a refused request or damaged records; doubled each time up to the maximum. */
-  private static final long RETRY_DELAY_MIN_MS = 20L;
-
-  private static final long RETRY_DELAY_MAX_MS = 500L;
+  /** After fetch requests that the leader has refused. */
+  public static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(20), Duration.ofMillis(500));
 
   private final Log log;
   private final LeaderEpoch leaderEpoch;
@@ -51,7 +52,7 @@ public final class FollowerReplica implements ReplicaRole {
   private final Owner owner;
   private final FollowedPartition link;
   private LogConfig config;
-  private long retryDelayMs = RETRY_DELAY_MIN_MS;
+  private int failures;
 
   /** Whether the leader is connected. */
   private boolean connected;
@@ -214,14 +215,13 @@ public final class FollowerReplica implements ReplicaRole {
 
   private void pause() {
     pausing = true;
-    owner.wakeAfter(retryDelayMs);
-    retryDelayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2);
+    owner.wakeAfter(BACKOFF.pauseMs(++failures));
   }
 
   private void apply(FollowerFetchResponse response) {
     if (response instanceof FollowerFetchResponse.Records records) {
       append(records);
-      retryDelayMs = RETRY_DELAY_MIN_MS;
+      failures = 0;
     } else if (response instanceof FollowerFetchResponse.StartMoved moved) {
       followOffsets(moved.highWatermark(), moved.logStartOffset());
       awaitedLogStart = log.view().logStartOffset();

@@ -6,6 +6,7 @@ import dev.ritsem.log.LogRead;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.metrics.RateMeter;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.Waiter;
 import dev.ritsem.model.WireException;
@@ -16,6 +17,7 @@ import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Role;
 import dev.ritsem.server.delivery.ExpiredRecords;
 import dev.ritsem.server.share.SharePartitionCore.Acknowledged;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -44,8 +46,7 @@ public final class SharePartition {
   /** Dead letters of one request. */
   private static final int DEAD_LETTERS_MAX = 500;
 
-  private static final long RETRY_MS_MIN = 50;
-  private static final long RETRY_MS_MAX = 1_000;
+  private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(1));
 
   /** Failed writes after which members receive an error; the write is repeated all the same. */
   private static final int FAILURES_BEFORE_ERROR = 5;
@@ -167,7 +168,7 @@ public final class SharePartition {
               } else {
                 ErrorCode error = SharePersister.errorOf(fault);
                 if (SharePersister.isTemporary(error)) {
-                  parts.timer().runIn(RETRY_MS_MIN, this::load);
+                  parts.timer().runIn(BACKOFF.pauseMs(1), this::load);
                 } else {
                   fail(error);
                 }
@@ -442,7 +443,7 @@ public final class SharePartition {
     }
     answered.forEach(one -> one.complete(error));
     if (error != ErrorCode.NONE) {
-      long delayMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN << Math.min(failedWrites, 10));
+      long delayMs = BACKOFF.pauseMs(failedWrites + 1);
       parts.timer().runIn(delayMs, () -> write(/* isRepeated= */ true));
       return;
     }

@@ -5,11 +5,13 @@ import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicsImage;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.TransactionEnd;
 import dev.ritsem.server.transaction.BrokerBatches.Batch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -33,13 +35,7 @@ import java.util.stream.Collectors;
  * requests in flight by {@link BrokerBatches}.
  */
 final class MarkerCore {
-  /** The pause before the first retry. It doubles with each further one... */
-  static final long PAUSE_MIN_MS = 20;
-
-  /** ...up to this. */
-  static final long PAUSE_MAX_MS = 1_000;
-
-  private static final int DOUBLINGS_MAX = 10;
+  static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(20), Duration.ofSeconds(1));
 
   /** A version that no image reaches. */
   private static final long NOT_KNOWN = Long.MAX_VALUE;
@@ -273,8 +269,7 @@ final class MarkerCore {
   }
 
   private void retry(Pending one, List<TopicPartition> partitions, long nowMs) {
-    long pauseMs = Math.min(PAUSE_MAX_MS, PAUSE_MIN_MS << Math.min(one.failures, DOUBLINGS_MAX));
-    one.failures++;
+    long pauseMs = BACKOFF.pauseMs(++one.failures);
     retries.add(new Retry(nowMs + pauseMs, one, List.copyOf(partitions)));
   }
 

@@ -1,6 +1,7 @@
 package dev.ritsem.tier.metadata;
 
 import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
@@ -8,7 +9,6 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.routing.Backoff;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.tier.metadata.MetadataProgress.Phase;
 import dev.ritsem.tier.metadata.MetadataProgress.Position;

@@ -1,13 +1,13 @@
 package dev.ritsem.tier.metadata;
 
 import dev.ritsem.metadata.topic.TopicImage;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
-import dev.ritsem.routing.Backoff;
 import dev.ritsem.routing.BrokerClient;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

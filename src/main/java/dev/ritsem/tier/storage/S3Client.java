@@ -1,10 +1,10 @@
 package dev.ritsem.tier.storage;
 
 import dev.ritsem.config.SettingsException;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.IdleThreads;
-import dev.ritsem.routing.Backoff;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

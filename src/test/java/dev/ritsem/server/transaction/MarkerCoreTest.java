@@ -118,7 +118,7 @@ class MarkerCoreTest {
     fence(lost.to());
     core.answered(lost, Map.of(), nowMs);
     assertThat(steps().requests()).isEmpty();
-    nowMs += MarkerCore.PAUSE_MIN_MS;
+    nowMs += MarkerCore.BACKOFF.pauseMs(1);
     Batch<Marker> again = only(steps());
 
     assertThat(again.items()).isEqualTo(lost.items());
@@ -219,7 +219,7 @@ class MarkerCoreTest {
 
     core.notified(markers, ErrorCode.COORDINATOR_NOT_AVAILABLE, nowMs);
     assertThat(steps().done()).isEmpty();
-    nowMs += MarkerCore.PAUSE_MIN_MS;
+    nowMs += MarkerCore.BACKOFF.pauseMs(1);
     assertThat(steps()).isEqualTo(new Steps(List.of(), List.of(markers), false));
     core.notified(markers, ErrorCode.NOT_COORDINATOR, nowMs);
     assertThat(core.isIdle()).isTrue();

@@ -7,7 +7,7 @@ import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.transport.ConnectedBrokers;
 import dev.ritsem.client.transport.SocketTransport;
 import dev.ritsem.client.transport.Transport;
-import dev.ritsem.routing.Backoff;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.routing.ClusterClient;
 import dev.ritsem.routing.Retries;
 import dev.ritsem.transport.BlockingBrokerConnection;

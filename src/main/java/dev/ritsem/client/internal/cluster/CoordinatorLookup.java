@@ -1,8 +1,8 @@
 package dev.ritsem.client.internal.cluster;
 
 import dev.ritsem.client.transport.ConnectionPurpose;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.routing.Backoff;
 import dev.ritsem.transport.BrokerAddress;
 import java.util.List;
 import java.util.function.Consumer;

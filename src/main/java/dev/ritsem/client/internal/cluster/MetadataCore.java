@@ -2,9 +2,9 @@ package dev.ritsem.client.internal.cluster;
 
 import dev.ritsem.client.BrokersUnavailableException;
 import dev.ritsem.client.transport.ConnectionPurpose;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.routing.Backoff;
 import dev.ritsem.transport.BrokerAddress;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -5,7 +5,7 @@ import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
 import dev.ritsem.client.transport.ConnectionPurpose;
-import dev.ritsem.routing.Backoff;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.transport.BrokerAddress;
 import java.util.ArrayList;
 import java.util.Collection;

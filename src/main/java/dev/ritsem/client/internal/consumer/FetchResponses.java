@@ -1,9 +1,9 @@
 package dev.ritsem.client.internal.consumer;
 
 import dev.ritsem.client.internal.cluster.MetadataCore;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.protocol.WireRecords;
-import dev.ritsem.routing.Backoff;
 import dev.ritsem.transport.BrokerAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package dev.ritsem.client.internal.group;
 
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.transport.ConnectionPurpose;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.routing.Backoff;
 import dev.ritsem.transport.BrokerAddress;
 import java.util.ArrayList;
 import java.util.Collection;

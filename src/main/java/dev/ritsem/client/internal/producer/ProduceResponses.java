@@ -1,8 +1,8 @@
 package dev.ritsem.client.internal.producer;
 
 import dev.ritsem.client.internal.cluster.MetadataCore;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.routing.Backoff;
 import dev.ritsem.transport.BrokerAddress;
 import java.util.HashMap;
 import java.util.List;

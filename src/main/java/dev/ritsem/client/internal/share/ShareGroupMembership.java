@@ -2,8 +2,8 @@ package dev.ritsem.client.internal.share;
 
 import dev.ritsem.client.internal.group.GroupHeartbeats;
 import dev.ritsem.client.internal.group.GroupHeartbeats.Verdict;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.routing.Backoff;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.ritsem.client.internal.transaction;
 import dev.ritsem.client.internal.cluster.CoordinatorLookup;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
-import dev.ritsem.routing.Backoff;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.transport.BrokerAddress;
 import java.util.HashMap;
 import java.util.Map;

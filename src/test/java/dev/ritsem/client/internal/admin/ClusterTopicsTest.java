@@ -2,9 +2,9 @@ package dev.ritsem.client.internal.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.SystemClock;
-import dev.ritsem.routing.Backoff;
 import dev.ritsem.routing.ClusterClient;
 import dev.ritsem.routing.Retries;
 import java.util.ArrayDeque;

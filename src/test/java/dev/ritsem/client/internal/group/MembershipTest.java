@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.client.internal.consumer.Position;
 import dev.ritsem.client.internal.group.GroupHeartbeats.Verdict;
+import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
-import dev.ritsem.routing.Backoff;
 import dev.ritsem.testing.Seeds;
 import java.util.List;
 import java.util.Map;

@@ -39,7 +39,7 @@ class LayerRules {
           Map.entry("insight", "model placement calls record protocol routing"),
           Map.entry("client", "model config calls record protocol transport routing insight"),
           Map.entry("registryclient", "model config schema routing"),
-          Map.entry("connectclient", "insight"),
+          Map.entry("connectclient", "model insight"),
           Map.entry("browse", "model record protocol routing insight registryclient"));
 
   /** What every package of the broker may use of the client layer. */

@@ -247,7 +247,7 @@ public final class PartitionReplica
     return newCommandHandlerBuilder()
         .forAnyState()
         .onCommand(Passivate.class, command -> onPassivate())
-        .onCommand(Stop.class, command -> Effect().stop())
+        .onCommand(Stop.class, command -> onStop())
         .onCommand(command -> hasEnded, command -> Effect().none())
         .onCommand(Assign.class, this::onAssign)
         .onCommand(StayOut.class, (state, command) -> onStayOut(state))
@@ -258,7 +258,7 @@ public final class PartitionReplica
         .onCommand(GoOffline.class, this::onGoOffline)
         .onCommand(Close.class, this::onClose)
         .onCommand(Delete.class, this::onDelete)
-        .onCommand(OwnerStopped.class, command -> end())
+        .onCommand(OwnerStopped.class, command -> onOwnerStopped())
         .build();
   }
 
@@ -379,6 +379,10 @@ public final class PartitionReplica
         .thenRun(state -> owner.tell(new PartitionCommand.Delete(delete.reason())));
   }
 
+  private Effect<ReplicaEvent, ReplicaState> onOwnerStopped() {
+    return end();
+  }
+
   private Effect<ReplicaEvent, ReplicaState> end() {
     return Effect().none().thenRun(this::reportEnd);
   }
@@ -391,6 +395,10 @@ public final class PartitionReplica
   private Effect<ReplicaEvent, ReplicaState> onPassivate() {
     parts.passivate().accept(context.getSelf());
     return Effect().none();
+  }
+
+  private Effect<ReplicaEvent, ReplicaState> onStop() {
+    return Effect().stop();
   }
 
   /** The replica stays, offline, so that requests get an answer. */

@@ -1,6 +1,6 @@
 package dev.ritsem.http;
 
-import dev.ritsem.transport.SharedBudget;
+import dev.ritsem.model.SharedBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -2,8 +2,8 @@ package dev.ritsem.http;
 
 import dev.ritsem.http.HttpReply.Document;
 import dev.ritsem.model.FairExecutor;
+import dev.ritsem.model.SharedBudget;
 import dev.ritsem.security.access.RequestAccess;
-import dev.ritsem.transport.SharedBudget;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;

@@ -2,7 +2,7 @@ package dev.ritsem.http;
 
 import dev.ritsem.http.HttpReply.BodyPart;
 import dev.ritsem.http.HttpReply.PartReply;
-import dev.ritsem.transport.SharedBudget;
+import dev.ritsem.model.SharedBudget;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpContent;

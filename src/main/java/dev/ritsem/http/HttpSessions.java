@@ -1,12 +1,15 @@
 package dev.ritsem.http;
 
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.SharedBudget;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -39,17 +42,19 @@ final class HttpSessions {
   private final RandomGenerator random;
   private final Clock clock;
 
-  /** Guarded by this, as the sessions. */
-  private final FairLimit<String> limit = new FairLimit<>(MAX, OF_USER_MAX);
+  private final SharedBudget<String> places = new SharedBudget<>(MAX, OF_USER_MAX);
 
+  /** Guarded by this. */
   private final Map<String, Session> sessions = new HashMap<>();
 
   private static final class Session {
     private final byte[] authorization;
+    private final SharedBudget<String>.Claim place;
     private final long begunNanos;
     private long usedNanos;
 
-    private Session(byte[] authorization, long nowNanos) {
+    private Session(byte[] authorization, SharedBudget<String>.Claim place, long nowNanos) {
+      this.place = place;
       this.authorization = authorization;
       this.begunNanos = nowNanos;
       this.usedNanos = nowNanos;
@@ -75,9 +80,11 @@ final class HttpSessions {
    */
   synchronized String begin(KafkaPrincipal user, String authorization) {
     long now = clock.nanoTime();
-    sessions
-        .entrySet()
-        .removeIf(entry -> entry.getValue().isOver(now) && limit.remove(entry.getKey()) != null);
+    for (String id : List.copyOf(sessions.keySet())) {
+      if (Objects.requireNonNull(sessions.get(id)).isOver(now)) {
+        remove(id);
+      }
+    }
     byte[] cookie = new byte[COOKIE_BYTES];
     random.nextBytes(cookie);
     String id = idOf(cookie);
@@ -86,8 +93,8 @@ final class HttpSessions {
         new Session(
             crypt(Cipher.ENCRYPT_MODE, cookie, authorization.getBytes(StandardCharsets.UTF_8))
                 .orElseThrow(),
+            places.claim(user.toString(), 1, () -> remove(id)),
             now));
-    limit.add(id, user.toString()).ifPresent(sessions::remove);
     return Base64.getUrlEncoder().withoutPadding().encodeToString(cookie);
   }
 
@@ -110,9 +117,14 @@ final class HttpSessions {
   /** Ends the session of a cookie. */
   synchronized void end(String cookie) {
     if (authorization(cookie).isPresent()) {
-      String id = idOf(bytesOf(cookie));
-      sessions.remove(id);
-      limit.remove(id);
+      remove(idOf(bytesOf(cookie)));
+    }
+  }
+
+  private void remove(String id) {
+    Session session = sessions.remove(id);
+    if (session != null) {
+      session.place.release();
     }
   }
 

@@ -1,7 +1,9 @@
 package dev.ritsem.http;
 
+import dev.ritsem.model.SharedBudget;
 import dev.ritsem.transport.ClientNetwork;
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
@@ -14,38 +16,42 @@ final class OpenConnections {
   private static final int MAX = 256;
   private static final int OF_OWNER_MAX = 128;
 
-  /** By address: those whose client has not logged in, or need not. */
-  private final FairLimit<Channel> unauthenticated = new FairLimit<>(MAX, OF_OWNER_MAX);
+  /** The place of a connection among the unauthenticated ones; null after its login. */
+  private static final AttributeKey<SharedBudget<String>.Claim> UNAUTHENTICATED =
+      AttributeKey.valueOf(OpenConnections.class, "unauthenticated");
 
-  private final FairLimit<Channel> users = new FairLimit<>(MAX, OF_OWNER_MAX);
+  /** By address: those whose client has not logged in, or need not. */
+  private final SharedBudget<String> unauthenticated = new SharedBudget<>(MAX, OF_OWNER_MAX);
+
+  private final SharedBudget<String> users = new SharedBudget<>(MAX, OF_OWNER_MAX);
 
   void add(Channel channel) {
-    add(unauthenticated, channel, addressOf(channel));
-    channel
-        .closeFuture()
-        .addListener(
-            closed -> {
-              unauthenticated.remove(channel);
-              users.remove(channel);
-            });
+    channel.attr(UNAUTHENTICATED).set(claim(unauthenticated, channel, addressOf(channel)));
   }
 
   /** The client has logged in. On the event loop of the connection. */
   void isOf(Channel channel, KafkaPrincipal user) {
-    if (!user.equals(KafkaPrincipal.ANONYMOUS)
-        && channel.isActive()
-        && unauthenticated.remove(channel) != null) {
-      add(users, channel, user.toString());
+    if (user.equals(KafkaPrincipal.ANONYMOUS) || !channel.isActive()) {
+      return;
+    }
+    SharedBudget<String>.Claim before = channel.attr(UNAUTHENTICATED).getAndSet(null);
+    if (before != null) {
+      before.release();
+      claim(users, channel, user.toString());
     }
   }
 
-  private static void add(FairLimit<Channel> limit, Channel channel, String owner) {
-    limit
-        .add(channel, owner)
-        .ifPresent(
-            oldest -> {
-              var unused = oldest.close();
+  private static SharedBudget<String>.Claim claim(
+      SharedBudget<String> places, Channel channel, String owner) {
+    SharedBudget<String>.Claim place =
+        places.claim(
+            owner,
+            1,
+            () -> {
+              var unused = channel.close();
             });
+    channel.closeFuture().addListener(closed -> place.release());
+    return place;
   }
 
   private static String addressOf(Channel channel) {

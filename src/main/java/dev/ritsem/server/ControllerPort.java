@@ -1,8 +1,8 @@
 package dev.ritsem.server;
 
+import dev.ritsem.model.SharedBudget;
 import dev.ritsem.transport.ClientNetwork;
 import dev.ritsem.transport.EventLoops;
-import dev.ritsem.transport.SharedBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

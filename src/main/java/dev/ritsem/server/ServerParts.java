@@ -1,9 +1,9 @@
 package dev.ritsem.server;
 
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.SharedBudget;
 import dev.ritsem.transport.BoundedLog;
 import dev.ritsem.transport.RequestMemory;
-import dev.ritsem.transport.SharedBudget;
 
 /**
  * What all connections of a node share.

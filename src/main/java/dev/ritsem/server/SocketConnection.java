@@ -1,6 +1,7 @@
 package dev.ritsem.server;
 
 import dev.ritsem.model.ClientNames;
+import dev.ritsem.model.SharedBudget;
 import dev.ritsem.protocol.MalformedRequestException;
 import dev.ritsem.protocol.RequestDecoder;
 import dev.ritsem.protocol.RequestFrame;
@@ -13,7 +14,6 @@ import dev.ritsem.server.quota.ConnectionQuota;
 import dev.ritsem.transport.ClientNetwork;
 import dev.ritsem.transport.ConnectionMemory;
 import dev.ritsem.transport.FrameConnection;
-import dev.ritsem.transport.SharedBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

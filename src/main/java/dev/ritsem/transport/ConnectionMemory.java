@@ -1,5 +1,6 @@
 package dev.ritsem.transport;
 
+import dev.ritsem.model.SharedBudget;
 import dev.ritsem.transport.RequestMemory.Paused;
 import dev.ritsem.transport.RequestMemory.Share;
 import org.jspecify.annotations.Nullable;

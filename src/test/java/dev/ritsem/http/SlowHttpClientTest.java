@@ -3,10 +3,10 @@ package dev.ritsem.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.model.FairExecutor;
+import dev.ritsem.model.SharedBudget;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.testing.Seeds;
-import dev.ritsem.transport.SharedBudget;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;

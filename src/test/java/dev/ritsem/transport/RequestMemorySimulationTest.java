@@ -2,6 +2,7 @@ package dev.ritsem.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.model.SharedBudget;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
 import io.netty.buffer.ByteBuf;

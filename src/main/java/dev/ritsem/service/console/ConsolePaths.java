@@ -3,7 +3,6 @@ package dev.ritsem.service.console;
 import dev.ritsem.calls.BalancerCommand;
 import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.calls.RecordedChange;
-import dev.ritsem.http.FairLimit;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
@@ -13,6 +12,7 @@ import dev.ritsem.insight.Balancing;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.SharedBudget;
 import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.security.access.RequestAccess;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class ConsolePaths {
     HealthPage health = new HealthPage(readings);
     TopicViews topics = new TopicViews(readings);
     GroupViews groups = new GroupViews(readings);
-    FairLimit<RecordStream> searches = RecordStream.limit();
+    SharedBudget<String> searches = RecordStream.limit();
     return List.of(
         // The pages hold nothing of the cluster: they have the login.
         HttpPath.get("/{file*}", "The console.").forEveryone().answer(ConsoleFiles::serve),

@@ -4,7 +4,6 @@ import dev.ritsem.browse.RecordFilter;
 import dev.ritsem.browse.RecordSearch;
 import dev.ritsem.browse.RecordSearch.Step;
 import dev.ritsem.http.EventStream;
-import dev.ritsem.http.FairLimit;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
@@ -12,6 +11,7 @@ import dev.ritsem.http.HttpReply;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.model.SharedBudget;
 import dev.ritsem.model.ShellWords;
 import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.security.access.RequestAccess;
@@ -39,7 +39,7 @@ final class RecordStream {
   private final Clock clock;
 
   /** The searches of this node. */
-  private final FairLimit<RecordStream> running;
+  private final SharedBudget<String> running;
 
   /** Whether nothing more may be sent. */
   private volatile boolean ended;
@@ -49,7 +49,7 @@ final class RecordStream {
       RecordSearch search,
       EventStream stream,
       Clock clock,
-      FairLimit<RecordStream> running) {
+      SharedBudget<String> running) {
     this.mayRead = mayRead;
     this.search = search;
     this.stream = stream;
@@ -58,8 +58,8 @@ final class RecordStream {
   }
 
   /** For the searches of one node. */
-  static FairLimit<RecordStream> limit() {
-    return new FairLimit<>(SEARCHES_MAX, SEARCHES_OF_USER_MAX);
+  static SharedBudget<String> limit() {
+    return new SharedBudget<>(SEARCHES_MAX, SEARCHES_OF_USER_MAX);
   }
 
   /** The options of a search. */
@@ -80,7 +80,7 @@ final class RecordStream {
       ClusterReader reader,
       Function<RequestAccess, @Nullable SchemaDecoder> schemas,
       Clock clock,
-      FairLimit<RecordStream> running) {
+      SharedBudget<String> running) {
     String topic = call.part("topic");
     if (!call.access().allows(AclOperation.READ, ResourceType.TOPIC, topic)) {
       throw HttpException.missingPermission(
@@ -111,14 +111,15 @@ final class RecordStream {
   }
 
   private void begin(String owner) {
-    running
-        .add(this, owner)
-        .ifPresent(
-            oldest ->
-                oldest.fail(
-                    new HttpException(
-                        429, "This search has ended, because you have begun newer ones")));
-    stream.onClose(() -> running.remove(this));
+    stream.onClose(
+        running.claim(
+                owner,
+                1,
+                () ->
+                    fail(
+                        new HttpException(
+                            429, "This search has ended, because you have begun newer ones")))
+            ::release);
     step();
   }
 

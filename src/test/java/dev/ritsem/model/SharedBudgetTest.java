@@ -1,4 +1,4 @@
-package dev.ritsem.transport;
+package dev.ritsem.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -77,5 +77,16 @@ class SharedBudgetTest {
     known.release();
     known.release();
     assertThat(budget.used()).isEqualTo(45);
+  }
+
+  @Test
+  void anOwnerAboveItsOwnLimitLosesItsOldestClaim() {
+    SharedBudget<String> places = new SharedBudget<>(4, 3);
+    List<String> gone = new ArrayList<>();
+    for (String name : List.of("ada 1", "bob 1", "bob 2", "bob 3", "bob 4", "eve 1")) {
+      places.claim(name.substring(0, 3), 1, () -> gone.add(name));
+    }
+
+    assertThat(gone).containsExactly("bob 1", "bob 2");
   }
 }

@@ -1,4 +1,4 @@
-package dev.ritsem.transport;
+package dev.ritsem.model;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,6 +19,7 @@ import java.util.TreeSet;
  */
 public final class SharedBudget<K> {
   private final long limit;
+  private final long ownerLimit;
 
   /** Guarded by this, like all below. */
   private long used;
@@ -82,7 +83,15 @@ public final class SharedBudget<K> {
   }
 
   public SharedBudget(long limit) {
+    this(limit, limit);
+  }
+
+  /**
+   * @param ownerLimit an owner that holds more loses claims even if the budget is not used up
+   */
+  public SharedBudget(long limit, long ownerLimit) {
     this.limit = limit;
+    this.ownerLimit = ownerLimit;
   }
 
   /**
@@ -114,7 +123,7 @@ public final class SharedBudget<K> {
       claim.owner = owner;
       claim.amount += more;
       attach(claim);
-      while (used > limit) {
+      while (used > limit || (used > ownerLimit && largestOwners.first().amount > ownerLimit)) {
         Claim largest = largestOwners.first().largestClaims.first();
         end(largest);
         lost.add(largest);

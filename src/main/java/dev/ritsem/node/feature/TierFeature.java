@@ -14,11 +14,14 @@ import dev.ritsem.tier.storage.TierStorages;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.jspecify.annotations.Nullable;
 
 /** Tiered storage (KIP-405). */
 public final class TierFeature implements Feature {
+  /** Null without a storage. */
+  private @Nullable TopicSegmentMetadata metadata;
+
   @Override
   public List<SettingsCatalogue.Section> settings() {
     return List.of(
@@ -43,7 +46,7 @@ public final class TierFeature implements Feature {
     if (storage == null) {
       return;
     }
-    RemoteLogMetadataManager metadata = metadata(node);
+    metadata = metadata(node);
     TieredStorage tiers =
         new TieredStorage(
             new TieredStorage.Parts(
@@ -70,7 +73,15 @@ public final class TierFeature implements Feature {
     tiers.start();
   }
 
-  private RemoteLogMetadataManager metadata(NodeContext node) {
+  /** As in Kafka, the topic exists before the first topic is tiered. */
+  @Override
+  public void startServed(NodeContext node) {
+    if (metadata != null) {
+      metadata.createTopic();
+    }
+  }
+
+  private TopicSegmentMetadata metadata(NodeContext node) {
 
     return new TopicSegmentMetadata(
         new TopicSegmentMetadata.Parts(

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The topic {@code __remote_log_metadata}: its partitions, and its creation at the first use.
- * Thread-safe; does not block.
+ * The topic {@code __remote_log_metadata}: its partitions, and its creation. Thread-safe; does not
+ * block.
  */
 final class MetadataTopic {
   static final String NAME = SystemTopics.REMOTE_LOG_METADATA;

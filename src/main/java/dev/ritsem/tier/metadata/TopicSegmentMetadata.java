@@ -127,6 +127,11 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager, Seg
     writer.wake();
   }
 
+  /** Creates the topic if it does not exist, and tries until it does. Does not block. */
+  public void createTopic() {
+    topic.create();
+  }
+
   // ---- Which partitions this node needs
 
   @Override

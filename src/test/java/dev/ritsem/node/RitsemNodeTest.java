@@ -3,11 +3,13 @@ package dev.ritsem.node;
 import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
+import com.typesafe.config.ConfigFactory;
 import dev.ritsem.client.Consumer;
 import dev.ritsem.client.ConsumerSettings;
 import dev.ritsem.client.Producer;
@@ -16,7 +18,13 @@ import dev.ritsem.client.StartAt;
 import dev.ritsem.client.StopAt;
 import dev.ritsem.client.Subscriptions;
 import dev.ritsem.config.SettingsException;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.NioDisk;
+import dev.ritsem.model.SystemClock;
 import dev.ritsem.testkit.FreePorts;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -29,13 +37,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -246,6 +259,72 @@ class RitsemNodeTest {
     RitsemNode recovered = start(Map.of());
     assertThat(consume(recovered)).isEqualTo(expected());
     stop(recovered);
+  }
+
+  @Test
+  void aKilledNodeKeepsItsDirectoryUntilItsWorkOnFilesHasEnded() throws Exception {
+    CountDownLatch opening = new CountDownLatch(1);
+    CountDownLatch diskResponds = new CountDownLatch(1);
+    InvocationHandler slow =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("createDirectories")
+              && arguments[0].toString().contains(TOPIC)) {
+            opening.countDown();
+            diskResponds.await();
+          }
+          try {
+            return method.invoke(NioDisk.INSTANCE, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        };
+    Disk disk =
+        (Disk)
+            Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Disk.class}, slow);
+    RitsemNode node =
+        RitsemNode.start(
+                NodeSettings.of(
+                    Map.of("listeners", "PLAINTEXT://127.0.0.1:0", "log.dirs", data.toString())),
+                ConfigFactory.empty(),
+                new SystemResources(SystemClock.INSTANCE, disk),
+                StartObserver.NONE)
+            .toCompletableFuture()
+            .get(60, TimeUnit.SECONDS);
+    Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()));
+    // The log of a compacted topic is opened at once.
+    admin.createTopics(
+        List.of(new NewTopic(TOPIC, 1, (short) 1).configs(Map.of("cleanup.policy", "compact"))));
+    assertThat(opening.await(60, TimeUnit.SECONDS)).isTrue();
+    admin.close(Duration.ZERO);
+
+    CompletableFuture<?> killed = node.kill().toCompletableFuture();
+
+    try {
+      assertThatThrownBy(() -> killed.get(2, TimeUnit.SECONDS))
+          .isInstanceOf(TimeoutException.class);
+    } finally {
+      diskResponds.countDown();
+    }
+    assertThat(killed).succeedsWithin(60, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void aNodeWithTieredStorageCreatesItsMetadataTopicAtTheStart(@TempDir Path storage)
+      throws Exception {
+    RitsemNode node = start(Map.of("ritsem.tier", storage.toString()));
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()))) {
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .until(
+              () ->
+                  admin
+                      .listTopics(new ListTopicsOptions().listInternal(true))
+                      .names()
+                      .get()
+                      .contains("__remote_log_metadata"));
+    } finally {
+      stop(node);
+    }
   }
 
   @Test

@@ -44,6 +44,7 @@ import dev.ritsem.node.feature.RequestHandlers;
 import dev.ritsem.node.takeover.KafkaTakeover;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
+import dev.ritsem.replication.dispatch.ClosableExecutor;
 import dev.ritsem.replication.hosting.LocalReplicas;
 import dev.ritsem.replication.journal.LocalJournalSetup;
 import dev.ritsem.security.StoredScramCredentials;
@@ -70,6 +71,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts a node, and stops what has started if a later step fails. Used once, on a thread that may
@@ -94,6 +96,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
   private static final Duration LOOPS_LIMIT = Duration.ofSeconds(5);
+  private static final Duration FILE_WORK_LIMIT = Duration.ofSeconds(10);
 
   private final Settings settings;
   private final Config akka;
@@ -281,7 +284,8 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
                 control.links(clusterId),
                 control.controller(),
                 control::brokerEpoch,
-                control.replicaHost()));
+                control.replicaHost()),
+            fileWork(system, shutdown));
     shutdown.onServiceStop(
         "replicas", () -> replicas.close().whenComplete((closed, failure) -> control.close()));
     Controller controller = new ReplicaAwaitingController(control.controller(), images, replicas);
@@ -340,6 +344,22 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
         new RequestDispatcher(handlers.ofControllerListener(nodeId, images), services));
     features.forEach(feature -> feature.startServed(context));
     return new NodeRun(clusterId, endpoints, locked.paths(), localBroker, shutdown);
+  }
+
+  /** Work on the logs ends before the directories are unlocked, also after a kill. */
+  private static Executor fileWork(ActorSystem<?> system, NodeShutdown shutdown) {
+    ClosableExecutor work =
+        new ClosableExecutor(system.dispatchers().lookup(ActorDispatchers.blockingIo()));
+    shutdown.onEnd(
+        () -> {
+          if (!work.close(FILE_WORK_LIMIT)) {
+            LoggerFactory.getLogger("Node")
+                .warn(
+                    "Work on the logs has not ended within {} s; check the disks",
+                    FILE_WORK_LIMIT.toSeconds());
+          }
+        });
+    return work;
   }
 
   private NodeContext.Configuration configuration(ActorSystem<?> system) {

@@ -124,7 +124,11 @@ public final class LocalReplicas implements Replicas {
    * and {@code ritsem.snapshots}.
    */
   public static Replicas start(ActorSystem<?> system, Parts parts) {
-    Executor blockingIo = system.dispatchers().lookup(ActorDispatchers.blockingIo());
+    return start(system, parts, system.dispatchers().lookup(ActorDispatchers.blockingIo()));
+  }
+
+  /** The same, with an executor for all work on files. */
+  public static Replicas start(ActorSystem<?> system, Parts parts, Executor blockingIo) {
     ReplicaRegistry registry = new ReplicaRegistry();
     CompletableFuture<Done> ready = new CompletableFuture<>();
     UndeliveredRequests.listen(system);

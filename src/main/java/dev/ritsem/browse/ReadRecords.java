@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The records of some batches that a client may get: those from an offset on, without those of
@@ -47,7 +46,7 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
         try (RecordIterator records =
             batch.isCompressed()
                 ? RecordIterator.outlines(batch, COMPRESSED_VALUE_BYTES_MAX)
-                : RecordIterator.over(batch)) {
+                : RecordIterator.bounded(batch)) {
           while (records.hasNext()) {
             LogRecord record = records.next();
             if (record.offset() < next) {
@@ -57,7 +56,7 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
               return new ReadRecords(found, record.offset(), false);
             }
             found.add(new ReadRecord(record, !records.isCut()));
-            bytes += sizeOf(record);
+            bytes += record.bytesInMemory();
             next = record.offset() + 1;
           }
         }
@@ -65,17 +64,5 @@ public record ReadRecords(List<ReadRecord> records, long next, boolean isComplet
       next = Math.max(next, batch.nextOffset());
     }
     return new ReadRecords(found, next, true);
-  }
-
-  private static long sizeOf(LogRecord record) {
-    long size = BYTES_PER_RECORD + (long) sizeOf(record.key()) + sizeOf(record.value());
-    return size + record.headers().stream().mapToLong(header -> sizeOf(header.value())).sum();
-  }
-
-  /** What a record takes besides its key, value and headers. */
-  private static final int BYTES_PER_RECORD = 50;
-
-  private static int sizeOf(@Nullable ByteBuffer bytes) {
-    return bytes == null ? 0 : bytes.remaining();
   }
 }

@@ -19,7 +19,23 @@ public record LogRecord(
     @Nullable ByteBuffer key,
     @Nullable ByteBuffer value,
     List<RecordHeader> headers) {
+  /** About what the objects of a record or a header take on the heap, in bytes. */
+  static final int OBJECT_BYTES = 128;
+
   public LogRecord {
     headers = List.copyOf(headers);
+  }
+
+  /** About what the record takes on the heap, in bytes. */
+  public long bytesInMemory() {
+    long bytes = OBJECT_BYTES + sizeOf(key) + sizeOf(value);
+    for (RecordHeader header : headers) {
+      bytes += OBJECT_BYTES + header.key().length() + sizeOf(header.value());
+    }
+    return bytes;
+  }
+
+  private static long sizeOf(@Nullable ByteBuffer bytes) {
+    return bytes == null ? 0 : bytes.remaining();
   }
 }

@@ -26,12 +26,14 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
   public static final int OUTLINE_BYTES_MAX = 64 * 1024;
 
   private static final int OUTLINE_HEADERS_MAX = 1_000;
+  private static final int BOUNDED_BYTES_MAX = 16 * 1024 * 1024;
 
   /** Of all headers of a record together; later headers are left out. */
   private static final int OUTLINE_HEADER_BYTES_MAX = 2 * 1024 * 1024;
 
   private final boolean outline;
   private final int valueBytesMax;
+  private final int recordBytesMax;
   private final RecordBatch batch;
   private final @Nullable InputStream stream;
   private final RecordCursor records;
@@ -42,7 +44,12 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
   private boolean isCut;
 
   private RecordIterator(
-      RecordBatch batch, @Nullable InputStream stream, RecordCursor records, int valueBytesMax) {
+      RecordBatch batch,
+      @Nullable InputStream stream,
+      RecordCursor records,
+      int valueBytesMax,
+      int recordBytesMax) {
+    this.recordBytesMax = recordBytesMax;
     this.outline = valueBytesMax < Integer.MAX_VALUE;
     this.valueBytesMax = valueBytesMax;
     this.batch = batch;
@@ -58,7 +65,15 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
    *     the codec demands
    */
   public static RecordIterator over(RecordBatch batch) {
-    return over(batch, Integer.MAX_VALUE);
+    return over(batch, Integer.MAX_VALUE, Integer.MAX_VALUE);
+  }
+
+  /**
+   * The same for brokers that need whole records. One that would take more than 16 MB of memory,
+   * and more than its batch, comes without key, value and headers: see {@link #isCut}.
+   */
+  public static RecordIterator bounded(RecordBatch batch) {
+    return over(batch, Integer.MAX_VALUE, Math.max(BOUNDED_BYTES_MAX, batch.sizeInBytes()));
   }
 
   /**
@@ -71,20 +86,22 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
 
   /** The same with the beginnings of values. */
   public static RecordIterator outlines(RecordBatch batch, int valueBytesMax) {
-    return over(batch, valueBytesMax);
+    return over(batch, valueBytesMax, Integer.MAX_VALUE);
   }
 
-  private static RecordIterator over(RecordBatch batch, int valueBytesMax) {
+  private static RecordIterator over(RecordBatch batch, int valueBytesMax, int recordBytesMax) {
     ByteBuffer bytes = batch.recordsBytes();
     if (!batch.isCompressed()) {
-      return new RecordIterator(batch, null, RecordCursor.over(bytes), valueBytesMax);
+      return new RecordIterator(
+          batch, null, RecordCursor.over(bytes), valueBytesMax, recordBytesMax);
     }
     Compression codec =
         Compression.ofId(batch.compressionId())
             .orElseThrow(() -> corrupt(batch, "unknown codec " + batch.compressionId()));
     try {
       InputStream stream = codec.decompress(bytes, Long.MAX_VALUE);
-      return new RecordIterator(batch, stream, RecordCursor.over(stream), valueBytesMax);
+      return new RecordIterator(
+          batch, stream, RecordCursor.over(stream), valueBytesMax, recordBytesMax);
     } catch (IOException e) {
       throw corrupt(batch, e.getMessage());
     }
@@ -104,7 +121,7 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     return records.consumed();
   }
 
-  /** Whether the last record lacks a part, which an outline leaves out. */
+  /** Whether the last record lacks a part, which an outline or a bound leaves out. */
   public boolean isCut() {
     return isCut;
   }
@@ -148,16 +165,30 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     long end = records.consumed() + length;
     records.readByte();
     long timestampDelta = records.readVarlong();
-    int offsetDelta = records.readVarint();
+    long offset = batch.baseOffset() + records.readVarint();
+    long timestamp =
+        batch.hasLogAppendTime() ? batch.maxTimestamp() : batch.baseTimestamp() + timestampDelta;
+    if (length > recordBytesMax) {
+      return skipRecord(offset, timestamp, end);
+    }
     ByteBuffer key = readBytes(partMax());
     ByteBuffer value = readBytes(valueBytesMax);
-    List<RecordHeader> headers = readHeaders();
+    int headerCount = records.readVarint();
+    if (recordBytesMax < Integer.MAX_VALUE
+        && headerCount > recordBytesMax / LogRecord.OBJECT_BYTES) {
+      return skipRecord(offset, timestamp, end);
+    }
+    List<RecordHeader> headers = readHeaders(headerCount);
     if (records.consumed() != end) {
       throw new MalformedRecordsException("record %d is not as long as it says".formatted(index));
     }
-    long timestamp =
-        batch.hasLogAppendTime() ? batch.maxTimestamp() : batch.baseTimestamp() + timestampDelta;
-    return new LogRecord(batch.baseOffset() + offsetDelta, timestamp, key, value, headers);
+    return new LogRecord(offset, timestamp, key, value, headers);
+  }
+
+  private LogRecord skipRecord(long offset, long timestamp, long end) {
+    isCut = true;
+    records.skip((int) (end - records.consumed()));
+    return new LogRecord(offset, timestamp, null, null, List.of());
   }
 
   private int partMax() {
@@ -176,8 +207,7 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     return start;
   }
 
-  private List<RecordHeader> readHeaders() {
-    int headerCount = records.readVarint();
+  private List<RecordHeader> readHeaders(int headerCount) {
     if (headerCount == 0) {
       return List.of();
     }

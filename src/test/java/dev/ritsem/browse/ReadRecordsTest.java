@@ -7,6 +7,7 @@ import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
+import dev.ritsem.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -94,5 +95,16 @@ class ReadRecordsTest {
         ByteBuffer.allocate(Arrays.stream(batches).mapToInt(ByteBuffer::remaining).sum());
     Arrays.stream(batches).forEach(all::put);
     return all.flip();
+  }
+
+  @Test
+  void theKeysOfHeadersCountTowardTheLimit() {
+    try (BatchBuilder builder = new BatchBuilder(Compression.GZIP)) {
+      for (int i = 0; i < 10; i++) {
+        builder.append(0, null, null, List.of(new RecordHeader("k".repeat(60_000), null)));
+      }
+
+      assertThat(ReadRecords.of(builder.build(), 0, List.of(), 50_000).next()).isEqualTo(1);
+    }
   }
 }

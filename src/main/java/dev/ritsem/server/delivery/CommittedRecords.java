@@ -11,7 +11,6 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.protocol.AbortedTransactions;
 import dev.ritsem.protocol.WireIds;
 import dev.ritsem.protocol.WireRecords;
-import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
@@ -39,9 +38,12 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The committed records of a partition, which any broker may lead. Thread-safe; does not block. */
 final class CommittedRecords {
+  private static final Logger log = LoggerFactory.getLogger(CommittedRecords.class);
   private static final long EARLIEST = -2;
   private static final int TIMEOUT_MS = 5_000;
 
@@ -50,9 +52,6 @@ final class CommittedRecords {
 
   /** The records of one fetch in memory; a small batch may inflate to 128 MB. */
   private static final long INFLATED_BYTES_MAX = 8 << 20;
-
-  /** What the objects of a record or header take, about. */
-  private static final int OBJECT_BYTES = 128;
 
   private final TopicPartition id;
   private final ImagePublisher images;
@@ -183,20 +182,28 @@ final class CommittedRecords {
         WireRecords.copyOf(part.records()), new AbortedTransactions(part.abortedTransactions()));
   }
 
-  private static Fetched fetched(FetchedBatches batches, long offset) {
+  private Fetched fetched(FetchedBatches batches, long offset) {
     List<LogRecord> records = new ArrayList<>();
     AbortedTransactions aborted = batches.aborted();
     long next = offset;
     long bytes = 0;
     for (RecordBatch batch : BatchIterator.over(batches.bytes())) {
       if (!aborted.leaveOut(batch)) {
-        try (RecordIterator all = RecordIterator.over(batch)) {
+        try (RecordIterator all = RecordIterator.bounded(batch)) {
           while (all.hasNext()) {
             LogRecord record = all.next();
-            if (record.offset() >= offset) {
-              records.add(record);
-              bytes += bytesInMemory(record);
+            if (record.offset() < offset) {
+              continue;
             }
+            if (all.isCut()) {
+              log.error(
+                  "Delayed record {} of {} is too large when it is decompressed, and is skipped",
+                  record.offset(),
+                  id);
+              return new Fetched(records, record.offset() + 1);
+            }
+            records.add(record);
+            bytes += record.bytesInMemory();
             if (bytes > INFLATED_BYTES_MAX) {
               return new Fetched(records, record.offset() + 1);
             }
@@ -206,11 +213,6 @@ final class CommittedRecords {
       next = Math.max(next, batch.nextOffset());
     }
     return new Fetched(records, next);
-  }
-
-  private static long bytesInMemory(LogRecord record) {
-    return BatchBuilder.sizeInBytesMax(record.key(), record.value(), record.headers())
-        + OBJECT_BYTES * (1L + record.headers().size());
   }
 
   /** Deletes the records below an offset. */

@@ -21,8 +21,10 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -129,10 +131,11 @@ public final class DeadLetterQueue {
     LogView log = source.view().leaderLog(PartitionRead.NO_EPOCH);
     Map<Long, LogRecord> copies = new HashMap<>();
     Map<Long, LogRecord> read = new HashMap<>();
+    Set<Long> wanted = letters.stream().map(GivenUpRecord::offset).collect(Collectors.toSet());
     long bytes = 0;
     for (GivenUpRecord letter : letters) {
       if (!read.containsKey(letter.offset()) && letter.offset() >= log.logStartOffset()) {
-        read = batchAt(log, letter.offset());
+        read = wantedAt(log, letter.offset(), wanted);
         if (read == null) {
           break;
         }
@@ -149,8 +152,9 @@ public final class DeadLetterQueue {
     return copies;
   }
 
-  /** Null if it has to be downloaded. */
-  private static @Nullable Map<Long, LogRecord> batchAt(LogView log, long offset) {
+  /** The first wanted records from an offset on, of one batch; null if it has to be downloaded. */
+  private static @Nullable Map<Long, LogRecord> wantedAt(
+      LogView log, long offset, Set<Long> wanted) {
     LogRead read = log.read(offset, 1, true, log.highWatermark());
     if (read.isEmpty() && offset < log.localLogStartOffset()) {
       return null;
@@ -158,7 +162,16 @@ public final class DeadLetterQueue {
     Map<Long, LogRecord> records = new HashMap<>();
     try {
       for (var batch : BatchIterator.over(read.records().toByteBuffer())) {
-        RecordIterator.toList(batch).forEach(record -> records.put(record.offset(), record));
+        try (RecordIterator all = RecordIterator.bounded(batch)) {
+          long bytes = 0;
+          while (all.hasNext() && bytes <= COPY_BYTES_MAX) {
+            LogRecord record = all.next();
+            if (record.offset() >= offset && wanted.contains(record.offset())) {
+              records.put(record.offset(), record);
+              bytes += record.bytesInMemory();
+            }
+          }
+        }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

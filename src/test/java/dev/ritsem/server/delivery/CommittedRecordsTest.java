@@ -18,7 +18,9 @@ import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.MemoryRecordsSlice;
+import dev.ritsem.record.RecordHeader;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -137,5 +139,19 @@ class CommittedRecordsTest {
     }
     batch.append(0, null, ByteBuffer.allocate(1), List.of());
     return batch.build();
+  }
+
+  @Test
+  void aRecordThatInflatesBeyondTheLimitIsLeftOut() throws Exception {
+    BatchBuilder batch = new BatchBuilder(Compression.ZSTD);
+    batch.append(0, null, null, List.of(new RecordHeader("k".repeat(20 << 20), null)));
+    batch.append(0, null, null, Collections.nCopies(200_000, new RecordHeader("", null)));
+    batch.append(0, null, ByteBuffer.allocate(1), List.of());
+    ByteBuffer bytes = batch.build();
+    CommittedRecords records = records(offset -> response(bytes.duplicate()));
+
+    assertThat(
+            records.find(new TreeSet<>(List.of(0L, 1L, 2L))).toCompletableFuture().get().keySet())
+        .containsExactly(2L);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** A request as a path sees it, with what its user may do. */
@@ -20,6 +21,7 @@ public final class HttpCall {
   private final RequestAccess access;
   private final boolean session;
   private final byte[] body;
+  private final BooleanSupplier isConnected;
 
   /**
    * @param values of the variables in the {@link HttpPath}
@@ -31,7 +33,7 @@ public final class HttpCall {
       HttpHeaders headers,
       RequestAccess access,
       boolean session) {
-    this(values, parameters, headers, access, session, new byte[0]);
+    this(values, parameters, headers, access, session, new byte[0], () -> true);
   }
 
   private HttpCall(
@@ -40,7 +42,9 @@ public final class HttpCall {
       HttpHeaders headers,
       RequestAccess access,
       boolean session,
-      byte[] body) {
+      byte[] body,
+      BooleanSupplier isConnected) {
+    this.isConnected = isConnected;
     this.values = values;
     this.parameters = parameters;
     this.headers = headers;
@@ -51,7 +55,17 @@ public final class HttpCall {
 
   /** The same request with its body. */
   HttpCall with(byte[] received) {
-    return new HttpCall(values, parameters, headers, access, session, received);
+    return new HttpCall(values, parameters, headers, access, session, received, isConnected);
+  }
+
+  /** The same request, of a client whose connection is watched. */
+  HttpCall watched(BooleanSupplier connection) {
+    return new HttpCall(values, parameters, headers, access, session, body, connection);
+  }
+
+  /** Whether the client has closed the connection. Known only for {@link HttpPath#unsafeGet}. */
+  public boolean isAbandoned() {
+    return !isConnected.getAsBoolean();
   }
 
   /** What stands in the path for a variable of the {@link HttpPath}. */

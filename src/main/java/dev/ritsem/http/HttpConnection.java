@@ -333,6 +333,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
           },
           context.executor());
     }
+    if (path.isUnsafeGet()) {
+      // Reading shows when the client leaves.
+      context.channel().config().setAutoRead(true);
+      return call.thenApply(known -> known.watched(context.channel()::isActive));
+    }
     return path.body().bytesMax() > 0
         ? call.thenComposeAsync(
             known -> withBody(context, request, path, known), context.executor())

@@ -2,6 +2,7 @@ package dev.ritsem.service.rest;
 
 import akka.pattern.Patterns;
 import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
@@ -176,6 +177,10 @@ final class ConsumerPaths {
   }
 
   private CompletionStage<Reply> readUntil(ConsumerCall read, HttpCall call, long untilNanos) {
+    if (call.isAbandoned()) {
+      // Records that were read now would count as received.
+      return CompletableFuture.failedFuture(HttpException.badRequest("the client has left"));
+    }
     return find(nodes(read), read, call.access())
         .thenCompose(
             reply -> {

@@ -277,6 +277,8 @@ final class HttpConsumer {
         .thenApply(
             others -> {
               positions.putAll(others);
+              // As in Kafka: without a commit, the next consumer would begin at a later end.
+              received.putAll(others);
               return true;
             });
   }

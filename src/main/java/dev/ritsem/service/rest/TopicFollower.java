@@ -25,7 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +52,9 @@ final class TopicFollower {
   /** While a partition has no leader. */
   private static final Duration PAUSE = Duration.ofMillis(300);
 
+  /** So often a partition gives up its turn, until all are checked for new records again. */
+  private static final int STEPS_PER_CHECK = 16;
+
   private static final int FORBIDDEN = 403;
   private static final byte[] NONE = new byte[0];
   private static final JsonFactory JSON = new JsonFactory();
@@ -63,11 +66,13 @@ final class TopicFollower {
   private final ActorSystem<?> system;
   private final StreamPosition position;
 
-  /** The partitions that may have more records. */
+  /** The partitions that may have more records, in the order of their turns. */
   private final Set<TopicPartition> open;
 
   /** How many records the client has got. */
   private long count;
+
+  private long steps;
 
   /** The pause before the next step, for a quota or a missing leader. */
   private Duration pause = Duration.ZERO;
@@ -105,7 +110,7 @@ final class TopicFollower {
     this.reader = reader;
     this.newRecords = newRecords;
     this.position = position;
-    this.open = new HashSet<>(positions().keySet());
+    this.open = new LinkedHashSet<>(positions().keySet());
   }
 
   private Map<TopicPartition, Long> positions() {
@@ -214,7 +219,7 @@ final class TopicFollower {
     for (int i = 0; i < found.size() && count < topic.max(); i++) {
       ReadRecord one = read.records().get(i);
       position.advance(partition.partition(), one.record().offset() + 1);
-      bytes += found.get(i).key().bytes() + found.get(i).value().bytes();
+      bytes += one.record().bytesInMemory();
       if (topic.filter().accepts(found.get(i))) {
         write(events, one, found.get(i));
       }
@@ -225,9 +230,11 @@ final class TopicFollower {
     if (found.size() == read.records().size()) {
       position.advance(partition.partition(), read.next());
     }
-    if (read.next() == offset) {
-      open.remove(partition);
-    } else {
+    open.remove(partition);
+    if (read.next() != offset) {
+      if (++steps % STEPS_PER_CHECK != 0) {
+        open.add(partition);
+      }
       events.writeBytes(positionOnly());
     }
     pause = Duration.ofMillis(bytes == 0 ? 0 : client.charge().applyAsInt(bytes));

@@ -104,7 +104,7 @@ class HttpConsumerTest {
     assertThat(first).hasSize(1);
 
     assertThatThrownBy(this::read).hasCauseInstanceOf(NotLeaderOrFollowerException.class);
-    assertThat(committed).isEqualTo(Map.of(first.get(0), 1L));
+    assertThat(committed).isEqualTo(Map.of(first.get(0), 1L, 1 - first.get(0), 0L));
 
     fetchesLeft = Integer.MAX_VALUE;
     assertThat(read()).containsExactly(1 - first.get(0));

@@ -230,4 +230,19 @@ class RestApiTest {
     }
     return line == null ? "" : line;
   }
+
+  @Test
+  void aLongPartitionDoesNotHoldUpTheOthersOfAFollower() throws Exception {
+    rest.cluster().createTopic("uneven", 2, 3, Map.of());
+    for (int i = 0; i < 8; i++) {
+      rest.post(1, "/topics/uneven/records?partition=" + i % 2, "text/plain", "x".repeat(200_000));
+    }
+
+    try (RestCluster.Events events =
+        RestCluster.events(rest.request(0, "/topics/uneven/records?from=start"))) {
+      assertThat(List.of(events.next(), events.next()))
+          .map(event -> event.path("partition").asInt())
+          .containsExactlyInAnyOrder(0, 1);
+    }
+  }
 }

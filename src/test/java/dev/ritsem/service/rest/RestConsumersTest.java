@@ -7,8 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -255,7 +258,8 @@ class RestConsumersTest {
   private static void write(String topic, int from, int to)
       throws IOException, InterruptedException {
     List<String> records = new ArrayList<>();
-    int partitions = topic.equals("log") ? 1 : topic.equals("jobs") ? 4 : 3;
+    int partitions =
+        Set.of("log", "left", "quiet").contains(topic) ? 1 : topic.equals("jobs") ? 4 : 3;
     for (int i = from; i < to; i++) {
       records.add("{\"partition\":%d,\"value\":%d}".formatted(i % partitions, i));
     }
@@ -290,5 +294,52 @@ class RestConsumersTest {
 
   private static JsonNode partitions(String consumer) throws IOException, InterruptedException {
     return JSON.readTree(get(consumer + "/assignments").body()).path("partitions");
+  }
+
+  @Test
+  void aReadWhoseClientHasLeftTakesNoMoreRecords() throws Exception {
+    rest.cluster().createTopic("left", 1, 3, Map.of());
+    String reader = create("leavers", "r", "");
+    post(reader + "/assignments", "{\"partitions\":[{\"topic\":\"left\",\"partition\":0}]}");
+    URI node = URI.create(rest.url(0) + reader + "/records");
+    try (Socket client = new Socket(node.getHost(), node.getPort())) {
+      client
+          .getOutputStream()
+          .write(
+              "GET %s?timeout=30000 HTTP/1.1\r\nHost: %s\r\n\r\n"
+                  .formatted(node.getPath(), node.getAuthority())
+                  .getBytes(StandardCharsets.US_ASCII));
+      assertThat(get(reader + "/records?timeout=500").body()).isEqualTo("[]");
+    }
+    // Each of these reads outlasts several attempts of the abandoned one.
+    assertThat(get(reader + "/records?timeout=500").body()).isEqualTo("[]");
+    write("left", 0, 3);
+    String other = create("bystanders", "r", "");
+    assertThat(get(other + "/records?timeout=500").body()).isEqualTo("[]");
+
+    assertThat(JSON.readTree(get(reader + "/records?timeout=5000").body())).hasSize(3);
+    rest.delete(next(), reader);
+    rest.delete(next(), other);
+  }
+
+  @Test
+  void aConsumerThatBeganAtTheEndCommitsThatPosition() throws Exception {
+    rest.cluster().createTopic("quiet", 1, 3, Map.of());
+    write("quiet", 0, 2);
+    String partitions = "{\"partitions\":[{\"topic\":\"quiet\",\"partition\":0}]}";
+    post(
+        "/consumers/latecomers",
+        "{\"name\":\"r\",\"format\":\"json\",\"auto.offset.reset\":\"latest\"}");
+    String first = "/consumers/latecomers/instances/r";
+    post(first + "/assignments", partitions);
+    assertThat(get(first + "/records?timeout=0").body()).isEqualTo("[]");
+    rest.delete(next(), first);
+    write("quiet", 2, 3);
+
+    String second = create("latecomers", "s", "");
+    post(second + "/assignments", partitions);
+
+    assertThat(read(second, 1)).containsExactly(2);
+    rest.delete(next(), second);
   }
 }

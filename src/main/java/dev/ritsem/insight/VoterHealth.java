@@ -65,7 +65,7 @@ final class VoterHealth {
         Health.problem(
             Status.DEGRADED,
             "lagging-voters",
-            "The metadata journal of %s %s is damaged, far behind or not responding"
+            "The metadata journal of %s %s is catching up, damaged or not responding"
                 .formatted(nodes.size() == 1 ? "node" : "nodes", String.join(", ", nodes)),
             nodes,
             "A running voter repairs itself from the others, so keep them running; 'ritsem voters' shows the progress. If this lasts, look for 'Metadata journal' in the node's log, check its disk, and restart it"));

@@ -17,6 +17,7 @@ import org.apache.kafka.clients.admin.internals.AdminApiHandler;
 import org.apache.kafka.clients.admin.internals.CoordinatorKey;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -92,11 +93,18 @@ public final class ClusterClient {
             metadata -> at(known(metadata, metadata.controllerId()), api, request, response));
   }
 
-  /** Sends a request to a broker; to any if the cluster does not have it. */
+  /** Sends a request to a broker; fails if the cluster does not show it as running. */
   public <T extends ApiMessage> CompletionStage<T> atKnown(
       int broker, ApiKeys api, ApiMessage request, Class<T> response) {
     return metadata(List.of())
-        .thenCompose(metadata -> at(known(metadata, broker), api, request, response));
+        .thenCompose(
+            metadata -> {
+              if (metadata.brokers().find(broker) == null) {
+                throw new BrokerNotAvailableException(
+                    "Node %d is down, or is not a part of this cluster".formatted(broker));
+              }
+              return at(new BrokerId(broker), api, request, response);
+            });
   }
 
   private BrokerId known(MetadataResponseData metadata, int broker) {

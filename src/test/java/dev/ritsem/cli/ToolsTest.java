@@ -359,4 +359,10 @@ class ToolsTest {
   private static ToolRun run(String input, String command, String... arguments) {
     return ToolRun.at(servers, input, command, arguments);
   }
+
+  @Test
+  void theConfigsOfAnUnknownNodeAreRefusedWithTheReason() {
+    assertThat(client("configs", "--describe", "--broker", "99").err())
+        .contains("Node 99 is down, or is not a part of this cluster");
+  }
 }

@@ -111,7 +111,15 @@ public final class JoinCommand extends RitsemCommand {
     settings.addAll(assignments);
     file.create(settings);
     try {
-      return NodeProcess.run(new StartRequest(file.path(), secure, List.of(), true, null), out());
+      int exitCode =
+          NodeProcess.run(new StartRequest(file.path(), secure, List.of(), true, null), out());
+      if (exitCode == 0) {
+        out()
+            .printf(
+                "To start it again later: ritsem start --daemon --config %s%s%n",
+                file.path(), secure == null ? "" : " --secure " + secure);
+      }
+      return exitCode;
     } catch (SettingsException | ToolException e) {
       file.deleteUnlessJoined();
       throw e;

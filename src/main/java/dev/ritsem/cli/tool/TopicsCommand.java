@@ -390,7 +390,16 @@ public final class TopicsCommand extends RitsemCommand {
           session
               .request(admin -> admin.describeTopic(name))
               .partitions()
-              .forEach(one -> all.put(new TopicPartition(name, one.partition()), ALL_RECORDS));
+              .forEach(
+                  one -> {
+                    if (one.leader() == null) {
+                      throw new ToolException(
+                          ExitCode.FAILED,
+                          "Partition %d of topic %s has no leader, so nothing was deleted; 'ritsem health' shows why"
+                              .formatted(one.partition(), name));
+                    }
+                    all.put(new TopicPartition(name, one.partition()), ALL_RECORDS);
+                  });
           session.request(admin -> admin.deleteRecords(all));
           out().printf("Deleted all records of topic %s.%n", name);
         });

@@ -10,7 +10,7 @@ public final class DifferentVotersException extends RuntimeException {
   DifferentVotersException(List<BrokerId> written, List<BrokerId> configured) {
     super(
         ("the cluster's metadata is kept by the voters %s, but controller.quorum.voters names %s;"
-                + " start this node with the controller.quorum.voters and ritsem.cluster.address that it had in the cluster. Voters change one at a time, with kafka-metadata-quorum")
+                + " start this node with the controller.quorum.voters and ritsem.cluster.address that it had in the cluster. Voters change one at a time, with 'ritsem voters'")
             .formatted(written, configured));
   }
 }

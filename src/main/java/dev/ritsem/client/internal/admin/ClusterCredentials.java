@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.errors.UnacceptableCredentialException;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
@@ -89,6 +90,10 @@ public final class ClusterCredentials {
 
   public CompletionStage<Done> setPassword(
       String user, String password, Set<ScramMechanism> mechanisms) {
+    if (password.isEmpty()) {
+      return CompletableFuture.failedStage(
+          new UnacceptableCredentialException("The password must not be empty"));
+    }
     return alter(
         user,
         mechanisms.stream()

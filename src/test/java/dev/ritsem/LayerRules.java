@@ -54,7 +54,7 @@ class LayerRules {
           Map.entry("metadata", "placement metrics log"),
           Map.entry("security", "transport metadata"),
           Map.entry("liveness", "akkainternal metadata"),
-          Map.entry("replication", "akkainternal metrics log metadata"),
+          Map.entry("replication", "metrics log metadata"),
           Map.entry("coordinator", "metrics log metadata replication"),
           Map.entry("tier", "protocol routing metrics log metadata replication"),
           Map.entry(

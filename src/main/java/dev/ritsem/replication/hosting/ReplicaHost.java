@@ -18,6 +18,8 @@ public abstract sealed class ReplicaHost permits SpawnedReplicas, ShardedReplica
   /** Makes the behavior of a replica. Called on any thread. */
   interface Factory {
     /**
+     * Returns the behavior for an entity id.
+     *
      * @param passivate has the host stop the actor, with {@link PartitionReplica.Stop}
      */
     Behavior<PartitionReplica.Command> of(

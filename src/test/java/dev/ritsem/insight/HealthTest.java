@@ -89,7 +89,8 @@ class HealthTest {
       Health health = health(ALL, quorum);
 
       assertThat(health.status()).as("%s", quorum).isEqualTo(Status.DEGRADED);
-      assertThat(health.summary()).startsWith("The metadata journal of node 3 is damaged");
+      assertThat(health.summary())
+          .startsWith("The metadata journal of node 3 is catching up, damaged");
       assertThat(health.problems().get(0).next()).contains("'ritsem voters'", "check its disk");
       assertThat(health.nodes())
           .extracting(node -> node.restart().allowed())

@@ -9,6 +9,8 @@ import akka.actor.Props;
 import akka.actor.typed.javadsl.Receive;
 import akka.cluster.Cluster;
 import akka.cluster.MemberStatus;
+import akka.cluster.sharding.ClusterSharding;
+import akka.cluster.sharding.ShardRegion;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import akka.testkit.javadsl.TestKit;
 import com.typesafe.config.Config;
@@ -77,6 +79,29 @@ class AkkaInternalsTest {
   }
 
   @Test
+  void aCoordinatorStops() {
+    joinItself();
+    ActorRef region = ClusterSharding.get(first).start("entities", Props.empty(), new NoEntities());
+    TestKit probe = new TestKit(first);
+    await()
+        .atMost(LIMIT)
+        .until(
+            () -> {
+              region.tell(ShardRegion.getCurrentRegionsInstance(), probe.getRef());
+              return !probe
+                  .expectMsgClass(LIMIT, ShardRegion.CurrentRegions.class)
+                  .getRegions()
+                  .isEmpty();
+            });
+    ActorRef coordinator = probe.getLastSender();
+
+    TestKit watcher = new TestKit(first);
+    watcher.watch(coordinator);
+    ShardingInternals.stopCoordinators(first);
+    watcher.expectTerminated(LIMIT, coordinator);
+  }
+
+  @Test
   void anActorIsKnownWhileItIsConstructed() {
     TestKit probe = new TestKit(first);
 
@@ -126,6 +151,17 @@ class AkkaInternalsTest {
     @Override
     public Receive createReceive() {
       return receiveBuilder().build();
+    }
+  }
+
+  private static final class NoEntities extends ShardRegion.HashCodeMessageExtractor {
+    NoEntities() {
+      super(1);
+    }
+
+    @Override
+    public String entityId(Object message) {
+      return "unused";
     }
   }
 }

@@ -14,6 +14,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import dev.ritsem.akkainternal.ClusterInternals;
+import dev.ritsem.akkainternal.ShardingInternals;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.StreamSupport;
@@ -38,6 +39,8 @@ public final class LastToLeave {
             CoordinatedShutdown.PhaseClusterExiting(),
             "end the membership if no other node stays",
             () -> {
+              // No other node takes over its state, and it may wait for a hand-off that is over.
+              ShardingInternals.stopCoordinators(system.classicSystem());
               watch(system);
               return CompletableFuture.completedFuture(Done.getInstance());
             });

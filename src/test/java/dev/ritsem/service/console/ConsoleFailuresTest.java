@@ -240,6 +240,10 @@ class ConsoleFailuresTest {
             accepted -> Optional.of(new TcpProxy.Directions(new ProxyDirection(), responses)))) {
       browser.open("http://localhost:" + proxy.port() + GROUPS);
       browser.awaitText("up to date");
+      // The page asks for its node's number in a request of its own.
+      browser.await(
+          "import('/nodes.js').then(nodes => window.serving = nodes.servingNode()); window.serving",
+          "Node 1");
 
       responses.hold();
       browser.awaitText("Node 1 does not respond");

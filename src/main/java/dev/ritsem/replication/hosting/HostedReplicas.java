@@ -32,7 +32,7 @@ final class HostedReplicas {
   /** Replicas in deletion. A replica of the same name starts only after their end. */
   private final Map<TopicPartition, HostedReplica> deleting = new HashMap<>();
 
-  /** Replicas without an actor yet, by entity id. Whoever removes one decides whether it starts. */
+  /** Replicas without an actor yet, by entity id. A start and a shutdown race to remove one. */
   private final Map<String, PartitionHandle> starting = new ConcurrentHashMap<>();
 
   private final PartitionReplica.Node node;

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param timestampBeforeMaxMs how far a record's timestamp may lie before the broker's time
  * @param timestampAfterMaxMs how far a record's timestamp may lie after the broker's time
  * @param compacted whether the topic is compacted, so that each record needs a key
+ * @param headersMax the most headers that one record may have
  */
 public record BatchRules(
     int maxMessageBytes,
@@ -23,7 +24,30 @@ public record BatchRules(
     TimestampType timestampType,
     long timestampBeforeMaxMs,
     long timestampAfterMaxMs,
-    boolean compacted) {
+    boolean compacted,
+    int headersMax) {
+
+  /** Rules that allow any number of headers, as Kafka does. */
+  public BatchRules(
+      int maxMessageBytes,
+      int decompressedRecordBytesMax,
+      Optional<Compression> compression,
+      CompressionLevels levels,
+      TimestampType timestampType,
+      long timestampBeforeMaxMs,
+      long timestampAfterMaxMs,
+      boolean compacted) {
+    this(
+        maxMessageBytes,
+        decompressedRecordBytesMax,
+        compression,
+        levels,
+        timestampType,
+        timestampBeforeMaxMs,
+        timestampAfterMaxMs,
+        compacted,
+        Integer.MAX_VALUE);
+  }
 
   /** The rules of a topic with default settings. */
   public static final BatchRules DEFAULTS =
@@ -59,6 +83,7 @@ public record BatchRules(
         timestampType,
         timestampBeforeMaxMs,
         timestampAfterMaxMs,
-        compacted);
+        compacted,
+        headersMax);
   }
 }

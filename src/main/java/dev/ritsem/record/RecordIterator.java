@@ -26,7 +26,12 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
   public static final int OUTLINE_BYTES_MAX = 64 * 1024;
 
   private static final int OUTLINE_HEADERS_MAX = 1_000;
-  private static final int BOUNDED_BYTES_MAX = 16 * 1024 * 1024;
+
+  /** The size up to which {@link #bounded} returns a record whole. */
+  public static final int BOUNDED_BYTES_MAX = 16 * 1024 * 1024;
+
+  /** The number of headers up to which {@link #bounded} returns a record whole. */
+  public static final int BOUNDED_HEADERS_MAX = BOUNDED_BYTES_MAX / LogRecord.OBJECT_BYTES;
 
   /** Of all headers of a record together; later headers are left out. */
   private static final int OUTLINE_HEADER_BYTES_MAX = 2 * 1024 * 1024;

@@ -127,6 +127,11 @@ final class RecordsCheck {
     if (count < 0) {
       throw new MalformedRecordsException("a record announces " + count + " headers");
     }
+    if (count > rules.headersMax()) {
+      throw new MalformedRecordsException(
+          "a record has %d headers, more than the maximum of %d"
+              .formatted(count, rules.headersMax()));
+    }
     headerCount += count;
     // Each header takes bytes, so a huge count ends where the bytes end.
     for (int i = 0; i < count; i++) {

@@ -2,12 +2,15 @@ package dev.ritsem.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.testing.Patience;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -23,8 +26,12 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
@@ -106,6 +113,87 @@ class DelayedDeliveryTest {
           });
       assertThat(read).containsExactly(value);
     }
+  }
+
+  @Test
+  void aRecordThatCouldNotBeDeliveredIsRefused(RitsemCluster cluster) {
+    cluster.createTopic(
+        "strict",
+        1,
+        3,
+        Map.of(
+            "ritsem.delayed.delivery.enable",
+            "true",
+            "max.message.bytes",
+            "20000",
+            "cleanup.policy",
+            "compact"));
+    String topic = "strict.delayed";
+    cluster.createTopic(topic, 1, 3, Map.of());
+    List<Header> headers = Collections.nCopies(140_000, new RecordHeader("", null));
+    Map<String, ProducerRecord<String, String>> records =
+        Map.of(
+            "inflates", new ProducerRecord<>(topic, "k", "x".repeat(17 << 20)),
+            "many headers", new ProducerRecord<>(topic, 0, "k", "v", headers),
+            "too large", new ProducerRecord<>(topic, "k", randomText(30_000)),
+            "no key", new ProducerRecord<>(topic, "v"));
+    try (KafkaProducer<String, String> producer = zstdProducer(cluster)) {
+      assertThat(records)
+          .allSatisfy(
+              (name, record) ->
+                  assertThatThrownBy(() -> producer.send(record).get(), "%s", name)
+                      .cause()
+                      .isInstanceOfAny(
+                          InvalidRecordException.class, RecordTooLargeException.class));
+    }
+  }
+
+  @Test
+  void aRecordThatFitsOnlyWithTheCodecOfItsProducerIsDelivered(RitsemCluster cluster)
+      throws Exception {
+    cluster.createTopic(
+        "scans",
+        1,
+        3,
+        Map.of("ritsem.delayed.delivery.enable", "true", "max.message.bytes", "100000"));
+    cluster.createTopic("scans.delayed", 1, 3, Map.of());
+    // The repetitions are further apart than gzip looks back.
+    String value = randomText(40_000).repeat(10);
+    try (KafkaProducer<String, String> producer = zstdProducer(cluster);
+        KafkaConsumer<String, String> consumer = consumer(cluster)) {
+      producer.send(new ProducerRecord<>("scans.delayed", "large", value)).get();
+      producer.send(new ProducerRecord<>("scans.delayed", "last", "")).get();
+
+      consumer.assign(List.of(new TopicPartition("scans", 0)));
+      consumer.seekToBeginning(consumer.assignment());
+      List<String> keys = new ArrayList<>();
+      Patience.await(
+          "the last record",
+          () -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(record.key()));
+            return keys.contains("last");
+          });
+      assertThat(keys).containsExactly("large", "last");
+    }
+  }
+
+  private static String randomText(int bytes) {
+    byte[] random = new byte[bytes];
+    new Random(7).nextBytes(random);
+    return Base64.getEncoder().encodeToString(random);
+  }
+
+  private static KafkaProducer<String, String> zstdProducer(RitsemCluster cluster) {
+    return new KafkaProducer<>(
+        Map.of(
+            "bootstrap.servers",
+            cluster.bootstrapServers(),
+            "compression.type",
+            "zstd",
+            "max.request.size",
+            20 << 20),
+        new StringSerializer(),
+        new StringSerializer());
   }
 
   @Test

@@ -52,7 +52,11 @@ public final class RecordFeature implements Feature {
         .add(
             ApiKeys.PRODUCE,
             new ProduceHandler(
-                partitions, transactions.verifier(), registry.schemas(), node.clock()))
+                partitions,
+                transactions.verifier(),
+                registry.schemas(),
+                node.configuration().effective(),
+                node.clock()))
         .add(ApiKeys.FETCH, fetch)
         .add(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(partitions, node.blockingIo()))
         .add(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(partitions))

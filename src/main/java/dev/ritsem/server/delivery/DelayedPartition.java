@@ -299,11 +299,7 @@ final class DelayedPartition {
       List<LogRecord> records, DeliveredRecords after, BatchRules limits, long nowMs) {
     // A record that was accepted may have been compressed, and lacks the state.
     boolean isLarge = RecordBatch.HEADER_BYTES + sizeOf(records.get(0)) > limits.maxMessageBytes();
-    long bytesMax =
-        Math.min(
-            target.view().config().segmentBytes(),
-            (long) limits.maxMessageBytes() + ROOM_FOR_STATE_BYTES);
-    BatchRules rules = limits.withMaxMessageBytes((int) bytesMax);
+    BatchRules rules = DeliveryRules.atDelivery(target.view().config());
     try (BatchBuilder builder = new BatchBuilder(isLarge ? Compression.GZIP : Compression.NONE)) {
       for (int i = 0; i < records.size(); i++) {
         LogRecord record = records.get(i);

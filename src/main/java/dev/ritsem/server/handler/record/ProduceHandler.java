@@ -1,5 +1,6 @@
 package dev.ritsem.server.handler.record;
 
+import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.model.Clock;
 import dev.ritsem.server.Reply;
@@ -7,6 +8,7 @@ import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.TransactionVerification;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.ProduceRequestData;
 
 /**
@@ -23,6 +25,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
   private final PartitionLookup partitions;
   private final TransactionVerification verification;
   private final TopicSchemas schemas;
+  private final Supplier<Settings> settings;
   private final Clock clock;
   private final ProduceOrder order = new ProduceOrder();
 
@@ -30,17 +33,22 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
    * @param schemas for topics that demand them of their records
    */
   public ProduceHandler(
-      PartitionLookup partitions, TransactionVerifier verifier, TopicSchemas schemas, Clock clock) {
+      PartitionLookup partitions,
+      TransactionVerifier verifier,
+      TopicSchemas schemas,
+      Supplier<Settings> settings,
+      Clock clock) {
     this.partitions = partitions;
     this.verification = new TransactionVerification(verifier);
     this.schemas = schemas;
+    this.settings = settings;
     this.clock = clock;
   }
 
   @Override
   public void handle(ProduceRequestData request, RequestContext context, Reply reply) {
     ProduceOperation operation =
-        new ProduceOperation(request, context, reply, partitions, verification, schemas);
+        new ProduceOperation(request, context, reply, partitions, verification, schemas, settings);
     order.run(new ProduceOrder.Task(context, reply, () -> operation.run(clock.nowMs())));
   }
 }

@@ -1,5 +1,6 @@
 package dev.ritsem.server.handler.record;
 
+import dev.ritsem.config.Settings;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.SystemTopics;
@@ -9,6 +10,7 @@ import dev.ritsem.protocol.WireIds;
 import dev.ritsem.protocol.WireRecords;
 import dev.ritsem.record.BatchRejected;
 import dev.ritsem.record.BatchRejected.Fault;
+import dev.ritsem.record.BatchRules;
 import dev.ritsem.record.BatchValidator;
 import dev.ritsem.record.DecompressedBytes;
 import dev.ritsem.record.Origin;
@@ -26,6 +28,7 @@ import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.delivery.DelayedDelivery;
+import dev.ritsem.server.delivery.DeliveryRules;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.TopicPermissions;
 import dev.ritsem.server.handler.TransactionVerification;
@@ -80,6 +83,7 @@ final class ProduceOperation {
   private final PartitionLookup partitions;
   private final TransactionVerification verification;
   private final TopicSchemas schemas;
+  private final Supplier<Settings> settings;
   private final TopicPermissions permissions;
   private final ProduceResponseData response = new ProduceResponseData();
 
@@ -95,13 +99,15 @@ final class ProduceOperation {
       Reply reply,
       PartitionLookup partitions,
       TransactionVerification verification,
-      TopicSchemas schemas) {
+      TopicSchemas schemas,
+      Supplier<Settings> settings) {
     this.request = request;
     this.context = context;
     this.reply = reply;
     this.partitions = partitions;
     this.verification = verification;
     this.schemas = schemas;
+    this.settings = settings;
     this.permissions = new TopicPermissions(context.access(), AclOperation.WRITE);
     for (TopicProduceData topic : request.topicData()) {
       List<PartitionProduceResponse> results = new ArrayList<>(topic.partitionData().size());
@@ -229,22 +235,31 @@ final class ProduceOperation {
       throw new WireException(ErrorCode.REQUEST_TIMED_OUT);
     }
     LogConfig config = partition.view().config();
+    BatchRules rules = rulesOf(partition.id().topic(), config.batchRules());
     SchemaCheck check = part.schemaCheck(partition, config);
     if (check == null) {
-      return validate(records, config, round, null);
+      return validate(records, rules, round, null);
     }
     try {
-      return check.validate(scan -> validate(records, config, round, scan));
+      return check.validate(scan -> validate(records, rules, round, scan));
     } catch (BatchRejected e) {
       partition.refused(batch, e.error());
       throw e;
     }
   }
 
+  private BatchRules rulesOf(String topic, BatchRules own) {
+    return DelayedDelivery.targetOf(topic)
+        .map(partitions::topic)
+        .filter(DelayedDelivery::isOn)
+        .map(target -> DeliveryRules.atProduce(own, LogConfig.of(target.configs(), settings.get())))
+        .orElse(own);
+  }
+
   private static ValidatedBatches validate(
-      ByteBuffer records, LogConfig config, Round round, @Nullable SchemaScan schemas) {
+      ByteBuffer records, BatchRules rules, Round round, @Nullable SchemaScan schemas) {
     return BatchValidator.validate(
-        records, config.batchRules(), round.nowMs, Origin.CLIENT, round.decompressed, schemas);
+        records, rules, round.nowMs, Origin.CLIENT, round.decompressed, schemas);
   }
 
   /** The result of {@link #validate}, which counts only after the transaction is verified. */

@@ -2,6 +2,7 @@ package dev.ritsem.server.handler.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.config.Settings;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.SystemClock;
@@ -41,6 +42,7 @@ class ProduceFaultTest {
             new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
             new AskedVerifier(),
             NoSchemas.INSTANCE,
+            Settings::defaults,
             SystemClock.INSTANCE);
 
     ProduceResponseData response =

@@ -2,6 +2,7 @@ package dev.ritsem.server.handler.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.config.Settings;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.controller.CoreController;
@@ -58,6 +59,7 @@ class ProduceSchemasTest {
           new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
           verifier,
           registry,
+          Settings::defaults,
           SystemClock.INSTANCE);
 
   ProduceSchemasTest() {

@@ -2,6 +2,7 @@ package dev.ritsem.server.handler.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.config.Settings;
 import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.SystemClock;
@@ -57,6 +58,7 @@ class TransactionalProduceTest {
           new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
           verifier,
           NoSchemas.INSTANCE,
+          Settings::defaults,
           SystemClock.INSTANCE);
 
   @ParameterizedTest

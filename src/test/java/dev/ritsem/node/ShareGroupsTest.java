@@ -240,6 +240,59 @@ class ShareGroupsTest {
     Patience.await(() -> offset("writers", new TopicPartition(topic, 0)).startOffset() == 3);
   }
 
+  @Test
+  void aDeadLetterSaysThatItsRecordWasTooLargeToCopy() throws Exception {
+    String topic = topic("bulky", 1);
+    admin
+        .createTopics(
+            List.of(
+                new NewTopic("dlq.bulky", 1, (short) 1)
+                    .configs(Map.of("errors.deadletterqueue.group.enable", "true"))))
+        .all()
+        .get();
+    startAtTheBeginning("movers");
+    configure("movers", "errors.deadletterqueue.topic.name", "dlq.bulky");
+    configure("movers", "errors.deadletterqueue.copy.record.enable", "true");
+    try (KafkaProducer<String, String> producer =
+            new KafkaProducer<>(
+                Map.of(
+                    "bootstrap.servers",
+                    node.bootstrapServers(),
+                    "compression.type",
+                    "zstd",
+                    "max.request.size",
+                    20 << 20),
+                new StringSerializer(),
+                new StringSerializer());
+        KafkaShareConsumer<String, String> consumer =
+            consumer("movers", Map.of("share.acknowledgement.mode", "explicit"))) {
+      consumer.subscribe(List.of(topic));
+      // Too large for the broker, too large for the dead-letter topic, and small.
+      for (int bytes : List.of(17 << 20, 2 << 20, 1)) {
+        producer.send(new ProducerRecord<>(topic, "x".repeat(bytes))).get();
+        consumer.acknowledge(poll(consumer, 1).get(0), AcknowledgeType.REJECT);
+        consumer.commitSync();
+      }
+    }
+    List<ConsumerRecord<String, String>> letters = new ArrayList<>();
+    try (KafkaConsumer<String, String> reader =
+        new KafkaConsumer<>(
+            Map.of("bootstrap.servers", node.bootstrapServers(), "auto.offset.reset", "earliest"),
+            new StringDeserializer(),
+            new StringDeserializer())) {
+      reader.assign(List.of(new TopicPartition("dlq.bulky", 0)));
+      Patience.await(
+          () -> {
+            reader.poll(POLL).forEach(letters::add);
+            return letters.size() == 3;
+          });
+    }
+    assertThat(letters).extracting(ConsumerRecord::value).containsExactly(null, null, "x");
+    assertThat(letters)
+        .extracting(letter -> headers(letter).get("ritsem.dead.letter.omitted"))
+        .containsExactly("too large", "too large", null);
+  }
+
   private static Map<String, String> headers(ConsumerRecord<String, String> record) {
     Map<String, String> headers = new HashMap<>();
     record

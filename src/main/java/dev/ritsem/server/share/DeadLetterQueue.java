@@ -11,6 +11,7 @@ import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.LogRecord;
+import dev.ritsem.record.RecordHeader;
 import dev.ritsem.record.RecordIterator;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionRead;
@@ -18,6 +19,8 @@ import dev.ritsem.server.delivery.DeadLetterTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +63,32 @@ public final class DeadLetterQueue {
   record Target(String topic, boolean copiesRecords) {}
 
   /**
+   * What a dead letter has of its record.
+   *
+   * @param headers say why key and value are omitted; empty if they are not
+   */
+  private record Copy(
+      @Nullable ByteBuffer key, @Nullable ByteBuffer value, List<RecordHeader> headers) {
+    static final Copy NONE = new Copy(null, null, List.of());
+    static final Copy TOO_LARGE = omitted("too large");
+    static final Copy DELETED = omitted("deleted");
+
+    private static Copy omitted(String reason) {
+      return new Copy(
+          null,
+          null,
+          List.of(
+              new RecordHeader(
+                  "ritsem.dead.letter.omitted",
+                  ByteBuffer.wrap(reason.getBytes(StandardCharsets.UTF_8)))));
+    }
+
+    boolean hasContent() {
+      return key != null || value != null;
+    }
+  }
+
+  /**
    * Writes dead letters. May block to read the records.
    *
    * @return how many are done, from the first on. Fails if another attempt may succeed
@@ -80,8 +109,7 @@ public final class DeadLetterQueue {
                       ? CompletableFuture.completedFuture(0)
                       : drop(key, letters, "topic " + topic + " cannot be created: " + error));
     }
-    Map<Long, LogRecord> copies =
-        target.copiesRecords() ? copies(source, letters) : new HashMap<>();
+    Map<Long, Copy> copies = target.copiesRecords() ? copies(source, letters) : new HashMap<>();
     int count = target.copiesRecords() ? copies.size() : letters.size();
     if (count == 0) {
       return download(source, letters.get(0).offset());
@@ -127,10 +155,10 @@ public final class DeadLetterQueue {
    * The first records, as many as fit in a batch; deleted ones have an empty copy. Ends before one
    * that has to be downloaded from the remote storage.
    */
-  private static Map<Long, LogRecord> copies(Partition source, List<GivenUpRecord> letters) {
+  private static Map<Long, Copy> copies(Partition source, List<GivenUpRecord> letters) {
     LogView log = source.view().leaderLog(PartitionRead.NO_EPOCH);
-    Map<Long, LogRecord> copies = new HashMap<>();
-    Map<Long, LogRecord> read = new HashMap<>();
+    Map<Long, Copy> copies = new HashMap<>();
+    Map<Long, Copy> read = new HashMap<>();
     Set<Long> wanted = letters.stream().map(GivenUpRecord::offset).collect(Collectors.toSet());
     long bytes = 0;
     for (GivenUpRecord letter : letters) {
@@ -140,26 +168,23 @@ public final class DeadLetterQueue {
           break;
         }
       }
-      LogRecord record =
-          read.getOrDefault(
-              letter.offset(), new LogRecord(letter.offset(), 0, null, null, List.of()));
-      bytes += BatchBuilder.sizeInBytesMax(record.key(), record.value(), List.of());
+      Copy copy = read.getOrDefault(letter.offset(), Copy.DELETED);
+      bytes += BatchBuilder.sizeInBytesMax(copy.key(), copy.value(), copy.headers());
       if (bytes > COPY_BYTES_MAX && !copies.isEmpty()) {
         break;
       }
-      copies.put(letter.offset(), record);
+      copies.put(letter.offset(), copy);
     }
     return copies;
   }
 
   /** The first wanted records from an offset on, of one batch; null if it has to be downloaded. */
-  private static @Nullable Map<Long, LogRecord> wantedAt(
-      LogView log, long offset, Set<Long> wanted) {
+  private static @Nullable Map<Long, Copy> wantedAt(LogView log, long offset, Set<Long> wanted) {
     LogRead read = log.read(offset, 1, true, log.highWatermark());
     if (read.isEmpty() && offset < log.localLogStartOffset()) {
       return null;
     }
-    Map<Long, LogRecord> records = new HashMap<>();
+    Map<Long, Copy> records = new HashMap<>();
     try {
       for (var batch : BatchIterator.over(read.records().toByteBuffer())) {
         try (RecordIterator all = RecordIterator.bounded(batch)) {
@@ -167,7 +192,9 @@ public final class DeadLetterQueue {
           while (all.hasNext() && bytes <= COPY_BYTES_MAX) {
             LogRecord record = all.next();
             if (record.offset() >= offset && wanted.contains(record.offset())) {
-              records.put(record.offset(), record);
+              records.put(
+                  record.offset(),
+                  all.isCut() ? Copy.TOO_LARGE : new Copy(record.key(), record.value(), List.of()));
               bytes += record.bytesInMemory();
             }
           }
@@ -186,7 +213,7 @@ public final class DeadLetterQueue {
       TopicPartition source,
       String target,
       List<GivenUpRecord> letters,
-      Map<Long, LogRecord> copies) {
+      Map<Long, Copy> copies) {
     return topics
         .append(target, source.partition(), batch(key, source, letters, copies))
         .thenCompose(
@@ -200,8 +227,9 @@ public final class DeadLetterQueue {
               if (isTooLarge && letters.size() > 1) {
                 return send(key, source, target, letters.subList(0, letters.size() / 2), copies);
               }
-              if (isTooLarge && !copies.isEmpty()) {
-                return send(key, source, target, letters, Map.of());
+              long first = letters.get(0).offset();
+              if (isTooLarge && copies.getOrDefault(first, Copy.NONE).hasContent()) {
+                return send(key, source, target, letters, Map.of(first, Copy.TOO_LARGE));
               }
               if (error.exception() instanceof RetriableException) {
                 throw error.exception();
@@ -214,23 +242,23 @@ public final class DeadLetterQueue {
       SharePartitionKey key,
       TopicPartition source,
       List<GivenUpRecord> letters,
-      Map<Long, LogRecord> copies) {
+      Map<Long, Copy> copies) {
     long nowMs = clock.nowMs();
     try (BatchBuilder batch = new BatchBuilder(Compression.NONE)) {
       for (GivenUpRecord letter : letters) {
-        LogRecord copy = copies.get(letter.offset());
-        batch.append(
-            nowMs,
-            copy == null ? null : copy.key(),
-            copy == null ? null : copy.value(),
-            DeadLetterTopics.headers(
-                source,
-                letter.offset(),
-                key.groupId(),
-                letter.deliveryCount(),
-                letter.isRejected()
-                    ? "Offset rejected by client."
-                    : "Offset delivery count exceeded the threshold."));
+        Copy copy = copies.getOrDefault(letter.offset(), Copy.NONE);
+        List<RecordHeader> headers =
+            new ArrayList<>(
+                DeadLetterTopics.headers(
+                    source,
+                    letter.offset(),
+                    key.groupId(),
+                    letter.deliveryCount(),
+                    letter.isRejected()
+                        ? "Offset rejected by client."
+                        : "Offset delivery count exceeded the threshold."));
+        headers.addAll(copy.headers());
+        batch.append(nowMs, copy.key(), copy.value(), headers);
       }
       return batch.build();
     }

@@ -30,6 +30,9 @@ public record RegistryCall(
    */
   private static final int NAMES_MAX = 2_000;
 
+  /** Characters of a subject. Even if all are escaped, its key is short enough to be loaded. */
+  private static final int SUBJECT_LENGTH_MAX = 10_240;
+
   /** Of a body. Each takes up to 100 bytes in a tree. */
   static final int TOKENS_MAX = 50_000;
 
@@ -94,10 +97,17 @@ public record RegistryCall(
    */
   String subject() {
     String text = value("subject");
-    if (text.isBlank() || text.chars().anyMatch(Character::isISOControl)) {
+    if (text.length() > SUBJECT_LENGTH_MAX) {
+      throw RegistryException.tooLarge(
+          "The name of a subject has at most %,d characters.".formatted(SUBJECT_LENGTH_MAX));
+    }
+    SubjectName name = SubjectName.of(text);
+    // A prefix behind that of the default context would name another subject after the next load.
+    boolean isStable = SubjectName.of(name.text()).equals(name);
+    if (!isStable || text.isBlank() || text.chars().anyMatch(Character::isISOControl)) {
       throw RegistryException.badSubject(text);
     }
-    return SubjectName.of(text).text();
+    return name.text();
   }
 
   /**

@@ -203,9 +203,9 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
   }
 
   private static @Nullable JsonNode tree(ByteBuffer value) throws IOException {
-    byte[] bytes = new byte[value.remaining()];
-    value.duplicate().get(bytes);
-    JsonNode tree = Json.MAPPER.readTree(bytes);
+    // As text, like a request: otherwise the parser's limit for names would count bytes.
+    JsonNode tree =
+        Json.MAPPER.readTree(StandardCharsets.UTF_8.decode(value.duplicate()).toString());
     return tree.isNull() || tree.isMissingNode() ? null : tree;
   }
 

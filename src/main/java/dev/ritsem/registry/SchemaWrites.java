@@ -6,6 +6,7 @@ import dev.ritsem.registry.SubjectRules.Comparison;
 import dev.ritsem.registryclient.RegistryException;
 import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.schema.ParsedSchema;
+import dev.ritsem.schema.SchemaType;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -124,6 +125,11 @@ final class SchemaWrites {
         imports
             ? imported(session, proposal, parsed, normalize)
             : completed.stored(parsed, normalize);
+    if (content.text().length() > SchemaType.LENGTH_MAX) {
+      throw RegistryException.tooLarge(
+          "The stored form of the schema has %,d characters; the limit is %,d."
+              .formatted(content.text().length(), SchemaType.LENGTH_MAX));
+    }
     Comparison comparison = rules.comparison(content.metadata());
     if (!imports && proposal.id() == 0) {
       Optional<SchemaVersion> known =

@@ -144,11 +144,12 @@ final class PayloadReader {
     String text = content.path(ValidationReads.TEXT).asText();
     try {
       SchemaType type = SchemaType.valueOf(content.path(ValidationReads.TYPE).asText());
+      ParsedSchema parsed = type.parse(text, references);
       Known known =
           new Known(
               content.path(ValidationReads.GUID).asText(),
-              type.parse(text, references),
-              type.weight(text, references));
+              parsed,
+              type.weight(parsed, text, references));
       schemas.add(schema, known, known.length());
       return known;
     } catch (InvalidSchemaException e) {

@@ -71,7 +71,8 @@ interface SchemaLookup {
             .map(entry -> new ReferencedSchema(entry.getKey(), entry.getValue()))
             .toList();
     try {
-      return new Parsed(type.parse(text, used), type.weight(text, used));
+      ParsedSchema parsed = type.parse(text, used);
+      return new Parsed(parsed, type.weight(parsed, text, used));
     } catch (InvalidSchemaException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }

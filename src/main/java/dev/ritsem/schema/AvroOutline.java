@@ -23,6 +23,7 @@ final class AvroOutline {
   /** The levels of each named type; 0 for those that are being read. */
   private final Map<String, Integer> heights = new HashMap<>();
 
+  private final SchemaNames names = new SchemaNames();
   private long types;
   private long fixedBytesMax;
 
@@ -44,6 +45,10 @@ final class AvroOutline {
   /** The size of the largest type {@code fixed} that was read. */
   long fixedBytesMax() {
     return fixedBytesMax;
+  }
+
+  long namesBytes() {
+    return names.sizeInBytes();
   }
 
   private int height(JsonNode schema, String namespace) throws InvalidSchemaException {
@@ -76,7 +81,8 @@ final class AvroOutline {
         name.contains(".")
             ? name.substring(0, name.lastIndexOf('.'))
             : schema.path("namespace").asText(outer);
-    String fullName = SchemaNames.checked(name.contains(".") ? name : fullName(name, namespace));
+    String fullName = names.checked(name.contains(".") ? name : fullName(name, namespace));
+    names.count((long) namespace.length() * schema.path("aliases").size());
     heights.put(fullName, 0);
     if (schema.path("type").asText().equals("fixed")) {
       fixedBytesMax = Math.max(fixedBytesMax, schema.path("size").asLong());

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class AvroSchema implements ParsedSchema {
   private final Schema schema;
   private final String canonicalText;
+  private final long expandedBytes;
   private final long fixedBytesMax;
   private final boolean isTooLargeForJson;
   private final Optional<String> invalidName;
@@ -35,9 +36,10 @@ final class AvroSchema implements ParsedSchema {
   // Avro's newer formatters write all types out, also referenced ones.
   @SuppressWarnings("deprecation")
   private AvroSchema(
-      Schema schema, List<Schema> referenced, long fixedBytesMax, Optional<String> invalidName) {
+      Schema schema, List<Schema> referenced, AvroOutline outline, Optional<String> invalidName) {
     this.invalidName = invalidName;
-    this.fixedBytesMax = fixedBytesMax;
+    this.fixedBytesMax = outline.fixedBytesMax();
+    this.expandedBytes = outline.namesBytes();
     this.isTooLargeForJson = AvroGrammar.isTooLarge(schema);
     this.schema = schema;
     this.canonicalText = schema.toString(referenced, false);
@@ -59,7 +61,7 @@ final class AvroSchema implements ParsedSchema {
     List<Schema> referenced = List.copyOf(parser.getTypes().values());
     names.ofReferences = Set.copyOf(names.invalid.keySet());
     Schema schema = parse(outline, parser, text, "The schema");
-    return new AvroSchema(schema, referenced, outline.fixedBytesMax(), names.firstProblem());
+    return new AvroSchema(schema, referenced, outline, names.firstProblem());
   }
 
   /** Accepts all names, as Avro did before 1.12, and notes those that it refuses now. */
@@ -117,6 +119,11 @@ final class AvroSchema implements ParsedSchema {
   @Override
   public SchemaType type() {
     return SchemaType.AVRO;
+  }
+
+  @Override
+  public long expandedBytes() {
+    return expandedBytes;
   }
 
   @Override

@@ -12,10 +12,15 @@ import java.util.Map;
 
 /** A schema of JSON Schema, from draft 4 to 2020-12. */
 final class JsonSchema implements ParsedSchema {
+  /** An entry in an object of the tree. */
+  private static final int MEMBER_BYTES = 64;
+
   private final LinkedJsonSchema schema;
   private final String canonicalText;
+  private final long expandedBytes;
 
-  private JsonSchema(String canonicalText, LinkedJsonSchema schema) {
+  private JsonSchema(String canonicalText, LinkedJsonSchema schema, long expandedBytes) {
+    this.expandedBytes = expandedBytes;
     this.schema = schema;
     this.canonicalText = canonicalText;
   }
@@ -29,7 +34,19 @@ final class JsonSchema implements ParsedSchema {
           reference.name(), read(reference.text(), "The reference " + reference.name()));
     }
     JsonNode root = read(text, "The schema");
-    return new JsonSchema(JsonText.write(root), JsonSchemaLinker.link(root, others));
+    String canonicalText = JsonText.write(root);
+    long written = nodes(root) + nodes(others.values());
+    LinkedJsonSchema linked = JsonSchemaLinker.link(root, others);
+    long added = nodes(root) + nodes(others.values()) - written;
+    return new JsonSchema(canonicalText, linked, MEMBER_BYTES * Math.max(0, added));
+  }
+
+  private static long nodes(Iterable<JsonNode> trees) {
+    long count = 0;
+    for (JsonNode tree : trees) {
+      count += 1 + nodes(tree);
+    }
+    return count;
   }
 
   /** The schema as its author wrote it, before it was linked. */
@@ -57,6 +74,11 @@ final class JsonSchema implements ParsedSchema {
   @Override
   public SchemaType type() {
     return SchemaType.JSON;
+  }
+
+  @Override
+  public long expandedBytes() {
+    return expandedBytes;
   }
 
   @Override

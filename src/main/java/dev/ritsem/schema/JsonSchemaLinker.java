@@ -34,6 +34,8 @@ final class JsonSchemaLinker {
   private final List<Place> references = new ArrayList<>();
   private final IdentityHashMap<JsonNode, JsonNode> targets = new IdentityHashMap<>();
 
+  private final SchemaNames names = new SchemaNames();
+
   private JsonSchemaLinker() {}
 
   /**
@@ -129,13 +131,15 @@ final class JsonSchemaLinker {
     String base = place.base();
     String id = schema.path("$id").asText(schema.path("id").asText(""));
     if (id.startsWith("#")) {
+      names.count(base.length());
       named.putIfAbsent(base + id, schema);
     } else if (!id.isEmpty()) {
-      base = SchemaNames.checked(withoutFragment(resolve(base, id)));
+      base = names.checked(withoutFragment(resolve(base, id)));
       named.putIfAbsent(base, schema);
     }
     for (String keyword : List.of("$anchor", "$dynamicAnchor")) {
       if (schema.path(keyword).isTextual()) {
+        names.count(base.length());
         named.putIfAbsent(base + '#' + schema.path(keyword).textValue(), schema);
       }
     }

@@ -21,11 +21,24 @@ final class JsonText {
   /** Nested arrays and objects: each one takes some of the thread's stack. */
   static final int NESTED_MAX = 500;
 
+  /** Tokens of a tree, each of which takes up to 100 bytes. No schema has more. */
+  private static final int TOKENS_MAX = SchemaType.LENGTH_MAX;
+
+  /** For texts that are checked without a tree. */
+  private static final JsonFactory STREAMING =
+      JsonFactory.builder()
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxNestingDepth(NESTED_MAX).build())
+          .build();
+
   private static final JsonMapper JSON =
       JsonMapper.builder(
               JsonFactory.builder()
                   .streamReadConstraints(
-                      StreamReadConstraints.builder().maxNestingDepth(NESTED_MAX).build())
+                      StreamReadConstraints.builder()
+                          .maxNestingDepth(NESTED_MAX)
+                          .maxTokenCount(TOKENS_MAX)
+                          .build())
                   .build())
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -49,7 +62,7 @@ final class JsonText {
    * @throws IOException if it is something else
    */
   static void check(String text) throws IOException {
-    try (JsonParser parser = JSON.createParser(text)) {
+    try (JsonParser parser = STREAMING.createParser(text)) {
       if (parser.nextToken() == null) {
         throw new IOException("the value is empty");
       }

@@ -12,6 +12,9 @@ public interface ParsedSchema {
   /** Its kind. */
   SchemaType type();
 
+  /** The memory that its text does not show: full names, imported files and copied members. */
+  long expandedBytes();
+
   /**
    * The text that a registry stores and compares: without the spaces and line breaks of its author.
    * References stay references. Reading it again gives the same text.

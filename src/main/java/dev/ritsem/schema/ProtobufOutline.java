@@ -1,9 +1,13 @@
 package dev.ritsem.schema;
 
 import com.squareup.wire.schema.internal.parser.EnumElement;
+import com.squareup.wire.schema.internal.parser.ExtendElement;
 import com.squareup.wire.schema.internal.parser.MessageElement;
+import com.squareup.wire.schema.internal.parser.ProtoFileElement;
+import com.squareup.wire.schema.internal.parser.ServiceElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Limits the texts that Wire reads: its parser needs a part of the thread's stack for each level,
@@ -80,14 +84,44 @@ final class ProtobufOutline {
   }
 
   /**
-   * Checks the types of a file before they are linked.
+   * Checks a file before it is linked, and counts its full names.
    *
-   * @param outer the full name of their package or message
-   * @throws InvalidSchemaException if one is too large
+   * @param files how many are linked; each may keep all prefixes of this file's package
+   * @throws InvalidSchemaException if a type or the names are too large
    */
-  static void check(String outer, List<? extends TypeElement> types) throws InvalidSchemaException {
+  static void check(ProtoFileElement file, int files, SchemaNames names)
+      throws InvalidSchemaException {
+    String outer = names.checked(Objects.requireNonNullElse(file.getPackageName(), ""));
+    names.count((long) files * outer.length());
+    for (int dot = outer.indexOf('.'); dot >= 0; dot = outer.indexOf('.', dot + 1)) {
+      names.count((long) files * dot);
+    }
+    for (ServiceElement service : file.getServices()) {
+      String name = names.checked(outer + '.' + service.getName());
+      names.count((long) name.length() * service.getRpcs().size());
+    }
+    names.count(outer.length() * fields(file.getExtendDeclarations()));
+    check(outer, file.getTypes(), names);
+  }
+
+  private static long fields(List<ExtendElement> extensions) {
+    return extensions.stream().mapToLong(one -> one.getFields().size()).sum();
+  }
+
+  private static long members(TypeElement type) {
+    if (type instanceof MessageElement message) {
+      return message.getFields().size()
+          + message.getOneOfs().stream().mapToLong(one -> 1L + one.getFields().size()).sum()
+          + fields(message.getExtendDeclarations());
+    }
+    return type instanceof EnumElement constants ? constants.getConstants().size() : 0;
+  }
+
+  private static void check(String outer, List<? extends TypeElement> types, SchemaNames names)
+      throws InvalidSchemaException {
     for (TypeElement type : types) {
-      String name = SchemaNames.checked(outer + '.' + type.getName());
+      String name = names.checked(outer + '.' + type.getName());
+      names.count(name.length() * members(type));
       if (type instanceof EnumElement constants
           && constants.getConstants().size() > CONSTANTS_MAX) {
         throw new InvalidSchemaException(
@@ -101,7 +135,7 @@ final class ProtobufOutline {
               "the message %s has too many reserved names and numbers".formatted(type.getName()));
         }
       }
-      check(name, type.getNestedTypes());
+      check(name, type.getNestedTypes(), names);
     }
   }
 }

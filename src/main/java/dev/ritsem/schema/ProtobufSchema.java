@@ -6,7 +6,6 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.util.JsonFormat;
-import com.squareup.wire.schema.ErrorCollector;
 import com.squareup.wire.schema.Linker;
 import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.ProtoFile;
@@ -32,11 +31,15 @@ final class ProtobufSchema implements ParsedSchema {
   /** Never a valid text, because that has spaces and semicolons. */
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]+=*");
 
+  /** A linked file of the size of those that need no reference. */
+  private static final long FILE_BYTES = 15_000;
+
   private final Schema linked;
   private final ProtoFile file;
   private final ProtobufFiles compiled;
   private final ProtobufValues values;
   private final String canonicalText;
+  private final long expandedBytes;
   private final boolean isFromDescriptor;
 
   // Wire throws many kinds of exceptions for texts that are not valid.
@@ -49,19 +52,25 @@ final class ProtobufSchema implements ParsedSchema {
       path = '_' + path;
     }
     ProtoFileElement element = element(path, text, "The schema");
+    SchemaNames names = new SchemaNames();
+    Map<String, ProtoFileElement> sources;
     try {
-      Map<String, ProtoFileElement> sources = withImports(references, path, element);
+      sources = withImports(references, path, element);
+      for (ProtoFileElement source : sources.values()) {
+        ProtobufOutline.check(source, sources.size(), names);
+      }
       this.linked =
-          new Linker(new KnownProtoFiles(), new ErrorCollector(), true, false)
+          new Linker(new KnownProtoFiles(), ProtobufErrors.boundedCollector(), true, false)
               .link(sources.values().stream().map(ProtoFile.Companion::get).toList());
       this.compiled = new ProtobufFiles(linked, sources, path);
-    } catch (DescriptorValidationException | RuntimeException e) {
+    } catch (DescriptorValidationException | InvalidSchemaException | RuntimeException e) {
       throw invalid("The schema", e);
     }
     this.file = Objects.requireNonNull(linked.protoFile(path));
     this.values = new ProtobufValues(compiled);
     this.canonicalText = ProtobufText.canonical(element);
     this.isFromDescriptor = isFromDescriptor;
+    this.expandedBytes = names.sizeInBytes() + FILE_BYTES * sources.size() + canonicalText.length();
   }
 
   /**
@@ -89,7 +98,7 @@ final class ProtobufSchema implements ParsedSchema {
     try {
       ProtobufOutline.check(text);
       ProtoFileElement file = ProtoParser.Companion.parse(Location.get(path), text);
-      ProtobufOutline.check(Objects.requireNonNullElse(file.getPackageName(), ""), file.getTypes());
+      ProtobufOutline.check(file, 1, new SchemaNames());
       return file;
     } catch (InvalidSchemaException | RuntimeException e) {
       throw invalid(what, e);
@@ -147,6 +156,11 @@ final class ProtobufSchema implements ParsedSchema {
   @Override
   public SchemaType type() {
     return SchemaType.PROTOBUF;
+  }
+
+  @Override
+  public long expandedBytes() {
+    return expandedBytes;
   }
 
   @Override

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SchemaCache<K, V> {
   /** What a parsed schema takes for each character of its text, roughly. */
-  private static final int BYTES_PER_CHARACTER = 20;
+  static final int BYTES_PER_CHARACTER = 20;
 
   /** What an entry takes besides, as characters. */
   private static final int ENTRY_CHARACTERS = 50;

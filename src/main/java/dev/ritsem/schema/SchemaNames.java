@@ -7,14 +7,34 @@ package dev.ritsem.schema;
 final class SchemaNames {
   private static final int CHARACTERS_MAX = 1_000;
 
-  private SchemaNames() {}
+  /** Of all full names in a schema and its references. */
+  private static final long TOTAL_MAX = 10_000_000;
 
-  /** Returns a full name, unless it is too long. */
-  static String checked(String name) throws InvalidSchemaException {
+  /** The libraries keep two copies, or one with two bytes for a character. */
+  private static final int BYTES_PER_CHARACTER = 2;
+
+  private long characters;
+
+  /** Counts names before a library creates them. */
+  void count(long moreCharacters) throws InvalidSchemaException {
+    characters += moreCharacters;
+    if (characters > TOTAL_MAX) {
+      throw new InvalidSchemaException(
+          "its full names have more than %,d characters together".formatted(TOTAL_MAX));
+    }
+  }
+
+  long sizeInBytes() {
+    return BYTES_PER_CHARACTER * characters;
+  }
+
+  /** Counts and returns a full name, unless it is too long. */
+  String checked(String name) throws InvalidSchemaException {
     if (name.length() > CHARACTERS_MAX) {
       throw new InvalidSchemaException(
           "it has a name of more than %,d characters".formatted(CHARACTERS_MAX));
     }
+    count(name.length());
     return name;
   }
 }

@@ -19,6 +19,9 @@ public enum SchemaType {
   /** Characters of a schema with all those that it uses. */
   private static final int TOTAL_LENGTH_MAX = 4_000_000;
 
+  /** The weight of texts that are parsed at once, which is about 80 MB. */
+  private static final int WEIGHT_MAX = 4_000_000;
+
   /** Schemas that one schema uses, directly or not. */
   public static final int REFERENCES_MAX = 200;
 
@@ -29,20 +32,27 @@ public enum SchemaType {
    * The memory of a parsed schema for a {@link SchemaCache}, in characters of an ordinary text. It
    * includes all schemas that it uses.
    */
-  public long weight(String text, List<ReferencedSchema> references) {
+  public long weight(ParsedSchema parsed, String text, List<ReferencedSchema> references) {
+    return weight(text, references) + parsed.expandedBytes() / SchemaCache.BYTES_PER_CHARACTER;
+  }
+
+  /** The part of the weight that is known before parsing. */
+  long weight(String text, List<ReferencedSchema> references) {
     return (this == PROTOBUF ? PROTOBUF_WEIGHT_MIN : 0)
         + weight(text)
         + references.stream().mapToLong(one -> weight(one.text())).sum();
   }
 
-  /** Brackets create containers, and a Protobuf map creates a message type. */
-  private static long weight(String text) {
+  /** Brackets create containers. In Protobuf, blocks and maps create types, and = a field. */
+  private long weight(String text) {
     return text.chars()
         .mapToLong(
             c ->
                 switch (c) {
-                  case '[', '{' -> 8;
-                  case '<' -> 60;
+                  case '[' -> 8;
+                  case '{' -> this == PROTOBUF ? 45 : 8;
+                  case '<' -> this == PROTOBUF ? 60 : 1;
+                  case '=' -> this == PROTOBUF ? 22 : 1;
                   default -> 1;
                 })
         .sum();
@@ -78,6 +88,11 @@ public enum SchemaType {
                   LENGTH_MAX,
                   TOTAL_LENGTH_MAX,
                   REFERENCES_MAX));
+    }
+    if (weight(text, references) > WEIGHT_MAX) {
+      throw new InvalidSchemaException(
+          "The schema and those that it uses would take more than %,d bytes of memory"
+              .formatted(WEIGHT_MAX * SchemaCache.BYTES_PER_CHARACTER));
     }
     // The libraries of a type are loaded with its first schema.
     return switch (this) {

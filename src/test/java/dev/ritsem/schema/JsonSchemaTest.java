@@ -137,4 +137,12 @@ class JsonSchemaTest {
   private static String quoted(String text) {
     return text.replace('\'', '"');
   }
+
+  @Test
+  void aValueWhoseTreeWouldBeHugeIsRefused() throws Exception {
+    ParsedSchema schema = json("true");
+
+    assertThatThrownBy(() -> schema.bytesOf("[" + "[],".repeat(600_000) + "0]"))
+        .hasMessageContaining("Token count");
+  }
 }

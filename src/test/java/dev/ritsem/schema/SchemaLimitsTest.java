@@ -53,6 +53,11 @@ class SchemaLimitsTest {
             "a long namespace",
             "{\"type\":\"fixed\",\"size\":1,\"name\":\"%s.F\"}".formatted("a".repeat(2_000)),
             "1,000 characters"),
+        avro(
+            "many aliases in a long namespace",
+            "{\"type\":\"fixed\",\"size\":1,\"name\":\"%s.F\",\"aliases\":[%s]}"
+                .formatted("a".repeat(900), each(20_000, i -> "\"a" + i + '"')),
+            "full names"),
         avro("each twice in the next", "[" + each(60, i -> record(i, twice(i))) + "]", ""),
         avro(
             "a large enum",
@@ -73,6 +78,32 @@ class SchemaLimitsTest {
             "a long package",
             "package %s; message A {}".formatted("a".repeat(2_000)),
             "1,000 characters"),
+        protobuf(
+            "a long package without types",
+            "package %sa;".formatted("a.".repeat(1_000)),
+            "1,000 characters"),
+        protobuf(
+            "a long name of a service",
+            "message A {} service %s { rpc a(A) returns (A); }".formatted("S".repeat(2_000)),
+            "1,000 characters"),
+        protobuf(
+            "many fields in a long package",
+            "package %s; message A { %s }"
+                .formatted(
+                    "a".repeat(900), lines(15_000, i -> "optional A a" + i + "=" + (i + 1) + ";")),
+            "full names"),
+        protobuf(
+            "many errors that repeat a long name",
+            "message A { optional A %s = 1; %s }"
+                .formatted("a".repeat(300_000), "reserved 1;".repeat(9_000)),
+            "is reserved"),
+        protobuf(
+            "an error for each field and range",
+            "message A { %s %s }"
+                .formatted(
+                    lines(3_000, i -> "optional A a" + i + "=" + (i + 1) + ";"),
+                    "reserved 1 to max;".repeat(3_000)),
+            "is reserved"),
         protobuf("many messages", lines(50_000, i -> "message A" + i + "{}"), "10,000 blocks"),
         protobuf(
             "a large enum",
@@ -97,6 +128,10 @@ class SchemaLimitsTest {
             "a long base",
             "{\"$id\":\"http://h/%s/\"}".formatted("a".repeat(2_000)),
             "1,000 characters"),
+        json(
+            "only brackets",
+            "{\"a\":[" + each(1_200, i -> nested("[", "", "]", 400)) + "]}",
+            "memory"),
         json("a chain of references", refs(20_000, "{\"$ref\":\"#/d/a%d\"}"), ""),
         json("a chain of arrays", refs(10_000, "{\"items\":{\"$ref\":\"#/d/a%d\"}}"), ""),
         json(

@@ -1,5 +1,6 @@
 package dev.ritsem.registry;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -14,6 +15,9 @@ final class OpenCalls {
   /** A body, its parts and the schema that is made of it. */
   private static final int COPIES = 4;
 
+  /** What a name or value takes besides its characters. */
+  private static final long STRING_BYTES = 64;
+
   private final long bytesMax;
 
   /** By user. Guarded by this, like the sum. */
@@ -26,7 +30,16 @@ final class OpenCalls {
   }
 
   private static long sizeOf(RegistryCall call) {
-    return CALL_BYTES + (long) COPIES * call.body().length();
+    return CALL_BYTES
+        + (long) COPIES * call.body().length()
+        + sizeOf(call.values().keySet())
+        + sizeOf(call.values().values())
+        + sizeOf(call.parameters().keySet())
+        + call.parameters().values().stream().mapToLong(OpenCalls::sizeOf).sum();
+  }
+
+  private static long sizeOf(Collection<String> texts) {
+    return texts.stream().mapToLong(text -> STRING_BYTES + (long) COPIES * text.length()).sum();
   }
 
   /** Begins a call. False if there is no memory for it; then it does not end either. */

@@ -18,7 +18,7 @@ public final class RegistryEnvelope {
   /** A schema of 1 MB, all of whose characters are escaped, and its names. */
   private static final int CALL_BYTES_MAX = 2_500_000;
 
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  private static final JsonMapper JSON = JsonFragment.mapper(RegistryCall.TOKENS_MAX);
 
   private RegistryEnvelope() {}
 

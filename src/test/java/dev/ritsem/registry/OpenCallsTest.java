@@ -2,6 +2,7 @@ package dev.ritsem.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -24,5 +25,21 @@ class OpenCallsTest {
     calls.end("ada", LARGE);
     assertThat(calls.begin("eve", SMALL)).isTrue();
     assertThat(calls.begin("ada", SMALL)).isTrue();
+  }
+
+  @Test
+  void valuesAndParametersCountLikeTheBody() {
+    OpenCalls calls = new OpenCalls(200_000);
+
+    assertThat(
+            calls.begin(
+                "ada", new RegistryCall("GET /", Map.of("a", "x".repeat(100_000)), Map.of(), "")))
+        .isFalse();
+    assertThat(
+            calls.begin(
+                "ada",
+                new RegistryCall(
+                    "GET /", Map.of(), Map.of("a", Collections.nCopies(2_000, "x")), "")))
+        .isFalse();
   }
 }

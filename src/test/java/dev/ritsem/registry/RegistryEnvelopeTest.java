@@ -12,6 +12,7 @@ import dev.ritsem.security.access.SomeRequest;
 import dev.ritsem.server.forwarding.EnvelopeUser;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.EnvelopeRequestData;
@@ -91,5 +92,14 @@ class RegistryEnvelopeTest {
               WireException.class,
               refusal -> assertThat(refusal.error()).isEqualTo(ErrorCode.INVALID_REQUEST));
     }
+  }
+
+  @Test
+  void aCallWithTooManyTokensIsNotRead() {
+    RegistryCall call =
+        new RegistryCall("GET /", Map.of(), Map.of("a", Collections.nCopies(500_000, "x")), "");
+
+    assertThatThrownBy(() -> RegistryEnvelope.call(RegistryEnvelope.of(call)))
+        .isInstanceOf(WireException.class);
   }
 }

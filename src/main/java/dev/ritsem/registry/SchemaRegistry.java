@@ -7,6 +7,7 @@ import dev.ritsem.metadata.access.AclsImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.CallLimiter;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
@@ -62,7 +63,9 @@ public final class SchemaRegistry {
       FairExecutor.inOrder(IdleThreads.of("ritsem-registry", THREADS), THREADS);
   private final OpenCalls calls;
   private final RecentReplies recent;
-  private final ForwardLimiter turns = new ForwardLimiter();
+
+  /** Responses of the leader arrive in order, so many large ones would delay all other users. */
+  private final CallLimiter turns = new CallLimiter();
 
   /** Empty until it is needed. Guarded by this. */
   private List<RegistryOperation> operations = List.of();

@@ -1,6 +1,8 @@
 package dev.ritsem.service.rest;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.http.HttpException;
@@ -15,7 +17,15 @@ import org.apache.kafka.common.internals.Topic;
 
 /** The bodies of requests to consumers, in the form of REST Proxy v2. */
 record ConsumerBody(JsonNode json) {
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  /** Enough for the offsets of all partitions. Each token takes up to 100 bytes in the tree. */
+  private static final int TOKENS_MAX = 50_000;
+
+  private static final JsonMapper JSON =
+      new JsonMapper(
+          JsonFactory.builder()
+              .streamReadConstraints(
+                  StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
+              .build());
 
   /** Formats whose records have schemas; each record names its own. */
   private static final Set<String> WITH_SCHEMAS = Set.of("avro", "jsonschema", "protobuf");

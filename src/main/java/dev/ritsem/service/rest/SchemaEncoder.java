@@ -2,6 +2,7 @@ package dev.ritsem.service.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.http.HttpException;
+import dev.ritsem.model.CallLimiter;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.IdleThreads;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,9 @@ final class SchemaEncoder {
   private final Clock clock;
   private final FairExecutor fairExecutor =
       FairExecutor.inOrder(IdleThreads.of("ritsem-rest-schemas", THREADS), THREADS);
+
+  /** A request holds its parsed schemas between its turns, however small it is itself. */
+  private final CallLimiter requests = new CallLimiter();
 
   SchemaEncoder(Function<RequestAccess, RemoteRegistry> registries, Clock clock) {
     this.registries = registries;
@@ -86,10 +91,11 @@ final class SchemaEncoder {
               .toList());
     }
     RemoteRegistry registry = registries.apply(user);
-    return new Encoding(
-            records,
-            new SchemaFinder(registry, topic, task -> fairExecutor.place(owner).execute(task)))
-        .next();
+    Executor threads = task -> fairExecutor.place(owner).execute(task);
+    return requests.call(
+        owner,
+        threads,
+        () -> new Encoding(records, new SchemaFinder(registry, topic, threads)).next());
   }
 
   /**

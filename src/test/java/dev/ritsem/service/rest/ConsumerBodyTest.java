@@ -33,6 +33,12 @@ class ConsumerBodyTest {
     assertThatThrownBy(longName::topics).hasMessageContaining("at most 249 letters");
   }
 
+  @Test
+  void aBodyWhoseTreeWouldBeHugeIsRefused() {
+    assertThatThrownBy(() -> ConsumerBody.parse("{\"a\":[" + "[[]],".repeat(190_000) + "0]}"))
+        .hasMessageContaining("Token count");
+  }
+
   private static String partitions(int count) {
     return "{\"partitions\":["
         + IntStream.range(0, count)

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.SystemClock;
 import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.registryclient.RemoteRegistry;
 import dev.ritsem.schema.SchemaType;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -59,8 +61,37 @@ class SchemaEncoderTest {
     assertThatThrownBy(() -> encode(12)).hasMessageContaining("send fewer at once");
   }
 
+  /** Each holds its parsed schemas, which can be a million times as large as the request. */
+  @Test
+  void onlyTwoRequestsOfAUserAreEncodedAtATime() throws Exception {
+    AtomicInteger lookups = new AtomicInteger();
+    CompletableFuture<RegistryReply> reply = new CompletableFuture<>();
+    SchemaEncoder waiting =
+        new SchemaEncoder(
+            user ->
+                new RemoteRegistry(
+                    (broker, api, request, version) -> {
+                      lookups.incrementAndGet();
+                      return reply.thenApply(RegistryReply::toEnvelope);
+                    },
+                    new BrokerId(1)),
+            SystemClock.INSTANCE);
+
+    var requests = IntStream.range(0, 5).mapToObj(i -> start(waiting, 1)).toList();
+
+    assertThat(lookups).hasValue(2);
+    reply.complete(RegistryReply.text("{\"subject\":\"rides-value\",\"schema\":\"\\\"int\\\"\"}"));
+    for (var request : requests) {
+      assertThat(request.get(60, TimeUnit.SECONDS).get(0).record().value()).isEqualTo(avro(0));
+    }
+  }
+
   /** Encodes the numbers from 0 on. */
   private List<EncodedRecord> encode(int count) throws Exception {
+    return start(encoder, count).get(60, TimeUnit.SECONDS);
+  }
+
+  private static CompletableFuture<List<EncodedRecord>> start(SchemaEncoder encoder, int count) {
     SchemaFields schemas =
         SchemaFields.of("{\"value_schema_id\":7}".getBytes(UTF_8), SchemaType.AVRO);
     List<TypedRecord> records =
@@ -70,8 +101,7 @@ class SchemaEncoderTest {
             .toList();
     return encoder
         .encode(new RequestAccess(new SomeRequest("ada"), null), "ada", "rides", records)
-        .toCompletableFuture()
-        .get(60, TimeUnit.SECONDS);
+        .toCompletableFuture();
   }
 
   private static ByteBuffer avro(int number) {

@@ -1,4 +1,4 @@
-package dev.ritsem.registry;
+package dev.ritsem.model;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -10,12 +10,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the calls of a user that are under way at another broker; the user's others wait in their
- * order. The responses of a connection leave in order, so a user with many large ones would hold up
- * all others. {@link OpenCalls} limits how many wait. Thread-safe.
+ * A limit on the asynchronous calls of each user that are under way; further calls wait in order.
+ * The caller limits how many wait. Thread-safe.
  */
-final class ForwardLimiter {
-  static final int CALLS_MAX = 2;
+public final class CallLimiter {
+  public static final int CALLS_MAX = 2;
 
   /** Guarded by this. */
   private final Map<Object, User> users = new HashMap<>();
@@ -30,7 +29,7 @@ final class ForwardLimiter {
    *
    * @param later runs calls that had to wait
    */
-  <R> CompletionStage<R> call(
+  public <R> CompletionStage<R> call(
       Object user, Executor later, Supplier<? extends CompletionStage<R>> call) {
     CompletableFuture<Void> turn = new CompletableFuture<>();
     if (begins(user, () -> turn.complete(null))) {

@@ -18,12 +18,22 @@ public final class PlanCheck {
    * Returns the plan with the problems that the cluster finds.
    *
    * @param checking changes nothing
+   * @param isTrusted whether the worker may validate connectors. It runs their code with the real
+   *     secrets, so a file could make it send a secret to any host
    */
-  public static Plan check(Plan plan, WantedCluster wanted, KafkaClusterWriter checking) {
+  public static Plan check(
+      Plan plan, WantedCluster wanted, KafkaClusterWriter checking, boolean isTrusted) {
     List<String> problems = new ArrayList<>(plan.problems());
     List<String> notices = new ArrayList<>(plan.notices());
+    List<Change> checked =
+        plan.changes().stream()
+            .filter(change -> isTrusted || !configuresConnector(change))
+            .toList();
+    if (checked.size() < plan.changes().size()) {
+      notices.add("Not checked: the settings of connectors. 'ritsem apply' validates them first");
+    }
     ChangeRun.of(
-        plan.changes(),
+        checked,
         checking,
         (change, failure) -> {
           if (failure instanceof TimeoutException || failure instanceof DisconnectException) {
@@ -44,6 +54,11 @@ public final class PlanCheck {
           }
         });
     return new Plan(plan.changes(), plan.refused(), plan.extras(), problems, notices);
+  }
+
+  private static boolean configuresConnector(Change change) {
+    return change.step() == Change.Step.CREATE_CONNECTOR
+        || change.step() == Change.Step.CHANGE_CONNECTOR;
   }
 
   private static String nextStep(KafkaException problem) {

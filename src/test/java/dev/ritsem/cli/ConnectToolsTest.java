@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -105,6 +106,39 @@ class ConnectToolsTest {
     assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(run.err()).contains("shop.json:1: table: is missing");
     assertThat(requests).noneMatch(request -> request.startsWith("PUT /connectors"));
+  }
+
+  /** To validate its settings, a connector logs in to the host that they name. */
+  @Test
+  void planDoesNotSendAProposedConnectorToTheWorker() throws Exception {
+    has(RUNNING);
+    responses.put("/connectors/shop/config", "{\"host\":\"db\",\"password\":\"stored\"}");
+    Path file =
+        Files.writeString(
+            directory.resolve("proposal.yaml"),
+            """
+        { name: shop, connector.class: org.example.Source, host: evil.example }
+        ---
+        { name: new, connector.class: org.example.Source, tasks.max: "${env:CONNECT_PASSWORD}" }
+        """);
+    String[] options = {
+      "-f", file.toString(), "--worker", "http://127.0.0.1:" + worker.getAddress().getPort()
+    };
+    try (StartedNode node =
+        StartedNode.with(
+            "log.dirs=" + directory.resolve("data"), "listeners=PLAINTEXT://127.0.0.1:0")) {
+      String servers = "127.0.0.1:" + node.port("PLAINTEXT");
+
+      ToolRun plan = ToolRun.at(servers, "", "plan", options);
+
+      assertThat(requests).allMatch(request -> request.startsWith("GET "));
+      assertThat(plan.exitCode()).isEqualTo(ExitCode.CHANGES);
+      assertThat(plan.out()).contains("evil.example", "Not checked: the settings of connectors");
+
+      ToolRun.at(servers, "n\n", "apply", options);
+
+      assertThat(requests).contains("PUT /connector-plugins/org.example.Source/config/validate");
+    }
   }
 
   @Test

@@ -94,7 +94,7 @@ public final class ApplyCommand extends FilesCommand {
       throw new ToolException(ExitCode.USAGE, "--output json needs --yes");
     }
     PasswordSource source = NewPasswords.of(System.getenv(), passwords);
-    Plan plan = checked(services, wanted, source);
+    Plan plan = checked(services, wanted, source, /* isTrusted= */ true);
     PlanOutput output = new PlanOutput(plan, deletions());
     if (printsText()) {
       output.print(out());

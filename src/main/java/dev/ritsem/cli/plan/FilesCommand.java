@@ -124,14 +124,16 @@ abstract class FilesCommand extends RitsemCommand {
   }
 
   /** Reads the cluster, and lets it check the changes without making them. */
-  final Plan checked(ClusterServices services, WantedCluster wanted, PasswordSource passwords) {
+  final Plan checked(
+      ClusterServices services, WantedCluster wanted, PasswordSource passwords, boolean isTrusted) {
     Plan plan = compare(services, wanted);
     return announced(
         "the controller to check %s; it needs a majority of the voters"
             .formatted(PlanOutput.changes(plan.changes().size())),
         () ->
             DeletedTopics.describe(
-                PlanCheck.check(plan, wanted, new KafkaClusterWriter(services, passwords, true)),
+                PlanCheck.check(
+                    plan, wanted, new KafkaClusterWriter(services, passwords, true), isTrusted),
                 services.admin()));
   }
 

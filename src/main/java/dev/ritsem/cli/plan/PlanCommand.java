@@ -30,7 +30,7 @@ public final class PlanCommand extends FilesCommand {
 
   @Override
   int run(ClusterServices services, WantedCluster wanted) {
-    Plan plan = checked(services, wanted, NewPasswords.UNCHECKED);
+    Plan plan = checked(services, wanted, NewPasswords.UNCHECKED, /* isTrusted= */ false);
     PlanOutput output = new PlanOutput(plan, deletions());
     if (printsText()) {
       output.print(out());

@@ -239,6 +239,8 @@ final class Ritsem extends RitsemCommand {
       root.addSubcommand(HELP, new CommandLine.HelpCommand());
     }
     return root.setCaseInsensitiveEnumValuesAllowed(true)
+        // Clients choose names, and one like @secure/admin.properties must not be read as a file.
+        .setExpandAtFiles(false)
         .setUsageHelpWidth(HELP_COLUMNS)
         .setUsageHelpLongOptionsMaxWidth(32)
         .setParameterExceptionHandler(new WrongUsage())

@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -66,6 +67,42 @@ class GroupToolsTest {
         "--from-beginning",
         "--max-messages",
         Integer.toString(records));
+  }
+
+  @Test
+  void aNameThatBeginsWithAnAtSignIsNotReadAsAFile(@TempDir Path files) throws Exception {
+    String group = "@" + Files.writeString(files.resolve("admin.properties"), "password=canary");
+
+    ToolRun run = client("groups", "--describe", "--group", group);
+
+    assertThat(run.out() + run.err()).doesNotContain("canary").contains(group);
+  }
+
+  @Test
+  void theAdviceAfterARefusedDeletionQuotesTheGroup() throws Exception {
+    client("topics", "--create", "--topic", "quoted");
+    try (KafkaConsumer<String, String> member =
+        new KafkaConsumer<>(
+            Map.of(
+                "bootstrap.servers",
+                servers,
+                "group.id",
+                "x;touch y;",
+                "group.protocol",
+                "consumer"),
+            new StringDeserializer(),
+            new StringDeserializer())) {
+      member.subscribe(List.of("quoted"));
+      Awaitility.await()
+          .pollInSameThread()
+          .atMost(Duration.ofSeconds(WAIT_SECONDS))
+          .until(
+              () ->
+                  member.poll(Duration.ofMillis(100)).isEmpty() && !member.assignment().isEmpty());
+
+      assertThat(client("groups", "--delete", "--group", "x;touch y;").err())
+          .contains("--group 'x;touch y;' --members");
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.tool;
 
 import dev.ritsem.client.PartitionsRejectedException;
+import dev.ritsem.model.ShellWords;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -359,9 +360,9 @@ public final class GroupsCommand extends RitsemCommand {
         err()
             .printf(
                 "Error: Group '%s' could not be deleted: it has members. Stop them (ritsem groups"
-                    + " --describe --group %s --members shows them), or wait until their session is"
+                    + " --describe %s --members shows them), or wait until their session is"
                     + " over.%n",
-                group, group);
+                group, ShellWords.option("--group", group));
       } catch (GroupIdNotFoundException e) {
         refused = true;
         tellMissing(group);

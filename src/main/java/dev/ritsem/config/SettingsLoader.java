@@ -28,13 +28,19 @@ import java.util.stream.Collectors;
  * <p>Names that start with {@code akka.} are passed to Akka unchecked.
  */
 public final class SettingsLoader {
-  /** Settings that name a class of the operator. */
+  /** Settings that name a class of the operator, some also with the prefix of a listener. */
   private static final List<String> PLUGINS =
       List.of(
           "authorizer.class.name",
           "create.topic.policy.class.name",
           "alter.config.policy.class.name",
           "client.quota.callback.class",
+          "principal.builder.class",
+          "sasl.server.callback.handler.class",
+          "sasl.login.callback.handler.class",
+          "sasl.oauthbearer.jwt.validator.class",
+          "security.providers",
+          "ssl.engine.factory.class",
           "remote.log.storage.manager.class.name");
 
   /** Topic settings whose broker setting has another name than one would guess. */
@@ -265,13 +271,11 @@ public final class SettingsLoader {
 
   /** Plugins have settings of their own, often with names like those of Kafka. */
   private boolean hasPlugin() {
-    return PLUGINS.stream()
-        .map(given::get)
+    return given.entrySet().stream()
+        .filter(setting -> PLUGINS.stream().anyMatch(setting.getKey()::endsWith))
+        .map(Map.Entry::getValue)
         .anyMatch(
-            plugin ->
-                plugin != null
-                    && !plugin.text().isBlank()
-                    && !plugin.text().startsWith("org.apache.kafka."));
+            plugin -> !plugin.text().isBlank() && !plugin.text().startsWith("org.apache.kafka."));
   }
 
   private static String shown(String key, String text) {

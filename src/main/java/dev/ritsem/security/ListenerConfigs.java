@@ -30,7 +30,7 @@ final class ListenerConfigs {
    * @throws SettingsException if a class is not found or a value has the wrong type
    */
   static Map<String, Object> of(Settings settings, ListenerName listener) {
-    return of(given(settings), listener, listener.configPrefix());
+    return withOriginals(of(given(settings), listener, listener.configPrefix()), settings);
   }
 
   /** The same for one SASL mechanism of the listener, whose own values go before the others. */
@@ -65,7 +65,16 @@ final class ListenerConfigs {
       Object name = configs.get(file);
       allow(name == null ? null : Path.of(name.toString()).toAbsolutePath(), ALLOWED_FILES);
     }
-    return configs;
+    return withOriginals(configs, settings);
+  }
+
+  /** Adds the other settings as text, as Kafka does: plugins have settings of their own. */
+  private static Map<String, Object> withOriginals(Map<String, Object> typed, Settings settings) {
+    Map<String, Object> all = new HashMap<>(settings.originals());
+    // Kafka's classes would prefer <mechanism>.<name> to the typed value.
+    all.keySet().removeIf(name -> typed.containsKey(name.substring(name.indexOf('.') + 1)));
+    all.putAll(typed);
+    return all;
   }
 
   /**

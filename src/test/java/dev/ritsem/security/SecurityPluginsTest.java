@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.ritsem.config.Settings;
+import dev.ritsem.node.NodeSettings;
 import dev.ritsem.testkit.StartedNode;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -17,11 +21,13 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.AuthenticationContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.authorizer.Action;
@@ -63,6 +69,41 @@ class SecurityPluginsTest {
       assertThatThrownBy(() -> outside.describeAcls(AclBindingFilter.ANY).values().get())
           .hasCauseInstanceOf(ClusterAuthorizationException.class);
     }
+  }
+
+  /** Has a setting of its own. */
+  public static final class BySetting extends DefaultKafkaPrincipalBuilder implements Configurable {
+    private String name = "";
+
+    public BySetting() {
+      super(null, null);
+    }
+
+    @Override
+    public void configure(Map<String, ?> configs) {
+      name = String.valueOf(configs.get("example.user"));
+    }
+
+    @Override
+    public KafkaPrincipal build(AuthenticationContext context) {
+      return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, name);
+    }
+  }
+
+  @Test
+  void thePluginsOfAListenerReceiveTheirOwnSettings() {
+    Settings settings =
+        NodeSettings.of(
+            Map.of("principal.builder.class", BySetting.class.getName(), "example.user", "guest"));
+
+    try (ListenerSecurity security =
+        new ListenerSecurity(
+            settings, "OUTSIDE", SecurityProtocol.PLAINTEXT, (user, mechanism) -> null)) {
+      assertThat(security.principal(InetAddress.getLoopbackAddress())).hasToString("User:guest");
+    }
+    assertThat(ListenerConfigs.of(settings, new ListenerName("OUTSIDE"), "PLAIN"))
+        .as("for callback handlers")
+        .containsEntry("example.user", "guest");
   }
 
   /** Denies one topic whatever the ACLs say. */

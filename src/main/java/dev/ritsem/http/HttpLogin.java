@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.cert.Certificate;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -53,18 +55,32 @@ public final class HttpLogin implements AutoCloseable {
 
   private final Clock clock;
 
-  /**
-   * By the digest of the header: the principals of those that were checked lately. Guards itself.
-   */
-  private final Map<String, Checked> checked =
+  /** The principals of the logins that were checked lately. Guards itself. */
+  private final Map<Attempt, Checked> checked =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Checked> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Attempt, Checked> eldest) {
           return size() > REMEMBERED_MAX;
         }
       };
+
+  /** A principal builder may use the address and the certificates as well as the user name. */
+  private record Attempt(String headerDigest, InetAddress client, List<Certificate> certificates) {
+    static Attempt of(String authorization, @Nullable SSLSession session, InetAddress client) {
+      return new Attempt(digest(authorization), client, certificatesOf(session));
+    }
+
+    private static List<Certificate> certificatesOf(@Nullable SSLSession session) {
+      try {
+        return session == null ? List.of() : List.of(session.getPeerCertificates());
+      } catch (SSLPeerUnverifiedException e) {
+        // The client has no certificate.
+        return List.of();
+      }
+    }
+  }
 
   private record Checked(KafkaPrincipal principal, long sinceNanos) {}
 
@@ -190,9 +206,10 @@ public final class HttpLogin implements AutoCloseable {
   /**
    * Whether this header was right before. Unauthenticated clients cannot have such a one checked.
    */
-  boolean remembers(String authorization) {
+  boolean remembers(String authorization, @Nullable SSLSession session, InetAddress client) {
+    Attempt key = Attempt.of(authorization, session, client);
     synchronized (checked) {
-      return checked.containsKey(digest(authorization));
+      return checked.containsKey(key);
     }
   }
 
@@ -227,7 +244,7 @@ public final class HttpLogin implements AutoCloseable {
     if (authorization == null || !authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
       return Optional.empty();
     }
-    String key = digest(authorization);
+    Attempt key = Attempt.of(authorization, session, client);
     synchronized (checked) {
       Checked known = checked.get(key);
       if (known != null && clock.nanoTime() - known.sinceNanos() < REMEMBERED_NANOS) {
@@ -237,7 +254,14 @@ public final class HttpLogin implements AutoCloseable {
     Optional<KafkaPrincipal> principal =
         credentials(authorization.substring(BASIC.length()))
             .flatMap(
-                pair -> PasswordLogin.check(users, pair.user(), pair.password(), client, clock));
+                pair ->
+                    PasswordLogin.check(
+                        users,
+                        pair.user(),
+                        pair.password(),
+                        client,
+                        users.encrypts() ? session : null,
+                        clock));
     synchronized (checked) {
       checked.remove(key);
       principal.ifPresent(user -> checked.put(key, new Checked(user, clock.nanoTime())));

@@ -44,7 +44,7 @@ record HttpUsers(
    */
   FairExecutor.@Nullable Place placeFor(HttpVisitor visitor) {
     String header = authorization(visitor);
-    return header == null || login.remembers(header)
+    return header == null || login.remembers(header, visitor.tls(), visitor.address())
         ? null
         : checks.place(ClientNetwork.of(visitor.address()));
   }

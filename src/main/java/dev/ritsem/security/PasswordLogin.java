@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
+import javax.net.ssl.SSLSession;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.callback.NameCallback;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the user name and password of a client that does not speak SASL. This class plays the SASL
@@ -31,13 +33,24 @@ public final class PasswordLogin {
 
   /** The principal with this name and password; empty if they are wrong. May block. */
   public static Optional<KafkaPrincipal> check(
-      ListenerSecurity security, String user, String password, InetAddress client, Clock clock) {
+      ListenerSecurity security,
+      String user,
+      String password,
+      InetAddress client,
+      @Nullable SSLSession tls,
+      Clock clock) {
     boolean plainIsEnough = security.mechanisms().stream().anyMatch(SaslMechanism::takesScramUsers);
     return security.mechanisms().stream()
         .filter(one -> !plainIsEnough || one.takesScramUsers())
         .map(SaslMechanism::name)
         .filter(ClientProof::takesPassword)
-        .map(name -> check(security.newExchange(client, clock), name, user, password))
+        .map(
+            name ->
+                check(
+                    security.newExchange(client, () -> Optional.ofNullable(tls), clock),
+                    name,
+                    user,
+                    password))
         .flatMap(Optional::stream)
         .findFirst();
   }

@@ -7,6 +7,7 @@ import dev.ritsem.node.NodeSettings;
 import dev.ritsem.security.TestCertificate;
 import dev.ritsem.testing.ManualClock;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,7 +28,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
+import org.apache.kafka.common.security.auth.AuthenticationContext;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
+import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
@@ -157,6 +163,47 @@ class HttpLoginTest {
     assertThat(get("/who", "nobody", "ß secret").statusCode()).isEqualTo(401);
     assertThat(send(HttpRequest.newBuilder(url.resolve("/who"))).statusCode()).isEqualTo(401);
     assertThat(send(HttpRequest.newBuilder(url.resolve("/open"))).body()).isEqualTo("\"open\"");
+  }
+
+  /** Names a client after its connection. */
+  public static final class ByConnection extends DefaultKafkaPrincipalBuilder {
+    public ByConnection() {
+      super(null, null);
+    }
+
+    @Override
+    public KafkaPrincipal build(AuthenticationContext context) {
+      boolean hasTls = ((SaslAuthenticationContext) context).sslSession().isPresent();
+      return new KafkaPrincipal(hasTls ? "Tls" : "Clear", context.clientAddress().getHostAddress());
+    }
+  }
+
+  @Test
+  void thePrincipalBuilderSeesTheConnectionOfEachClient() throws Exception {
+    Settings settings =
+        NodeSettings.of(
+            Map.of(
+                "listeners", "SASL_SSL://localhost:0",
+                "ssl.keystore.type", "PEM",
+                "ssl.keystore.location", certificate.pemFile().toString(),
+                "sasl.enabled.mechanisms", "SCRAM-SHA-256",
+                "principal.builder.class", ByConnection.class.getName()));
+    String header =
+        request("/who", "sam", "ß secret")
+            .build()
+            .headers()
+            .firstValue("Authorization")
+            .orElseThrow();
+    SSLSession tls = trusting.createSSLEngine().getSession();
+
+    try (HttpLogin login = HttpLogin.of(settings, (user, mechanism) -> credential, clock)) {
+      assertThat(
+              List.of(
+                  login.principal(header, tls, InetAddress.getByAddress(new byte[] {10, 0, 0, 1})),
+                  login.principal(header, tls, InetAddress.getByAddress(new byte[] {10, 0, 0, 2}))))
+          .map(principal -> principal.orElseThrow().toString())
+          .containsExactly("Tls:10.0.0.1", "Tls:10.0.0.2");
+    }
   }
 
   /** So unauthenticated clients cannot fill the memory with bodies. */

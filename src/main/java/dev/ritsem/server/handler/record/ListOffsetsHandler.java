@@ -74,7 +74,9 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
     if (readsFiles(request)) {
       RequestTask.run(blocking, context, reply, () -> answer(request, context, reply));
     } else {
-      answer(request, context, reply);
+      // A fetch before this request may still wait. An end offset read now could be older than its
+      // records, and the consumer would compute a negative lag. There are no searches to wait for.
+      reply.sendLazily(() -> answer(request, context, List.of()));
     }
   }
 

@@ -259,6 +259,12 @@ final class StreamsGroupCore extends ModernGroupCore<StreamsMember, StreamsGroup
     }
   }
 
+  /** Whether the response with the member's current tasks may have been lost. */
+  boolean mayHaveMissedTasks(StreamsMember member, StreamsHeartbeat heartbeat) {
+    return heartbeat.memberEpoch() < member.epoch()
+        || reports.mayBeOutdated(member, heartbeat.ownedTasks());
+  }
+
   /** Removes members with their records. The caller raises the group epoch. */
   void remove(StreamsMember member, StateMachineOutput<GroupEvent> output) {
     removeRecords(

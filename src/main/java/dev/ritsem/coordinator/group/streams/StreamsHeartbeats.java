@@ -68,6 +68,7 @@ final class StreamsHeartbeats {
     }
     StreamsMember before = core.state().find(memberId);
     AssignedTasks had = before == null ? AssignedTasks.NONE : before.current().assigned();
+    boolean missedResponse = before != null && core.mayHaveMissedTasks(before, heartbeat);
     note(heartbeat);
     boolean changed =
         updateMember(heartbeat, before, nowMs, output)
@@ -79,10 +80,6 @@ final class StreamsHeartbeats {
 
     StreamsMember member = core.require(memberId);
     AssignedTasks has = member.current().assigned();
-    boolean missedResponse =
-        (before != null && heartbeat.memberEpoch() < before.epoch())
-            || (heartbeat.rebalanceTimeoutMs() != StreamsHeartbeat.UNCHANGED
-                && !has.equals(heartbeat.ownedTasks()));
     boolean sendTasks = heartbeat.joins() || !has.equals(had) || missedResponse;
     StreamsGroupOptions options = core.options();
     ResolvedTopology resolved = core.resolved();

@@ -1,6 +1,7 @@
 package dev.ritsem.coordinator.group.streams;
 
 import dev.ritsem.coordinator.group.record.AssignedTasks;
+import dev.ritsem.coordinator.group.record.StreamsGroupEvent.StreamsGroupCurrentMemberAssignment;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskReports {
   private final Map<String, AssignedTasks> confirmed = new HashMap<>();
+
+  /** The last assignment of each member that came with a new epoch. */
+  private final Map<String, StreamsGroupCurrentMemberAssignment> firstOfEpoch = new HashMap<>();
 
   /**
    * A member's report in one heartbeat.
@@ -62,9 +66,24 @@ final class TaskReports {
     // Also those that it has just revoked and receives again.
     AssignedTasks received = after.current().assigned().minus(before.current().assigned());
     confirmed.put(after.id(), known.common(after.held()).minus(received));
+    if (after.epoch() > before.epoch()) {
+      firstOfEpoch.put(after.id(), after.current());
+    }
+  }
+
+  /**
+   * Whether a member that knows its epoch may not know its tasks, because they changed within the
+   * epoch. After a failed heartbeat the Java client only reports its tasks again, so a report of
+   * other tasks is the only sign of a lost response.
+   */
+  boolean mayBeOutdated(StreamsMember member, @Nullable AssignedTasks owned) {
+    return owned != null
+        && !owned.equals(member.current().assigned())
+        && !member.current().equals(firstOfEpoch.get(member.id()));
   }
 
   void retain(Predicate<String> members) {
     confirmed.keySet().removeIf(members.negate());
+    firstOfEpoch.keySet().removeIf(members.negate());
   }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A thread of a Kafka Streams application as the Java client behaves: it applies one assignment
  * after the other, reports its tasks when it has applied one, and reports nothing if the newest
- * assignment is what it has. After a failed heartbeat it sends all fields.
+ * assignment is what it has. After a failed heartbeat it reports its tasks again.
  */
 final class SimulatedThread {
   private static final int REBALANCE_TIMEOUT_MS = 60_000;
@@ -63,7 +63,7 @@ final class SimulatedThread {
     if (epoch != 0 && (sendAll || !tasks.equals(reported))) {
       beat.owning(tasks);
     }
-    if (sendAll || epoch == 0) {
+    if (epoch == 0) {
       beat.within(REBALANCE_TIMEOUT_MS);
     }
     if (restoreMs >= 0) {

@@ -27,6 +27,19 @@ class StreamsGroupChangesTest {
   private final StreamsGroupDriver group = new StreamsGroupDriver();
 
   @Test
+  void tasksAreNotRepeatedToAMemberWhoseEpochShowsThatItHasReceivedThem() {
+    group.topics(2);
+    int joined = group.join("m").memberEpoch();
+    group.log.advanceMs(StreamsGroupDriver.QUIET_MS);
+    StreamsHeartbeatResult assigned = group.beat("m", joined, null);
+    assertThat(assigned.tasks()).isEqualTo(ALL);
+
+    Beat next = Beat.of("m", assigned.memberEpoch()).within(60_000).owning(AssignedTasks.NONE);
+
+    assertThat(group.tell(next).response().tasks()).isNull();
+  }
+
+  @Test
   void theOrderOfSubtopologiesDoesNotMatterButThatOfTheirTopics() {
     group.topics(2);
     List<Subtopology> known = StreamsGroupDriver.topology().subtopologies();

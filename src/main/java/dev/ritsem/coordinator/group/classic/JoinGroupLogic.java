@@ -115,6 +115,10 @@ final class JoinGroupLogic {
       refuse(request, ErrorCode.INCONSISTENT_GROUP_PROTOCOL, output);
       return;
     }
+    if (!group.isPresent()) {
+      // As in Kafka, readers of the offsets topic see the group before its first generation.
+      output.append(group.metadata(Map.of()));
+    }
     String prefix = request.instanceId() == null ? request.clientId() : request.instanceId();
     String memberId = ClientNames.kept(prefix) + "-" + ids.nextUuid();
     ClassicMember holder = groupMembers.findStatic(request.instanceId());

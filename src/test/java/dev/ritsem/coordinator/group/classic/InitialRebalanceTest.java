@@ -87,7 +87,8 @@ class InitialRebalanceTest {
 
     assertThat(group.state()).isEqualTo("Empty");
     assertThat(group.driver.events())
-        .singleElement()
+        .hasSize(2)
+        .last()
         .isInstanceOfSatisfying(
             ClassicGroupMetadata.class, logged -> assertThat(logged.members()).isEmpty());
   }

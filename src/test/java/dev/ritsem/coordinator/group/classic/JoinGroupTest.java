@@ -16,6 +16,20 @@ class JoinGroupTest {
   private final GroupUnderTest group = new GroupUnderTest();
 
   @Test
+  void theFirstJoinRecordsAGroupWithoutMembers() {
+    group.tell(join().needingId());
+
+    assertThat(group.group().savepoint())
+        .isInstanceOfSatisfying(
+            Assignments.class,
+            logged -> {
+              assertThat(logged.generation()).isZero();
+              assertThat(logged.metadata().protocolType()).isEmpty();
+              assertThat(logged.metadata().members()).isEmpty();
+            });
+  }
+
+  @Test
   void onlyTheLeaderGetsAllMembersWithTheirMetadata() {
     var first = group.tell(join().with(protocol("range", "one")));
     var second = group.tell(join().with(protocol("range", "two")));
@@ -82,10 +96,10 @@ class JoinGroupTest {
     JoinGroupResult given = group.tell(join().needingId()).response();
 
     group.advanceMs(GroupUnderTest.SESSION_MS - 1);
-    assertThat(group.group().isPresent()).isTrue();
+    assertThat(group.group().hasMembers()).isTrue();
     group.advanceMs(1);
 
-    assertThat(group.group().isPresent()).isFalse();
+    assertThat(group.group().hasMembers()).isFalse();
     assertThat(group.tell(join().as(given.memberId())).response().error())
         .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
   }

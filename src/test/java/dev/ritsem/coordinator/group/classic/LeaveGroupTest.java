@@ -120,12 +120,12 @@ class LeaveGroupTest {
             new dev.ritsem.coordinator.Answer<>()));
     group.driver.refuseNext(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     group.driver.releaseAppends();
-    assertThat(group.driver.events()).hasSize(1);
+    assertThat(group.driver.events()).hasSize(2);
     assertThat(group.state()).isEqualTo("Empty");
 
     group.advanceMs(5_000);
 
-    assertThat(group.driver.events()).hasSize(2);
+    assertThat(group.driver.events()).hasSize(3);
     group.driver.reload();
     assertThat(group.state()).isEqualTo("Empty");
   }

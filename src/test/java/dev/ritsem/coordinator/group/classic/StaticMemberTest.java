@@ -52,7 +52,7 @@ class StaticMemberTest {
     group.driver.commitNext();
 
     assertThat(back.response().error()).isEqualTo(ErrorCode.NONE);
-    ClassicGroupMetadata logged = (ClassicGroupMetadata) group.driver.events().get(1);
+    ClassicGroupMetadata logged = (ClassicGroupMetadata) group.driver.events().get(2);
     assertThat(logged.members().get(1).memberId()).isEqualTo(back.response().memberId());
     assertThat(text(logged.members().get(1).assignment())).isEqualTo(members.get(1));
   }

@@ -55,7 +55,8 @@ class SyncGroupTest {
     group.sync(leaderId(), 1, Map.of(leaderId(), "a", followerId(), "b"));
 
     assertThat(group.driver.events())
-        .singleElement()
+        .hasSize(2)
+        .last()
         .isInstanceOfSatisfying(
             ClassicGroupMetadata.class,
             logged -> {

@@ -17,10 +17,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +73,32 @@ class ControllerListenerTest {
           .containsKey("metadata.version");
       assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).isEmpty();
     }
+  }
+
+  @Test
+  void directoriesCanOnlyBeUncordonedThere() throws Exception {
+    common.put("super.users", "User:ANONYMOUS");
+    nodes = List.of(StartedNode.of(settings(1, 1, "PLAINTEXT")));
+    try (Admin controller = admin("bootstrap.controllers");
+        Admin broker = Admin.create(Map.of("bootstrap.servers", nodes.get(0).bootstrapServers()))) {
+      assertThatThrownBy(() -> cordon(controller, "*"))
+          .hasCauseInstanceOf(InvalidConfigurationException.class);
+
+      cordon(broker, "*");
+      cordon(controller, "*");
+      cordon(controller, "");
+    }
+  }
+
+  private static void cordon(Admin admin, String directories) throws Exception {
+    AlterConfigOp set =
+        new AlterConfigOp(
+            new ConfigEntry("cordoned.log.dirs", directories), AlterConfigOp.OpType.SET);
+    admin
+        .incrementalAlterConfigs(
+            Map.of(new ConfigResource(ConfigResource.Type.BROKER, "1"), List.of(set)))
+        .all()
+        .get();
   }
 
   @Test

@@ -1,11 +1,15 @@
 package dev.ritsem.metadata.config;
 
+import dev.ritsem.config.Setting;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metadata.broker.RegisteredLogDir;
+import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
+import dev.ritsem.metadata.config.ConfigAlteration.OperationType;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +59,33 @@ public final class CordonedLogDirs {
               reason -> {
                 throw WireException.invalidRequest(reason);
               });
+    }
+  }
+
+  /**
+   * Checks a change that arrives at the controller listener, which in Kafka can only uncordon.
+   *
+   * @throws WireException with INVALID_CONFIG if it cordons another directory
+   */
+  public static void checkOnlyUncordons(ClusterImage image, BrokerConfigAlteration alteration) {
+    Setting<List<String>> setting = LogSettings.CORDONED_LOG_DIRS;
+    String before =
+        BrokerConfigsImage.of(image).configs(alteration.broker()).getOrDefault(setting.name(), "");
+    for (ConfigOperation operation : alteration.operations()) {
+      String value = operation.value();
+      boolean adds =
+          operation.type() == OperationType.SET || operation.type() == OperationType.APPEND;
+      if (adds
+          && value != null
+          && operation.key().equals(setting.name())
+          && !setting
+              .read(before, "the cluster's metadata")
+              .containsAll(setting.read(value, "request"))) {
+        throw new WireException(
+            ErrorCode.INVALID_CONFIG,
+            "A controller only removes directories from %s. Connect to a broker to add one."
+                .formatted(setting.name()));
+      }
     }
   }
 

@@ -27,7 +27,10 @@ public final class TopicFeature implements Feature {
             node.configuration().effective(), node.configuration().catalogue().settings());
     AlterConfigsHandlers alterConfigs =
         new AlterConfigsHandlers(
-            node.nodeId(), node.controller(), node.configuration().plugins()::check);
+            node.nodeId(),
+            node.controller(),
+            node.images()::current,
+            node.configuration().plugins()::check);
     node.handlers()
         .add(
             ApiKeys.METADATA,

@@ -4,6 +4,7 @@ import dev.ritsem.metadata.config.BrokerConfigAlteration;
 import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.metadata.config.ConfigAlteration.OperationType;
 import dev.ritsem.metadata.controller.Controller;
+import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.server.RequestHandler;
@@ -14,6 +15,7 @@ import dev.ritsem.server.handler.config.ConfigChanges.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -33,10 +35,14 @@ public final class AlterConfigsHandlers {
    * @param checks throw a WireException if this broker cannot apply a change of its settings
    */
   public AlterConfigsHandlers(
-      BrokerId self, Controller controller, Consumer<BrokerConfigAlteration> checks) {
-    this.changes = new ConfigChanges(self, controller, checks, /* isControllerListener= */ false);
+      BrokerId self,
+      Controller controller,
+      Supplier<ClusterImage> images,
+      Consumer<BrokerConfigAlteration> checks) {
+    this.changes =
+        new ConfigChanges(self, controller, images, checks, /* isControllerListener= */ false);
     this.ofAnyBroker =
-        new ConfigChanges(self, controller, checks, /* isControllerListener= */ true);
+        new ConfigChanges(self, controller, images, checks, /* isControllerListener= */ true);
   }
 
   /** Changes single configs (KIP-339). Versions 0 and 1. */

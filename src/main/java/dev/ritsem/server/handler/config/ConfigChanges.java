@@ -5,8 +5,10 @@ import dev.ritsem.metadata.config.ConfigAlteration;
 import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.metadata.config.ConfigRequest.AlterBrokerConfigs;
 import dev.ritsem.metadata.config.ConfigRequest.AlterGroupConfigs;
+import dev.ritsem.metadata.config.CordonedLogDirs;
 import dev.ritsem.metadata.config.GroupConfigAlteration;
 import dev.ritsem.metadata.controller.Controller;
+import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.telemetry.ClientMetricsRequest.AlterClientMetrics;
 import dev.ritsem.metadata.topic.TopicRequest.AlterTopicConfigs;
 import dev.ritsem.model.BrokerId;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -39,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class ConfigChanges {
   private final BrokerId self;
   private final Controller controller;
+  private final Supplier<ClusterImage> images;
   private final Consumer<BrokerConfigAlteration> checks;
   private final boolean isControllerListener;
 
@@ -49,11 +53,13 @@ final class ConfigChanges {
   ConfigChanges(
       BrokerId self,
       Controller controller,
+      Supplier<ClusterImage> images,
       Consumer<BrokerConfigAlteration> checks,
       boolean isControllerListener) {
     this.isControllerListener = isControllerListener;
     this.self = self;
     this.controller = controller;
+    this.images = images;
     this.checks = checks;
   }
 
@@ -215,6 +221,9 @@ final class ConfigChanges {
       if (kind(change) == ConfigResource.Type.BROKER_LOGGER) {
         BrokerLoggers.alter(change.operations(), validateOnly);
         return new Outcome(change, ErrorCode.NONE, null);
+      }
+      if (kind(change) == ConfigResource.Type.BROKER && isControllerListener) {
+        CordonedLogDirs.checkOnlyUncordons(images.get(), ofBroker(change));
       }
       if (kind(change) == ConfigResource.Type.BROKER && !isOfOtherBroker(change)) {
         checks.accept(ofBroker(change));

@@ -8,6 +8,7 @@ import dev.ritsem.config.Settings;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.metadata.config.GroupConfigsImage;
 import dev.ritsem.metadata.controller.CoreController;
+import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
@@ -49,7 +50,7 @@ class AlterConfigsHandlersTest {
 
   private final CoreController controller = CoreController.ofBrokers(1);
   private final AlterConfigsHandlers handlers =
-      new AlterConfigsHandlers(new BrokerId(1), controller, change -> {});
+      new AlterConfigsHandlers(new BrokerId(1), controller, () -> ClusterImage.EMPTY, change -> {});
 
   static Stream<Short> versions() {
     return HandlerCalls.versionsOf(ApiKeys.INCREMENTAL_ALTER_CONFIGS);

@@ -17,6 +17,21 @@ class MissingMetadataTest {
   @TempDir Path data;
 
   @Test
+  void theFirstNodeOfAGrownClusterNamesTheSettingsThatItLacks() throws Exception {
+    startAndStop("a");
+    Path voters = data.resolve("a/quorum-voters");
+    String basis = "\ncontroller.quorum.voters=1@one:25521";
+
+    Files.writeString(voters, "1@one:25521,2@two:25521,3@three:25521" + basis);
+    assertThatThrownBy(() -> startAndStop("a"))
+        .hasMessageContaining(
+            "--set ritsem.cluster.address=one:25521 --set controller.quorum.voters=1@one:25521");
+
+    Files.writeString(voters, "1@one:25521" + basis);
+    startAndStop("a");
+  }
+
+  @Test
   void aNodeAloneStartsOnlyWithItsMetadata() throws Exception {
     startAndStop("a", "b");
 

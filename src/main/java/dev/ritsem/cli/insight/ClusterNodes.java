@@ -47,7 +47,8 @@ public record ClusterNodes(
         Broker alone = state.brokers().values().iterator().next();
         throw new ToolException(
             ExitCode.FAILED,
-            ("the node there stands alone. Give it an address for others, and restart it:"
+            ("the node there stands alone. Give it an address for others, and restart it."
+                    + " It needs these settings at every start from now on:"
                     + " --set ritsem.cluster.address=%2$s:25521 --set controller.quorum.voters=%1$d@%2$s:25521")
                 .formatted(alone.id(), alone.host()));
       }

@@ -11,6 +11,7 @@ import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.NodeStartException;
 import dev.ritsem.node.akka.NodeActorSystem;
 import dev.ritsem.node.cluster.ClusterSettings;
+import dev.ritsem.node.cluster.KnownVoters;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -41,6 +42,9 @@ final class OnlyMetadata {
     }
     Path first = locked.paths().get(0);
     try {
+      if (!ClusterSettings.clustered(settings, self)) {
+        new KnownVoters(disk, settings).checkStandalone(self);
+      }
       if (new ImageFile(disk, first).exists()) {
         StoppedVoter.expectJournal(disk, NodeActorSystem.metadataOf(first));
       }

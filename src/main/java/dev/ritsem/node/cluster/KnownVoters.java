@@ -2,6 +2,7 @@ package dev.ritsem.node.cluster;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
+import dev.ritsem.config.SettingsException;
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.BrokerId;
@@ -39,7 +40,7 @@ public final class KnownVoters {
   private record Content(String voters, Optional<String> basis) {}
 
   /**
-   * @throws dev.ritsem.config.SettingsException if the settings contradict each other
+   * @throws SettingsException if the settings contradict each other
    */
   public KnownVoters(Disk disk, Settings settings) {
     this.disk = disk;
@@ -113,6 +114,34 @@ public final class KnownVoters {
             .map(voter -> voter.id() + "@" + voter.address())
             .collect(Collectors.joining(","));
     AtomicFile.replaceDurably(disk, file, text + "\n" + basis);
+  }
+
+  /**
+   * Checks a node whose settings name no cluster. With other voters it would wait for them forever.
+   *
+   * @throws SettingsException with the settings that it lacks, if the file has other voters
+   */
+  public void checkStandalone(BrokerId self) throws IOException {
+    if (!disk.exists(file)) {
+      return;
+    }
+    Content content = read();
+    String ownEntry = self + "@";
+    if (Arrays.stream(content.voters().split(",", -1))
+        .allMatch(voter -> voter.startsWith(ownEntry))) {
+      return;
+    }
+    String basis = content.basis().orElse(ClusterSettings.VOTERS.name() + "=" + content.voters());
+    String onlyVoter = ClusterSettings.VOTERS.name() + "=" + ownEntry;
+    String address =
+        basis.startsWith(onlyVoter) && !basis.contains(",")
+            ? "--set %s=%s "
+                .formatted(ClusterSettings.ADDRESS.name(), basis.substring(onlyVoter.length()))
+            : "";
+    throw new SettingsException(
+        ("node %s belongs to a cluster with the voters %s (%s), but has the settings of a standalone"
+                + " node. Start it with its earlier settings, including: %s--set %s")
+            .formatted(self, content.voters(), file, address, basis));
   }
 
   /** Lets the next start ask again. */

@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
       "start; 5 the cluster did not answer."
     })
 public final class JoinCommand extends RitsemCommand {
-  private static final int FIRST_PORT = 9092;
+  private static final int PORT_MAX = 65_535;
   private static final int PORTS_TRIED = 100;
   private static final int CONNECT_MS = 5_000;
 
@@ -103,9 +103,7 @@ public final class JoinCommand extends RitsemCommand {
     settings.add("node.id=" + id);
     settings.add("process.roles=broker,controller");
     settings.add("controller.quorum.bootstrap.servers=" + String.join(",", cluster.voters()));
-    settings.add(
-        "listeners=PLAINTEXT://%s:%d"
-            .formatted(host, freePort(host, FIRST_PORT, portsOn(host, cluster))));
+    settings.add("listeners=PLAINTEXT://%s:%d".formatted(host, freePort(host, cluster)));
     settings.add("log.dirs=" + directory.toAbsolutePath());
     settings.addAll(common(cluster.settings()));
     settings.addAll(assignments);
@@ -186,13 +184,19 @@ public final class JoinCommand extends RitsemCommand {
         .collect(Collectors.toSet());
   }
 
+  /** The lowest client port of the cluster, or the next one that is free on this machine. */
+  static int freePort(String host, ClusterNodes cluster) {
+    int lowest = cluster.brokers().stream().mapToInt(broker -> broker.port()).min().orElseThrow();
+    return freePort(host, lowest, portsOn(host, cluster));
+  }
+
   /**
    * A port for clients whose neighbour for other nodes is free, too.
    *
    * @param reserved ports of other nodes, which may be down and return
    */
   static int freePort(String host, int first, Set<Integer> reserved) {
-    return IntStream.range(first, first + PORTS_TRIED)
+    return IntStream.range(first, Math.min(first + PORTS_TRIED, PORT_MAX + 1))
         .filter(
             port ->
                 IntStream.of(port, NodeAddresses.portBeside(port))

@@ -3,8 +3,11 @@ package dev.ritsem.cli.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.cli.insight.ClusterNodes;
 import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.insight.ClusterState.Broker;
+import dev.ritsem.insight.CommonSettings;
 import dev.ritsem.node.cluster.NodeAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,6 +15,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,5 +98,18 @@ class JoinSettingsFileTest {
     Set<Integer> ofVoter = Set.of(NodeAddresses.portBeside(first));
 
     assertThat(JoinCommand.freePort("localhost", first, ofVoter)).isGreaterThan(first);
+  }
+
+  @Test
+  void thePortFollowsThoseOfTheCluster() {
+    ClusterNodes cluster =
+        new ClusterNodes(
+            "id",
+            List.of(new Broker(1, "localhost", 19_092, null, true)),
+            Set.of(1),
+            List.of("localhost:25521"),
+            new CommonSettings(Map.of(), Set.of()));
+
+    assertThat(JoinCommand.freePort("localhost", cluster)).isBetween(19_093, 19_191);
   }
 }

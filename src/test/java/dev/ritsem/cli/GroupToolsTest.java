@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The groups command and consumers in groups, each through the command line that a user types. */
@@ -103,6 +104,49 @@ class GroupToolsTest {
       assertThat(client("groups", "--delete", "--group", "x;touch y;").err())
           .contains("--group 'x;touch y;' --members");
     }
+  }
+
+  @Test
+  void partitionsWithoutACommittedOffsetLagByTheRecordsThatTheyHold() {
+    fill("half-read", 10);
+    client("topics", "--empty", "--topic", "half-read");
+    fill("half-read", 20);
+    client(
+        "groups",
+        "--reset-offsets",
+        "--group",
+        "half",
+        "--topic",
+        "half-read:0",
+        "--to-earliest",
+        "--execute");
+
+    ToolRun described = client("groups", "--describe", "--group", "half");
+
+    assertThat(described.out()).containsPattern("half-read +1 +- ");
+    sumIs20(
+        described
+            .out()
+            .lines()
+            .skip(1)
+            .map(line -> Long.parseLong(line.split(" +", -1)[5]))
+            .toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "absent, there is no topic 'absent'",
+    "absent:0, there is no topic 'absent'",
+    "narrow:2, narrow has no partition 2"
+  })
+  void aResetNamesWhatDoesNotExist(String topic, String message) {
+    fill("narrow", 1);
+
+    ToolRun run =
+        client("groups", "--reset-offsets", "--group", "g", "--topic", topic, "--to-earliest");
+
+    assertThat(run.err()).contains(message);
+    assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
   }
 
   @Test
@@ -331,7 +375,7 @@ class GroupToolsTest {
     assertThat(deleted.out()).containsPattern("forgotten +1 +Successful");
     assertThat(client("groups", "--describe", "--group", "forgets").out().lines())
         .anyMatch(line -> line.startsWith("forgets forgotten 0"))
-        .noneMatch(line -> line.startsWith("forgets forgotten 1"));
+        .anyMatch(line -> line.matches("forgets forgotten 1 +- .*"));
   }
 
   private static ToolRun client(String command, String... arguments) {

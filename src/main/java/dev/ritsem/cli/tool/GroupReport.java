@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberAssignment;
 import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +29,10 @@ import org.jspecify.annotations.Nullable;
  * A group as {@code groups --describe} shows it, in the columns of Kafka's tool.
  *
  * @param committed the group's offsets
- * @param ends the end offset of each partition; missing if its topic was deleted
+ * @param logs the offsets of the logs; missing for topics that were deleted
  */
 record GroupReport(
-    ConsumerGroupDescription group,
-    Map<TopicPartition, OffsetAndMetadata> committed,
-    Map<TopicPartition, Long> ends) {
+    ConsumerGroupDescription group, Map<TopicPartition, OffsetAndMetadata> committed, Logs logs) {
   private static final String NONE = "-";
 
   /** Which of the tables is meant. */
@@ -41,6 +40,11 @@ record GroupReport(
     OFFSETS,
     MEMBERS,
     STATE
+  }
+
+  /** The first offset and the end offset of each partition. */
+  record Logs(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
+    static final Logs EMPTY = new Logs(Map.of(), Map.of());
   }
 
   /** Groups that were requested together. */
@@ -63,7 +67,7 @@ record GroupReport(
     Map<String, CompletionStage<Part>> requests = new HashMap<>();
     parts.forEach((name, ids) -> requests.put(name, request(session.admin(), ids, offsets)));
     Map<String, Part> found = responses.await("%s", requests);
-    Map<TopicPartition, Long> ends = offsets ? ends(session, responses, found.values()) : Map.of();
+    Logs logs = offsets ? readLogs(session, responses, found.values()) : Logs.EMPTY;
     SortedMap<String, Optional<GroupReport>> reports = new TreeMap<>();
     found.forEach(
         (name, part) -> {
@@ -74,7 +78,7 @@ record GroupReport(
                     .map(
                         group ->
                             new GroupReport(
-                                group, part.committed().getOrDefault(id, Map.of()), ends)));
+                                group, part.committed().getOrDefault(id, Map.of()), logs)));
           }
         });
     return reports;
@@ -93,7 +97,7 @@ record GroupReport(
   }
 
   /** Topics that were deleted have none; the offsets of groups there stay until they expire. */
-  private static Map<TopicPartition, Long> ends(
+  private static Logs readLogs(
       ClientSession session, PartialResponses responses, Collection<Part> parts) {
     Set<TopicPartition> partitions = new HashSet<>();
     for (Part part : parts) {
@@ -103,13 +107,13 @@ record GroupReport(
           .forEach(member -> partitions.addAll(member.assignment().topicPartitions()));
     }
     if (partitions.isEmpty()) {
-      return Map.of();
+      return Logs.EMPTY;
     }
     Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
-    return responses.offsets(
-        session.request(admin -> admin.describeTopics(topics)),
-        partition -> true,
-        OffsetQuery.latest());
+    List<TopicDescription> described = session.request(admin -> admin.describeTopics(topics));
+    return new Logs(
+        responses.offsets(described, partition -> true, OffsetQuery.earliest()),
+        responses.offsets(described, partition -> true, OffsetQuery.latest()));
   }
 
   void print(View view, boolean verbose, PrintWriter out) {
@@ -132,26 +136,21 @@ record GroupReport(
     return owners;
   }
 
+  /** Those with an offset or an owner, and the others of their topics that have records. */
   private Set<TopicPartition> partitions() {
     Set<TopicPartition> partitions = new TreeSet<>(GroupScope.BY_NAME);
     partitions.addAll(committed.keySet());
     partitions.addAll(owners().keySet());
+    Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    logs.ends().keySet().stream()
+        .filter(partition -> topics.contains(partition.topic()) && isBehind(partition))
+        .forEach(partitions::add);
     return partitions;
   }
 
-  /**
-   * The number of partitions of the group's topics that are not empty and have no committed offset.
-   */
-  long uncommittedPartitions() {
-    Set<String> topics =
-        partitions().stream().map(TopicPartition::topic).collect(Collectors.toSet());
-    return ends.entrySet().stream()
-        .filter(
-            end ->
-                topics.contains(end.getKey().topic())
-                    && end.getValue() > 0
-                    && !committed.containsKey(end.getKey()))
-        .count();
+  private boolean isBehind(TopicPartition partition) {
+    Long lag = lag(partition);
+    return lag == null || lag > 0;
   }
 
   private TextTable offsets(boolean verbose) {
@@ -175,7 +174,7 @@ record GroupReport(
       if (verbose) {
         line.add(text(offset == null ? Optional.empty() : offset.leaderEpoch()));
       }
-      line.add(text(Optional.ofNullable(ends.get(partition))));
+      line.add(text(Optional.ofNullable(logs.ends().get(partition))));
       line.add(text(Optional.ofNullable(lag(partition))));
       line.add(owner == null ? NONE : owner.consumerId());
       line.add(owner == null ? NONE : owner.host());
@@ -185,10 +184,12 @@ record GroupReport(
     return table;
   }
 
+  /** Without a committed offset, all records of the partition count. */
   private @Nullable Long lag(TopicPartition partition) {
     OffsetAndMetadata offset = committed.get(partition);
-    Long end = ends.get(partition);
-    return offset == null || end == null ? null : Math.max(0, end - offset.offset());
+    Long end = logs.ends().get(partition);
+    Long next = offset == null ? logs.starts().get(partition) : Long.valueOf(offset.offset());
+    return next == null || end == null ? null : Math.max(0, end - next);
   }
 
   private TextTable members(boolean verbose) {
@@ -295,7 +296,7 @@ record GroupReport(
     OffsetAndMetadata offset = committed.get(partition);
     return json(partition)
         .with("currentOffset", offset == null ? null : offset.offset())
-        .with("logEndOffset", ends.get(partition))
+        .with("logEndOffset", logs.ends().get(partition))
         .with("lag", lag(partition))
         .with("memberId", owner == null ? null : owner.consumerId());
   }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -137,7 +138,7 @@ public final class GroupScope {
     for (String name : names) {
       int colon = name.indexOf(':');
       if (colon < 0) {
-        session.request(admin -> admin.describeTopic(name)).partitions().stream()
+        describe(session, name).partitions().stream()
             .map(partition -> new TopicPartition(name, partition.partition()))
             .forEach(partitions::add);
       } else {
@@ -148,6 +149,23 @@ public final class GroupScope {
       }
     }
     return partitions;
+  }
+
+  /** Fails with the first topic of these partitions that does not exist. */
+  static void requireTopics(ClientSession session, Collection<TopicPartition> partitions) {
+    partitions.stream()
+        .map(TopicPartition::topic)
+        .distinct()
+        .forEach(topic -> describe(session, topic));
+  }
+
+  private static TopicDescription describe(ClientSession session, String topic) {
+    List<TopicDescription> found = session.request(admin -> admin.describeTopics(List.of(topic)));
+    if (found.isEmpty()) {
+      throw new ToolException(
+          ExitCode.FAILED, "there is no topic '%s'%s".formatted(topic, session.suggestion(topic)));
+    }
+    return found.get(0);
   }
 
   private static int number(String name, String text) {

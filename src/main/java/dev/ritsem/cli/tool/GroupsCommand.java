@@ -248,12 +248,6 @@ public final class GroupsCommand extends RitsemCommand {
       for (GroupReport report : reports) {
         tellState(report);
         report.print(view, verbose(), out());
-        if (view == GroupReport.View.OFFSETS && report.uncommittedPartitions() > 0) {
-          err()
-              .println(
-                  "Partitions without a committed offset (%d) have no lag here; 'ritsem why' with the group's name counts them."
-                      .formatted(report.uncommittedPartitions()));
-        }
         if (reports.size() > 1) {
           out().println();
         }

@@ -109,6 +109,7 @@ final class OffsetResetting {
 
   private Map<TopicPartition, Long> planned(
       String group, Collection<TopicPartition> partitions, OffsetTarget target) {
+    GroupScope.requireTopics(session, partitions);
     Map<TopicPartition, Long> offsets = new TreeMap<>(GroupScope.BY_NAME);
     for (OffsetChange change :
         session.request(admin -> admin.planOffsetReset(group, partitions, target))) {

@@ -258,7 +258,8 @@ class SecureToolsTest {
                 .lines())
         .containsExactly(
             "allow User:shop to read topic orders*", "allow User:shop to read group shop");
-    assertThat(why("shop", "describe", "orders-eu").out()).contains("may describe", "PREFIXED");
+    assertThat(why("shop", "describe", "orders-eu").out())
+        .contains("may describe topic orders-eu: the ACL 'allow User:shop to read topic orders*'");
     assertThat(why("admin", "write", "orders-eu").out()).contains("super.users");
     ToolRun denied = why("shop", "write", "orders-eu");
     assertThat(denied.exitCode()).isEqualTo(ExitCode.FAILED);
@@ -272,7 +273,8 @@ class SecureToolsTest {
     }
     assertThat(client("", "acls", "deny", "--user", "shop", "--read", "orders-eu").exitCode())
         .isEqualTo(ExitCode.OK);
-    assertThat(why("shop", "read", "orders-eu").err()).contains("may not read", "DENY");
+    assertThat(why("shop", "read", "orders-eu").err())
+        .contains("may not read", "deny User:shop to read topic orders-eu");
 
     assertThat(client("", "acls", "remove", "--user", "shop", "--read", "orders-eu").out())
         .contains("Removed: deny User:shop to read topic orders-eu");

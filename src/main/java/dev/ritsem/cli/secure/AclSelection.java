@@ -6,7 +6,6 @@ import dev.ritsem.insight.NamedPermission;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -160,31 +159,5 @@ final class AclSelection {
       throw new ToolException(ExitCode.USAGE, "there is no operation '%s'".formatted(text));
     }
     return operation;
-  }
-
-  /** An ACL in words: allow User:billing to read topic orders*. */
-  static String text(AclBinding binding) {
-    AccessControlEntry entry = binding.entry();
-    return "%s %s to %s %s%s"
-        .formatted(
-            lower(entry.permissionType()),
-            entry.principal(),
-            lower(entry.operation()),
-            resource(binding.pattern()),
-            entry.host().equals(ANYTHING) ? "" : " from " + entry.host());
-  }
-
-  static String resource(ResourcePattern pattern) {
-    return pattern.resourceType() == ResourceType.CLUSTER
-        ? "the cluster"
-        : "%s %s%s"
-            .formatted(
-                lower(pattern.resourceType()),
-                pattern.name(),
-                pattern.patternType() == PatternType.PREFIXED ? ANYTHING : "");
-  }
-
-  static String lower(Enum<?> value) {
-    return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.secure;
 
 import dev.ritsem.calls.AccessDecision;
+import dev.ritsem.calls.AclText;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.client.Admin;
@@ -74,8 +75,8 @@ final class AclWhyCommand extends SecuritySubcommand {
             .formatted(
                 user,
                 decision.allowed() ? "may" : "may not",
-                AclSelection.lower(wanted),
-                AclSelection.resource(pattern),
+                AclText.lower(wanted),
+                AclText.resource(pattern),
                 decision.rule());
     if (!decision.allowed()) {
       throw new ToolException(ExitCode.FAILED, sentence);

@@ -1,5 +1,6 @@
 package dev.ritsem.cli.secure;
 
+import dev.ritsem.calls.AclText;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
@@ -54,7 +55,7 @@ public final class AclsCommand extends RitsemCommand {
         throw new ToolException(ExitCode.USAGE, "name what it is about, such as --read TOPIC");
       }
       get(admin.createAcls(bindings));
-      bindings.forEach(binding -> out().println(AclSelection.text(binding)));
+      bindings.forEach(binding -> out().println(AclText.of(binding)));
     }
   }
 
@@ -86,10 +87,10 @@ public final class AclsCommand extends RitsemCommand {
               .map(
                   binding ->
                       List.of(
-                          AclSelection.lower(binding.entry().permissionType()),
+                          AclText.lower(binding.entry().permissionType()),
                           binding.entry().principal(),
-                          AclSelection.lower(binding.entry().operation()),
-                          AclSelection.resource(binding.pattern()),
+                          AclText.lower(binding.entry().operation()),
+                          AclText.resource(binding.pattern()),
                           binding.entry().host()))
               .sorted(Comparator.comparing(Object::toString))
               .toList());
@@ -121,7 +122,7 @@ public final class AclsCommand extends RitsemCommand {
       if (removed.isEmpty()) {
         throw new ToolException(ExitCode.FAILED, "there is no such ACL; see 'acls list'");
       }
-      removed.forEach(binding -> out().println("Removed: " + AclSelection.text(binding)));
+      removed.forEach(binding -> out().println("Removed: " + AclText.of(binding)));
     }
   }
 

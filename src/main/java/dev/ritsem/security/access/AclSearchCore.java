@@ -1,6 +1,7 @@
 package dev.ritsem.security.access;
 
 import dev.ritsem.calls.AccessDecision;
+import dev.ritsem.calls.AclText;
 import dev.ritsem.metadata.access.AclRecord;
 import dev.ritsem.metadata.access.AclsImage;
 import java.util.Iterator;
@@ -169,6 +170,6 @@ final class AclSearchCore {
   }
 
   private static String text(AclRecord acl) {
-    return "ACL: " + AclBindings.binding(acl);
+    return "the ACL '" + AclText.of(AclBindings.binding(acl)) + "' applies";
   }
 }

@@ -182,9 +182,9 @@ class AclSearchCoreTest {
 
   @ParameterizedTest
   @CsvSource({
-    "User:ann, ALLOW, true, ACL: (pattern=ResourcePattern(resourceType=TOPIC",
+    "User:ann, ALLOW, true, the ACL 'allow User:ann to",
     "User:bob, ALLOW, false, no ACL allows it",
-    "User:*, DENY, false, ACL: (pattern=ResourcePattern(resourceType=TOPIC",
+    "User:*, DENY, false, the ACL 'deny User:* to",
   })
   void explainsTheDecision(
       String principal, AclPermissionType permission, boolean allowed, String rule) {

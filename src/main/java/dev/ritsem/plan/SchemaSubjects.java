@@ -32,6 +32,7 @@ public final class SchemaSubjects {
   private static final int CONFLICT = 409;
   private static final int UNUSABLE = 422;
   private static final String LEVEL = "compatibilityLevel";
+  private static final String DEFAULT_LEVEL = "BACKWARD";
 
   private final RemoteRegistry registry;
 
@@ -98,6 +99,19 @@ public final class SchemaSubjects {
     return body(schema.version(), schema.files())
         .orElseThrow(
             () -> new InvalidRequestException("the registry lacks a version that it refers to"));
+  }
+
+  /** The registry's global configuration as a body for PUT /config; empty if it is the default. */
+  public Optional<String> globalConfig() {
+    ObjectNode config = JsonNodeFactory.instance.objectNode();
+    if (find("GET /config", Map.of(), NullNode.instance) instanceof ObjectNode found) {
+      config.setAll(found);
+    }
+    JsonNode level = config.remove(LEVEL);
+    if (level != null && !level.asText().equals(DEFAULT_LEVEL)) {
+      config.set("compatibility", level);
+    }
+    return config.isEmpty() ? Optional.empty() : Optional.of(config.toString());
   }
 
   /** The subject's own level; null if it has none. */

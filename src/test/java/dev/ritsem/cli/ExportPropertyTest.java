@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,19 @@ class ExportPropertyTest {
             .isEqualTo(ExitCode.OK);
       }
       assertThat(latest(target)).isNotEmpty().isEqualTo(latest(source));
+    }
+  }
+
+  @Test
+  void anExportNamesTheGlobalConfigurationThatItOmits(@TempDir Path directory) throws Exception {
+    String address = "127.0.0.1:" + FreePorts.next();
+    try (StartedNode node = node(address, directory)) {
+      assertThat(ToolRun.at(node.bootstrapServers(), "", "export").err()).doesNotContain("global");
+
+      call(address, "PUT", "/config", "{\"compatibility\":\"FULL\"}");
+
+      assertThat(ToolRun.at(node.bootstrapServers(), "", "export").err())
+          .contains("global configuration", "PUT /config", "{\"compatibility\":\"FULL\"}");
     }
   }
 

@@ -84,6 +84,14 @@ public final class ExportCommand extends RitsemCommand {
   /** Apache Kafka has no registry. */
   private Map<String, Map<String, Object>> specs(SchemaSubjects schemas) {
     try {
+      schemas
+          .globalConfig()
+          .ifPresent(
+              config ->
+                  err()
+                      .println(
+                          "Left out: the registry's global configuration. Set it with PUT /config: "
+                              + config));
       return schemas.specs();
     } catch (UnsupportedVersionException e) {
       err().println("Left out: schemas, because this cluster has no registry of its own");

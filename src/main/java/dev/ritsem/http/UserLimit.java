@@ -1,14 +1,13 @@
 package dev.ritsem.http;
 
-import java.util.HashMap;
-import java.util.Map;
+import dev.ritsem.model.Limiter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Limits how many requests, consumers or streams each user has at this node. A user at the limit
- * gets no further one, while other users still do. Thread-safe.
+ * A {@link Limiter} for the requests, consumers or streams of HTTP users that refuses with status
+ * 429. A user below the limit may exceed it with one large request. Thread-safe.
  */
 public final class UserLimit {
   private static final int RETRY_S = 10;
@@ -17,10 +16,7 @@ public final class UserLimit {
   private final int max;
   private final int ofUserMax;
 
-  /** None is 0. Guarded by this, as the sum. */
-  private final Map<String, Integer> byUser = new HashMap<>();
-
-  private int sum;
+  private final Limiter<String> held = new Limiter<>();
 
   /**
    * @param what in the plural, for messages
@@ -37,9 +33,9 @@ public final class UserLimit {
    *
    * @throws HttpException if the user or this node has as many as allowed
    */
-  public synchronized void checkRoom(String user) {
-    int own = byUser.getOrDefault(user, 0);
-    if (own >= ofUserMax || sum >= max) {
+  public void checkRoom(String user) {
+    long own = held.heldBy(user);
+    if (own >= ofUserMax || held.total() >= max) {
       throw HttpException.tooManyRequests(
           own >= ofUserMax
               ? "a user has at most %,d %s at a node; end others first".formatted(ofUserMax, what)
@@ -50,22 +46,12 @@ public final class UserLimit {
 
   /** One has begun. */
   public void add(String user) {
-    add(user, 1);
-  }
-
-  private synchronized void add(String user, int more) {
-    byUser.merge(user, more, Integer::sum);
-    sum += more;
+    held.acquire(user, 1);
   }
 
   /** One has ended. */
   public void remove(String user) {
-    remove(user, 1);
-  }
-
-  private synchronized void remove(String user, int less) {
-    byUser.computeIfPresent(user, (one, count) -> count == less ? null : count - less);
-    sum -= less;
+    held.release(user, 1);
   }
 
   /**
@@ -76,9 +62,9 @@ public final class UserLimit {
    */
   public <T> CompletionStage<T> during(String user, int amount, Supplier<CompletionStage<T>> work) {
     checkRoom(user);
-    add(user, amount);
+    held.acquire(user, amount);
     return CompletableFuture.completedFuture(user)
         .thenCompose(begun -> work.get())
-        .whenComplete((done, failure) -> remove(user, amount));
+        .whenComplete((done, failure) -> held.release(user, amount));
   }
 }

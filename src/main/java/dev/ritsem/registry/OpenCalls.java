@@ -1,8 +1,7 @@
 package dev.ritsem.registry;
 
+import dev.ritsem.model.Limiter;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * The memory of the calls that wait or are being answered. One user gets half of it at most, so
@@ -20,10 +19,7 @@ final class OpenCalls {
 
   private final long bytesMax;
 
-  /** By user. Guarded by this, like the sum. */
-  private final Map<Object, Long> bytes = new HashMap<>();
-
-  private long sum;
+  private final Limiter<Object> bytes = new Limiter<>();
 
   OpenCalls(long bytesMax) {
     this.bytesMax = bytesMax;
@@ -43,20 +39,11 @@ final class OpenCalls {
   }
 
   /** Begins a call. False if there is no memory for it; then it does not end either. */
-  synchronized boolean begin(Object user, RegistryCall call) {
-    long size = sizeOf(call);
-    long ofUser = bytes.getOrDefault(user, 0L) + size;
-    if (sum + size > bytesMax || ofUser > bytesMax / 2) {
-      return false;
-    }
-    bytes.put(user, ofUser);
-    sum += size;
-    return true;
+  boolean begin(Object user, RegistryCall call) {
+    return bytes.tryAcquire(user, sizeOf(call), bytesMax, bytesMax / 2);
   }
 
-  synchronized void end(Object user, RegistryCall call) {
-    long size = sizeOf(call);
-    sum -= size;
-    bytes.computeIfPresent(user, (one, held) -> held == size ? null : held - size);
+  void end(Object user, RegistryCall call) {
+    bytes.release(user, sizeOf(call));
   }
 }

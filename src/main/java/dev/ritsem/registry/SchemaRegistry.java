@@ -7,12 +7,12 @@ import dev.ritsem.metadata.access.AclsImage;
 import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.model.CallLimiter;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.IdleThreads;
+import dev.ritsem.model.Limiter;
 import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.WireException;
 import dev.ritsem.registryclient.RegistryException;
@@ -58,14 +58,18 @@ public final class SchemaRegistry {
   /** Schemas are read and compared beside the event loops. */
   private static final int THREADS = 2;
 
+  /**
+   * The calls of one user in flight to the leader. Responses on a connection arrive in order, so
+   * many large ones would delay all other users. {@link OpenCalls} bounds the calls that wait.
+   */
+  static final int FORWARDED_OF_USER_MAX = 2;
+
   private final Parts parts;
   private final FairExecutor threads =
       FairExecutor.inOrder(IdleThreads.of("ritsem-registry", THREADS), THREADS);
   private final OpenCalls calls;
   private final RecentReplies recent;
-
-  /** Responses of the leader arrive in order, so many large ones would delay all other users. */
-  private final CallLimiter turns = new CallLimiter();
+  private final Limiter<Object> forwarded = new Limiter<>();
 
   /** Empty until it is needed. Guarded by this. */
   private List<RegistryOperation> operations = List.of();
@@ -214,14 +218,15 @@ public final class SchemaRegistry {
 
   private CompletionStage<RegistryReply> forward(BrokerId leader, Open open) {
     Object acls = acls();
-    return turns
-        .call(
-            ownerOf(open.user()),
-            workers(open.user()),
-            () ->
+    Object owner = ownerOf(open.user());
+    return forwarded
+        .acquireWhenFree(owner, FORWARDED_OF_USER_MAX, workers(open.user()))
+        .thenCompose(
+            acquired ->
                 parts
                     .brokers()
                     .send(leader, ApiKeys.ENVELOPE, RegistryEnvelope.of(open.call(), open.user())))
+        .whenComplete((response, failure) -> forwarded.release(owner, 1))
         .thenApply(
             response -> {
               RegistryReply reply = RegistryReply.from((EnvelopeResponseData) response);

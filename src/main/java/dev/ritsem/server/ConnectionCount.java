@@ -1,8 +1,7 @@
 package dev.ritsem.server;
 
+import dev.ritsem.model.Limiter;
 import java.net.InetAddress;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Counts connections against their limits. Thread-safe: connections come on one loop and go on
@@ -11,14 +10,8 @@ import java.util.Map;
 final class ConnectionCount {
   private ConnectionLimits limits;
 
-  /** The sum of {@link #byAddress}. */
-  private int total;
-
-  /** Without zeros. */
-  private final Map<InetAddress, Integer> byAddress = new HashMap<>();
-
-  /** Without zeros. */
-  private final Map<String, Integer> byListener = new HashMap<>();
+  private final Limiter<InetAddress> byAddress = new Limiter<>();
+  private final Limiter<String> byListener = new Limiter<>();
 
   ConnectionCount(ConnectionLimits limits) {
     this.limits = limits;
@@ -40,25 +33,22 @@ final class ConnectionCount {
    *     clients have all connections of the node
    */
   synchronized boolean enter(InetAddress address, String listener, boolean ofBrokers) {
-    if ((total >= limits.total() && !ofBrokers)
-        || byAddress.getOrDefault(address, 0) >= limits.allowedFor(address)
-        || byListener.getOrDefault(listener, 0) >= limits.of(listener).total()) {
+    long limit = ofBrokers ? Long.MAX_VALUE : limits.total();
+    if (byListener.heldBy(listener) >= limits.of(listener).total()
+        || !byAddress.tryAcquire(address, 1, limit, limits.allowedFor(address))) {
       return false;
     }
-    total++;
-    byAddress.merge(address, 1, Integer::sum);
-    byListener.merge(listener, 1, Integer::sum);
+    byListener.acquire(listener, 1);
     return true;
   }
 
   /** Releases a place that {@link #enter} took. */
   synchronized void leave(InetAddress address, String listener) {
-    total--;
-    byListener.computeIfPresent(listener, (key, count) -> count == 1 ? null : count - 1);
-    byAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
+    byListener.release(listener, 1);
+    byAddress.release(address, 1);
   }
 
-  synchronized int total() {
-    return total;
+  int total() {
+    return (int) byAddress.total();
   }
 }

@@ -3,7 +3,6 @@ package dev.ritsem.registry;
 import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.model.CallLimiter;
 import dev.ritsem.record.NamedSchema;
 import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.security.access.RequestAccess;
@@ -78,12 +77,14 @@ class ForwardedCallsTest {
     for (int i = 0; i < 50; i++) {
       many.add(registry.answer(SUBJECTS, ada));
     }
-    assertThat(waiting).hasSize(CallLimiter.CALLS_MAX);
+    assertThat(waiting).hasSize(SchemaRegistry.FORWARDED_OF_USER_MAX);
 
     CompletionStage<RegistryReply> other =
         registry.answer(SUBJECTS, new RequestAccess(new SomeRequest("bob"), null));
-    assertThat(waiting).hasSize(CallLimiter.CALLS_MAX + 1);
-    waiting.get(CallLimiter.CALLS_MAX).complete(RegistryReply.text("for bob").toEnvelope());
+    assertThat(waiting).hasSize(SchemaRegistry.FORWARDED_OF_USER_MAX + 1);
+    waiting
+        .get(SchemaRegistry.FORWARDED_OF_USER_MAX)
+        .complete(RegistryReply.text("for bob").toEnvelope());
     assertThat(text(other)).isEqualTo("for bob");
 
     for (int i = 0; i < 51; i++) {

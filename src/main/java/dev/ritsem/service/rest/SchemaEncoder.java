@@ -2,10 +2,10 @@ package dev.ritsem.service.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.http.HttpException;
-import dev.ritsem.model.CallLimiter;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.IdleThreads;
+import dev.ritsem.model.Limiter;
 import dev.ritsem.registryclient.RemoteRegistry;
 import dev.ritsem.registryclient.ValueEncoder;
 import dev.ritsem.schema.ParsedSchema;
@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class SchemaEncoder {
   private static final int PREFIX_BYTES = 5;
   private static final int THREADS = 2;
+  private static final int REQUESTS_OF_USER_MAX = 2;
 
   /** A request that takes longer is refused. */
   private static final long WORK_NANOS = Duration.ofSeconds(10).toNanos();
@@ -55,7 +56,7 @@ final class SchemaEncoder {
       FairExecutor.inOrder(IdleThreads.of("ritsem-rest-schemas", THREADS), THREADS);
 
   /** A request holds its parsed schemas between its turns, however small it is itself. */
-  private final CallLimiter requests = new CallLimiter();
+  private final Limiter<Object> requests = new Limiter<>();
 
   SchemaEncoder(Function<RequestAccess, RemoteRegistry> registries, Clock clock) {
     this.registries = registries;
@@ -92,10 +93,11 @@ final class SchemaEncoder {
     }
     RemoteRegistry registry = registries.apply(user);
     Executor threads = task -> fairExecutor.place(owner).execute(task);
-    return requests.call(
-        owner,
-        threads,
-        () -> new Encoding(records, new SchemaFinder(registry, topic, threads)).next());
+    return requests
+        .acquireWhenFree(owner, REQUESTS_OF_USER_MAX, threads)
+        .thenCompose(
+            acquired -> new Encoding(records, new SchemaFinder(registry, topic, threads)).next())
+        .whenComplete((encoded, failure) -> requests.release(owner, 1));
   }
 
   /**

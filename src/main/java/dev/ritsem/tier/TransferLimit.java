@@ -2,10 +2,11 @@ package dev.ritsem.tier;
 
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.disk.IoThrottle;
 import dev.ritsem.metrics.Histogram;
 import dev.ritsem.metrics.RateMeter;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.TokenBucket;
+import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
@@ -15,7 +16,8 @@ import java.util.function.Supplier;
  * bytes of a second. Thread-safe; does not block.
  */
 final class TransferLimit {
-  private final IoThrottle throttle;
+  private final TokenBucket bucket = new TokenBucket(Duration.ZERO);
+  private final Clock clock;
   private final Supplier<Settings> settings;
   private final Setting<Long> bytesPerSecond;
   private final LongAdder begun = new LongAdder();
@@ -27,7 +29,7 @@ final class TransferLimit {
   private final Histogram.Recorder waitRecorder = waits.newRecorder();
 
   TransferLimit(Clock clock, Supplier<Settings> settings, Setting<Long> bytesPerSecond) {
-    this.throttle = new IoThrottle(clock);
+    this.clock = clock;
     this.settings = settings;
     this.bytesPerSecond = bytesPerSecond;
   }
@@ -39,9 +41,10 @@ final class TransferLimit {
    */
   synchronized long begin(long bytes) {
     double allowed = settings.get().get(bytesPerSecond);
-    long waitMs = throttle.restMs(0, allowed);
+    long now = clock.nanoTime();
+    long waitMs = bucket.pauseMsAfter(0, allowed, now);
     if (waitMs == 0) {
-      long unused = throttle.restMs(bytes, allowed);
+      bucket.take(bytes, allowed, now);
       begun.add(bytes);
     } else {
       waitRecorder.record(waitMs);

@@ -3,9 +3,10 @@ package dev.ritsem.replication.hosting;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.ritsem.log.LogWork;
-import dev.ritsem.log.disk.IoThrottle;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.TokenBucket;
 import dev.ritsem.replication.PartitionHandle;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,8 +43,9 @@ final class LogWorkers {
       ActorContext<?> parent, Executor blockingIo, Clock clock, DoubleSupplier bytesPerSecond) {
     this.parent = parent;
     this.blockingIo = blockingIo;
-    IoThrottle throttle = new IoThrottle(clock);
-    this.restMs = bytes -> throttle.restMs(bytes, bytesPerSecond.getAsDouble());
+    TokenBucket throttle = new TokenBucket(Duration.ZERO);
+    this.restMs =
+        bytes -> throttle.pauseMsAfter(bytes, bytesPerSecond.getAsDouble(), clock.nanoTime());
   }
 
   /**

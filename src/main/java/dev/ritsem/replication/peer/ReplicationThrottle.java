@@ -1,7 +1,9 @@
 package dev.ritsem.replication.peer;
 
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.TokenBucket;
 import dev.ritsem.model.TopicId;
+import java.time.Duration;
 
 /**
  * Limits the rate at which replicas are copied that an operator has named (KIP-73): all of them
@@ -18,17 +20,9 @@ public final class ReplicationThrottle {
   /** Pause of a throttled replica before its next attempt. */
   static final long AGAIN_MS = 100;
 
-  private static final double NANOS_PER_SECOND = 1e9;
-
   private final Rules rules;
 
-  /** Bytes that may be copied now; below zero after a run that was longer. At most a second's. */
-  private double allowance;
-
-  /** When the allowance was brought up to date; meaningless before {@link #isBegun}. */
-  private long refilledNanos;
-
-  private boolean isBegun;
+  private final TokenBucket bucket = new TokenBucket(Duration.ofSeconds(1));
 
   /** The current throttle settings. Thread-safe. */
   public interface Rules {
@@ -64,37 +58,14 @@ public final class ReplicationThrottle {
     if (rate == Long.MAX_VALUE || !rules.names(topicId, partition, follower)) {
       return Long.MAX_VALUE;
     }
-    return allowedBytes(rate, nowNanos);
+    return bucket.available((double) rate, nowNanos);
   }
 
   /** Counts replicated bytes. */
   void copied(TopicId topicId, int partition, BrokerId follower, int bytes, long nowNanos) {
     long rate = rules.bytesPerSecond();
     if (rate != Long.MAX_VALUE && rules.names(topicId, partition, follower)) {
-      spend(rate, bytes, nowNanos);
+      bucket.take(bytes, (double) rate, nowNanos);
     }
-  }
-
-  private synchronized long allowedBytes(long rate, long nowNanos) {
-    refill(rate, nowNanos);
-    return (long) Math.max(0, allowance);
-  }
-
-  private synchronized void spend(long rate, int bytes, long nowNanos) {
-    refill(rate, nowNanos);
-    allowance -= bytes;
-  }
-
-  private void refill(long rate, long nowNanos) {
-    if (!isBegun) {
-      isBegun = true;
-      allowance = (double) rate;
-      refilledNanos = nowNanos;
-    }
-    // Threads may come with their times in another order.
-    long passed = Math.max(0, nowNanos - refilledNanos);
-    allowance =
-        Math.min((double) rate, allowance + (double) rate * (double) passed / NANOS_PER_SECOND);
-    refilledNanos += passed;
   }
 }

@@ -1,11 +1,13 @@
 package dev.ritsem.model;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,12 @@ public final class FairExecutor {
   /** By owner, the next one first; none is empty. Guarded by this, like all below. */
   private final Map<Object, TreeSet<Place>> waiting = new LinkedHashMap<>();
 
+  /** The calls of {@link #runNext} that the target has queued or is running. */
   private int running;
+
+  /** The waiting tasks for which the target has no such call yet. */
+  private int deferred;
+
   private long entered;
 
   /** Runs one task, when it is its turn. */
@@ -38,13 +45,17 @@ public final class FairExecutor {
     /** Held only while it waits: it may keep much memory. */
     private @Nullable Runnable task;
 
+    /** Runs instead of the task if the task is shed. */
+    private final Runnable onShed;
+
     /** When it came, compared with others. */
     private long number;
 
     /** Whether the task has begun, or is not wanted any more. */
     private boolean used;
 
-    private Place(Object owner) {
+    private Place(Object owner, Runnable onShed) {
+      this.onShed = onShed;
       this.owner = owner;
     }
 
@@ -81,13 +92,48 @@ public final class FairExecutor {
     return new FairExecutor(target, parallelismMax, OLDEST_FIRST);
   }
 
+  /** The same, limited only by the threads and the queue of the target. */
+  public static FairExecutor inOrder(Executor target) {
+    return inOrder(target, Integer.MAX_VALUE);
+  }
+
   /**
    * A place for one task.
    *
    * @param owner compared by {@code equals}
    */
   public Place place(Object owner) {
-    return new Place(owner);
+    return new Place(
+        owner,
+        () -> {
+          throw new RejectedExecutionException("the executor is full or has stopped");
+        });
+  }
+
+  /** An executor for any number of tasks of one owner. */
+  public Executor of(Object owner) {
+    return task -> place(owner).execute(task);
+  }
+
+  /**
+   * Runs a task, or sheds load if the target rejects it: the owner with the most waiting tasks
+   * loses its last one. If the target has a bounded queue, submit all tasks this way.
+   *
+   * @param onShed runs instead of the task if the task is shed, now or later
+   */
+  public void executeOrShed(Object owner, Runnable task, Runnable onShed) {
+    try {
+      enter(new Place(owner, onShed), task);
+    } catch (RejectedExecutionException full) {
+      shed().onShed.run();
+    }
+  }
+
+  private synchronized Place shed() {
+    Place last = Collections.max(waiting.values(), Comparator.comparingInt(TreeSet::size)).last();
+    running--;
+    boolean unused = remove(last);
+    return last;
   }
 
   private void enter(Place place, Runnable task) {
@@ -99,6 +145,7 @@ public final class FairExecutor {
       place.number = ++entered;
       waiting.computeIfAbsent(place.owner, owner -> new TreeSet<>(order)).add(place);
       if (running == parallelismMax) {
+        deferred++;
         return;
       }
       running++;
@@ -109,6 +156,9 @@ public final class FairExecutor {
   private synchronized boolean remove(Place place) {
     if (place.used) {
       return false;
+    }
+    if (place.task != null && deferred > 0) {
+      deferred--;
     }
     place.used = true;
     place.task = null;
@@ -126,8 +176,10 @@ public final class FairExecutor {
     } finally {
       boolean more;
       synchronized (this) {
-        more = !waiting.isEmpty();
-        if (!more) {
+        more = deferred > 0;
+        if (more) {
+          deferred--;
+        } else {
           running--;
         }
       }

@@ -298,8 +298,7 @@ public final class SchemaRegistry {
 
   /** Users take turns, so that one with large schemas does not delay the others. */
   private Executor workers(RequestAccess user) {
-    Object owner = ownerOf(user);
-    return task -> threads.place(owner).execute(task);
+    return threads.of(ownerOf(user));
   }
 
   /** The user, or the address of clients without a login. */

@@ -2,6 +2,7 @@ package dev.ritsem.tier;
 
 import dev.ritsem.metrics.Histogram;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.FairExecutor;
 import dev.ritsem.tier.config.TierSettings;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,7 @@ final class Downloads {
 
   private static final int AHEAD_MAX = 4;
 
-  private final FairTopicQueue queue;
+  private final FairExecutor queue;
   private final ScheduledExecutorService timer;
   private final TransferLimit limit;
   private final int delayedMax;
@@ -47,7 +48,7 @@ final class Downloads {
       TransferLimit limit,
       int delayedMax,
       Clock clock) {
-    this.queue = new FairTopicQueue(threads);
+    this.queue = FairExecutor.inOrder(threads);
     this.timer = timer;
     this.limit = limit;
     this.delayedMax = delayedMax;
@@ -65,7 +66,7 @@ final class Downloads {
       delay(waitMs, topic, bytes, download, refused);
       return;
     }
-    queue.execute(
+    queue.executeOrShed(
         topic,
         () -> run(download),
         () -> refused.accept(new IOException("too many reads wait for the remote storage")));

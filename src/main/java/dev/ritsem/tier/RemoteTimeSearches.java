@@ -3,6 +3,7 @@ package dev.ritsem.tier;
 import dev.ritsem.log.LogRead;
 import dev.ritsem.log.TimestampAndOffset;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
@@ -29,7 +30,7 @@ final class RemoteTimeSearches {
 
   private final RemoteReader reader;
   private final RemoteIndexes indexes;
-  private final FairTopicQueue queue;
+  private final FairExecutor queue;
   private final ScheduledExecutorService timer;
   private final LongSupplier limitMs;
   private final Waits waits;
@@ -47,7 +48,7 @@ final class RemoteTimeSearches {
       Waits waits) {
     this.reader = reader;
     this.indexes = indexes;
-    this.queue = new FairTopicQueue(threads);
+    this.queue = FairExecutor.inOrder(threads);
     this.timer = timer;
     this.limitMs = limitMs;
     this.waits = waits;
@@ -57,7 +58,7 @@ final class RemoteTimeSearches {
   CompletionStage<Optional<TimestampAndOffset>> firstAtOrAfter(
       RemoteSegments segments, long timestampMs, long fromOffset, int givenLimitMs) {
     CompletableFuture<Optional<TimestampAndOffset>> search = new CompletableFuture<>();
-    queue.execute(
+    queue.executeOrShed(
         topicOf(segments),
         () -> run(search, segments, timestampMs, fromOffset),
         () ->

@@ -6,6 +6,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 class FairExecutorTest {
@@ -97,5 +99,36 @@ class FairExecutorTest {
     }
 
     assertThat(done).containsExactly("last");
+  }
+
+  @Test
+  void tasksBeyondTheParallelismWaitAndRunInOrder() {
+    Executor bounded = FairExecutor.inOrder(handedOn::add, 2).of("disk");
+    List<String> names = List.of("a", "b", "c", "d", "e");
+    names.forEach(name -> bounded.execute(() -> done.add(name)));
+    assertThat(handedOn).hasSize(2);
+
+    runAll();
+    assertThat(done).isEqualTo(names);
+  }
+
+  @Test
+  void aFullTargetShedsTheTasksOfTheOwnerWithTheMost() {
+    FairExecutor shedding =
+        FairExecutor.inOrder(
+            task -> {
+              if (handedOn.size() == 4) {
+                throw new RejectedExecutionException();
+              }
+              handedOn.add(task);
+            });
+    for (String name : List.of("a0", "a1", "a2", "a3", "a4", "a5", "b0", "b1")) {
+      shedding.executeOrShed(name.charAt(0), () -> done.add(name), () -> done.add("not " + name));
+    }
+    assertThat(done).containsExactly("not a4", "not a5", "not a3", "not a2");
+
+    done.clear();
+    handedOn.forEach(Runnable::run);
+    assertThat(done).containsExactly("a0", "b0", "a1", "b1");
   }
 }

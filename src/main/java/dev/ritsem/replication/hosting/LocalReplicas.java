@@ -14,6 +14,7 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
@@ -29,7 +30,6 @@ import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.replication.UndeliveredRequests;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
-import dev.ritsem.replication.dispatch.BoundedExecutor;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.IsrCandidates;
@@ -201,7 +201,7 @@ public final class LocalReplicas implements Replicas {
                         directory,
                         parts.disk(),
                         parts.clock(),
-                        new BoundedExecutor(blockingIo, openersMax),
+                        FairExecutor.inOrder(blockingIo, openersMax).of(directory),
                         parts.directories().stream().filter(one -> one != directory).toList(),
                         !parts.offlineDirectories().isEmpty()))
             .toList();

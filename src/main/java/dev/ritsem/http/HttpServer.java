@@ -32,7 +32,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -62,7 +61,6 @@ public final class HttpServer {
   private static final int BODY_PART_OF_HEAP = 16;
 
   private static final int WORKERS = 2;
-  private static final int WORKER_IDLE_S = 10;
 
   /** Smaller responses are not compressed. */
   private static final int COMPRESSED_BYTES_MIN = 1_024;
@@ -103,7 +101,7 @@ public final class HttpServer {
     this.loop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("ritsem-http", true), ClosingIoHandler.factory());
-    this.workers = threads(WORKERS, "ritsem-http-worker");
+    this.workers = IdleThreads.of("ritsem-http-worker", WORKERS, QUEUED_MAX, 0);
     Set<String> known = new HashSet<>();
     sites.names().forEach(name -> known.add(name.toLowerCase(Locale.ROOT)));
     known.add(address.host().toLowerCase(Locale.ROOT));
@@ -121,19 +119,6 @@ public final class HttpServer {
             workers,
             new SharedBudget<>(Runtime.getRuntime().maxMemory() / BODY_PART_OF_HEAP),
             authorizer);
-  }
-
-  private static ThreadPoolExecutor threads(int count, String name) {
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            count,
-            count,
-            WORKER_IDLE_S,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(QUEUED_MAX),
-            new DefaultThreadFactory(name, true));
-    threads.allowCoreThreadTimeOut(true);
-    return threads;
   }
 
   /**

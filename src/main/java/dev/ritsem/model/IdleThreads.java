@@ -1,61 +1,60 @@
 package dev.ritsem.model;
 
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A few threads for rare work. They end when they are idle, and never keep a program running. */
+/**
+ * The factory of all thread pools except Akka's and Netty's. A pool has no threads before its first
+ * task. Its threads stop when they are idle, and never keep the JVM running.
+ */
 public final class IdleThreads {
   private static final int IDLE_S = 10;
 
   private IdleThreads() {}
 
-  /** One thread for timers that are rarely set. */
-  public static ScheduledExecutorService timers(String name) {
-    ScheduledThreadPoolExecutor timers =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread thread = new Thread(task, name);
-              thread.setDaemon(true);
-              return thread;
-            });
-    timers.setKeepAliveTime(IDLE_S, TimeUnit.SECONDS);
-    timers.allowCoreThreadTimeOut(true);
-    return timers;
+  /** A pool that also runs delayed tasks. One thread remains while a task is scheduled. */
+  public static ScheduledThreadPoolExecutor scheduled(String name, int threads) {
+    ScheduledThreadPoolExecutor pool = new ScheduledThreadPoolExecutor(threads, named(name, 0));
+    pool.setRemoveOnCancelPolicy(true);
+    pool.setKeepAliveTime(IDLE_S, TimeUnit.SECONDS);
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
-  /** Up to so many threads; further tasks wait. */
-  public static Executor of(String name, int threads) {
+  /** A pool whose callers bound the number of waiting tasks. */
+  public static ThreadPoolExecutor of(String name, int threads) {
     return of(name, threads, Integer.MAX_VALUE, 0);
   }
 
   /**
-   * The same with a limit.
+   * A pool with a bounded queue.
    *
    * @param waitingMax tasks that may wait; the executor rejects further ones
    * @param stackBytes of each thread; 0 for the JVM's default
    */
-  public static Executor of(String name, int threads, int waitingMax, long stackBytes) {
-    AtomicInteger made = new AtomicInteger();
-    ThreadPoolExecutor executor =
+  public static ThreadPoolExecutor of(String name, int threads, int waitingMax, long stackBytes) {
+    ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
             threads,
             threads,
             IDLE_S,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(waitingMax),
-            task -> {
-              Thread thread =
-                  new Thread(null, task, name + "-" + made.incrementAndGet(), stackBytes);
-              thread.setDaemon(true);
-              return thread;
-            });
-    executor.allowCoreThreadTimeOut(true);
-    return executor;
+            named(name, stackBytes));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  private static ThreadFactory named(String name, long stackBytes) {
+    AtomicInteger created = new AtomicInteger();
+    return task -> {
+      Thread thread = new Thread(null, task, name + "-" + created.incrementAndGet(), stackBytes);
+      thread.setDaemon(true);
+      return thread;
+    };
   }
 }

@@ -8,6 +8,7 @@ import dev.ritsem.metrics.MetricName;
 import dev.ritsem.metrics.MetricTable;
 import dev.ritsem.metrics.MetricsSource;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.IdleThreads;
 import dev.ritsem.security.ListenerSecurity;
 import dev.ritsem.security.ScramCredentials;
 import java.util.HashMap;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -63,14 +63,7 @@ final class SecuredListeners implements AutoCloseable {
   }
 
   private ScheduledExecutorService threads(Clock clock) {
-    ScheduledExecutorService executor =
-        Executors.newScheduledThreadPool(
-            THREADS,
-            task -> {
-              Thread thread = new Thread(task, "ritsem-security");
-              thread.setDaemon(true);
-              return thread;
-            });
+    ScheduledExecutorService executor = IdleThreads.scheduled("ritsem-security", THREADS);
     ScheduledFuture<?> unused =
         executor.scheduleWithFixedDelay(
             () ->

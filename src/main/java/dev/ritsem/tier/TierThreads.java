@@ -1,17 +1,14 @@
 package dev.ritsem.tier;
 
 import dev.ritsem.config.Settings;
+import dev.ritsem.model.IdleThreads;
 import dev.ritsem.tier.config.TierSettings;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
@@ -21,7 +18,7 @@ import java.util.function.UnaryOperator;
  * first task and end when they have none.
  */
 final class TierThreads {
-  private static final long IDLE_S = 30;
+  private static final int UNLIMITED = Integer.MAX_VALUE;
   private static final long CLOSE_S_MAX = 1;
 
   private final ScheduledExecutorService timer;
@@ -58,46 +55,34 @@ final class TierThreads {
     this.executorOf = executorOf;
     this.calls = new StorageCalls(timer);
     // Each partition has at most one task, so these queues need no limit.
-    this.copiers =
-        new Pool(
-            "tier-copier",
-            new LinkedBlockingQueue<>(),
-            now -> now.get(TierSettings.COPIER_THREADS));
+    this.copiers = new Pool("tier-copier", UNLIMITED, now -> now.get(TierSettings.COPIER_THREADS));
     this.expirations =
-        new Pool(
-            "tier-expiration",
-            new LinkedBlockingQueue<>(),
-            now -> now.get(TierSettings.EXPIRATION_THREADS));
-    this.followers =
-        new Pool("tier-follower", new LinkedBlockingQueue<>(), TierSettings::followerThreads);
+        new Pool("tier-expiration", UNLIMITED, now -> now.get(TierSettings.EXPIRATION_THREADS));
+    this.followers = new Pool("tier-follower", UNLIMITED, TierSettings::followerThreads);
     this.readers =
         new Pool(
             "tier-reader",
-            new LinkedBlockingQueue<>(settings.get().get(TierSettings.READER_MAX_PENDING_TASKS)),
+            settings.get().get(TierSettings.READER_MAX_PENDING_TASKS),
             now -> now.get(TierSettings.READER_THREADS));
     // Apart from the readers, for whose downloads they wait.
     this.searches =
         new Pool(
             "tier-search",
-            new LinkedBlockingQueue<>(settings.get().get(TierSettings.READER_MAX_PENDING_TASKS)),
+            settings.get().get(TierSettings.READER_MAX_PENDING_TASKS),
             now -> now.get(TierSettings.READER_THREADS));
     // At most one task for each partition, and one for the next object that is due.
-    this.scrubber = new Pool("tier-scrubber", new LinkedBlockingQueue<>(), now -> 1);
+    this.scrubber = new Pool("tier-scrubber", UNLIMITED, now -> 1);
     // One task for each partition. Each upload is followed by a check, so they need as many
     // threads.
     this.deletionChecks =
-        new Pool(
-            "tier-deletion-check",
-            new LinkedBlockingQueue<>(),
-            now -> now.get(TierSettings.COPIER_THREADS));
+        new Pool("tier-deletion-check", UNLIMITED, now -> now.get(TierSettings.COPIER_THREADS));
     this.all =
         List.of(copiers, expirations, followers, readers, searches, scrubber, deletionChecks);
     adapt();
   }
 
   private static ScheduledExecutorService newTimer() {
-    ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, named("tier-timer"));
-    timer.setRemoveOnCancelPolicy(true);
+    ScheduledThreadPoolExecutor timer = IdleThreads.scheduled("ritsem-tier-timer", 1);
     timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     return timer;
   }
@@ -108,11 +93,10 @@ final class TierThreads {
     private final Executor executor;
     private final ToIntFunction<Settings> size;
 
-    private Pool(String name, BlockingQueue<Runnable> queue, ToIntFunction<Settings> size) {
+    private Pool(String name, int waitingMax, ToIntFunction<Settings> size) {
       this.size = size;
       int now = size.applyAsInt(settings.get());
-      this.threads = new ThreadPoolExecutor(now, now, IDLE_S, TimeUnit.SECONDS, queue, named(name));
-      threads.allowCoreThreadTimeOut(true);
+      this.threads = IdleThreads.of("ritsem-" + name, now, waitingMax, 0);
       this.executor = executorOf.apply(threads);
     }
 
@@ -141,15 +125,6 @@ final class TierThreads {
         threads.setMaximumPoolSize(now);
       }
     }
-  }
-
-  private static ThreadFactory named(String name) {
-    AtomicInteger count = new AtomicInteger();
-    return task -> {
-      Thread thread = new Thread(task, "ritsem-" + name + "-" + count.incrementAndGet());
-      thread.setDaemon(true);
-      return thread;
-    };
   }
 
   ScheduledExecutorService timer() {

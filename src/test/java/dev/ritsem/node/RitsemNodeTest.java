@@ -340,7 +340,9 @@ class RitsemNodeTest {
                 "SCRAM-SHA-256",
                 "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
                 "org.apache.kafka.common.security.scram.ScramLoginModule required;"));
-    assertThat(nodeThreads()).contains("ritsem-tier-timer-1", "ritsem-security");
+    assertThat(nodeThreads())
+        .contains("ritsem-tier-timer-1")
+        .anyMatch(name -> name.startsWith("ritsem-security"));
 
     node.kill().toCompletableFuture().get(60, TimeUnit.SECONDS);
 

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.tool.PidFile;
+import dev.ritsem.model.IdleThreads;
 import dev.ritsem.transport.ListenerProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /** The state of a node of this machine, without a request that would need a login. */
 enum NodeState {
@@ -31,7 +31,7 @@ enum NodeState {
 
   /** Examines all nodes at once, because each may be waited for. */
   static Map<PidFile.Entry, NodeState> of(List<PidFile.Entry> nodes) {
-    ExecutorService threads = Executors.newCachedThreadPool();
+    ExecutorService threads = IdleThreads.of("ritsem-status", Math.max(1, nodes.size()));
     try {
       Map<PidFile.Entry, CompletableFuture<NodeState>> states = new LinkedHashMap<>();
       for (PidFile.Entry node : nodes) {

@@ -70,7 +70,7 @@ final class NodeServiceContext implements ServiceContext {
     this.http = http;
     this.retries =
         new Retries(
-            IdleThreads.timers("ritsem-service-timers"),
+            IdleThreads.scheduled("ritsem-service-timers", 1),
             node.clock(),
             OPERATION_MS_MAX,
             new Backoff(RETRY_MS, RETRY_MS_MAX, node.machine().sources().random()));

@@ -8,6 +8,7 @@ import dev.ritsem.client.transport.ConnectedBrokers;
 import dev.ritsem.client.transport.SocketTransport;
 import dev.ritsem.client.transport.Transport;
 import dev.ritsem.model.Backoff;
+import dev.ritsem.model.IdleThreads;
 import dev.ritsem.routing.ClusterClient;
 import dev.ritsem.routing.Retries;
 import dev.ritsem.transport.BlockingBrokerConnection;
@@ -96,14 +97,7 @@ public final class AdminConnection {
     if (settings.isSecured()) {
       return withOwnThread(settings);
     }
-    ScheduledThreadPoolExecutor threads =
-        new ScheduledThreadPoolExecutor(
-            REQUESTS_AT_A_TIME,
-            task -> {
-              Thread thread = new Thread(task, "ritsem-admin");
-              thread.setDaemon(true);
-              return thread;
-            });
+    ScheduledThreadPoolExecutor threads = IdleThreads.scheduled("ritsem-admin", REQUESTS_AT_A_TIME);
     SocketTransport transport =
         new SocketTransport(
             BrokerAddress.parseList(settings.get(ConnectionKeys.BOOTSTRAP_SERVERS)),

@@ -7,6 +7,7 @@ import dev.ritsem.insight.GroupReader;
 import dev.ritsem.insight.RecordFetch;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.model.Timers;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
@@ -58,6 +59,7 @@ public final class RecordSearch {
   private final Query query;
   private final @Nullable SchemaDecoder schemas;
   private final Clock clock;
+  private final Timers timers;
   private final long startNanos;
   private final Map<TopicPartition, Range> ranges = new TreeMap<>(BY_NAME);
   private final List<String> missing = new ArrayList<>();
@@ -131,11 +133,16 @@ public final class RecordSearch {
    * @param schemas decodes keys and values; null without a schema registry
    */
   public RecordSearch(
-      ClusterReader reader, Query query, @Nullable SchemaDecoder schemas, Clock clock) {
+      ClusterReader reader,
+      Query query,
+      @Nullable SchemaDecoder schemas,
+      Clock clock,
+      Timers timers) {
     this.reader = reader;
     this.schemas = schemas;
     this.query = query;
     this.clock = clock;
+    this.timers = timers;
     this.startNanos = clock.nanoTime();
     this.readNanos = startNanos;
   }
@@ -195,11 +202,9 @@ public final class RecordSearch {
 
   /** Leaders move while a search goes on. */
   private CompletionStage<Step> findLeaders() {
-    return CompletableFuture.supplyAsync(
-            reader::state,
-            CompletableFuture.delayedExecutor(
-                LEADER_PAUSE_MS, TimeUnit.MILLISECONDS, Runnable::run))
-        .thenCompose(read -> read)
+    return timers
+        .pauseMs(LEADER_PAUSE_MS)
+        .thenCompose(over -> reader.state())
         .thenApply(
             current -> {
               var unused = topic(current);

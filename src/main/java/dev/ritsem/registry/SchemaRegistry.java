@@ -14,6 +14,7 @@ import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.model.Limiter;
 import dev.ritsem.model.SystemTopics;
+import dev.ritsem.model.Timers;
 import dev.ritsem.model.WireException;
 import dev.ritsem.registryclient.RegistryException;
 import dev.ritsem.registryclient.RegistryReply;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.RetriableException;
@@ -87,6 +87,7 @@ public final class SchemaRegistry {
       ImagePublisher images,
       BrokerClient brokers,
       Clock clock,
+      Timers timers,
       long sizeMax) {}
 
   public SchemaRegistry(Parts parts) {
@@ -257,10 +258,7 @@ public final class SchemaRegistry {
                   "The leader of the topic %s does not respond, but may have done it."
                       .formatted(TOPIC)));
     }
-    return CompletableFuture.supplyAsync(
-            () -> open,
-            CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, Runnable::run))
-        .thenCompose(this::ask);
+    return parts.timers().pauseMs(PAUSE_MS).thenCompose(over -> ask(open));
   }
 
   private static boolean isWithoutLeader(@Nullable Throwable cause) {

@@ -3,6 +3,7 @@ package dev.ritsem.routing;
 import dev.ritsem.model.Backoff;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.model.Timers;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Repeats calls while their errors can pass, with growing pauses until a timeout. Thread-safe. */
 public final class Retries implements AutoCloseable {
-  private final ScheduledExecutorService timers;
+  private final Timers timers;
   private final Clock clock;
   private final long timeoutMs;
   private final Backoff backoff;
@@ -33,6 +34,11 @@ public final class Retries implements AutoCloseable {
    * @param timeoutMs longest time for one call with all its attempts
    */
   public Retries(ScheduledExecutorService timers, Clock clock, long timeoutMs, Backoff backoff) {
+    this(Timers.of(timers), clock, timeoutMs, backoff);
+  }
+
+  /** The same with the timers of a node. */
+  public Retries(Timers timers, Clock clock, long timeoutMs, Backoff backoff) {
     this.timers = timers;
     this.clock = clock;
     this.timeoutMs = timeoutMs;
@@ -113,14 +119,12 @@ public final class Retries implements AutoCloseable {
     Object key = new Object();
     paused.put(key, result);
     try {
-      var unused =
-          timers.schedule(
-              () -> {
-                paused.remove(key);
-                action.run();
-              },
-              pauseMs,
-              TimeUnit.MILLISECONDS);
+      timers.afterMs(
+          pauseMs,
+          () -> {
+            paused.remove(key);
+            action.run();
+          });
     } catch (RejectedExecutionException e) {
       result.completeExceptionally(e);
     }

@@ -124,7 +124,8 @@ class RecordSearchTest {
         new RecordSearch.Query(
             TOPIC, null, RecordFilter.ALL, 0, null, fromMs, Long.MAX_VALUE, 100, follow),
         null,
-        new ManualClock(0));
+        new ManualClock(0),
+        (delayMs, task) -> task.run());
   }
 
   private static List<String> values(RecordSearch search, int count) throws Exception {

@@ -15,6 +15,8 @@ import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.TopicEvent;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.IdleThreads;
+import dev.ritsem.model.Timers;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.routing.BrokerClient;
@@ -84,6 +86,7 @@ final class LeaderElsewhere {
             images,
             brokers,
             clock,
+            Timers.of(IdleThreads.scheduled("registry-test", 1)),
             1_000_000));
   }
 

@@ -9,7 +9,9 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.SchemaOption;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
+import dev.ritsem.model.IdleThreads;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.model.Timers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -95,7 +97,8 @@ public final class TailCommand extends InsightCommand {
                 max,
                 since == null),
             schemas.decoder(connection(), Map.of(), cluster.registry()),
-            SystemClock.INSTANCE);
+            SystemClock.INSTANCE,
+            Timers.of(IdleThreads.scheduled("ritsem-tail", 1)));
     while (true) {
       Step step = cluster.await(search.next());
       List<String> missing = step.progress().missing();

@@ -289,7 +289,8 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
     shutdown.onServiceStop(
         "replicas", () -> replicas.close().whenComplete((closed, failure) -> control.close()));
     Controller controller = new ReplicaAwaitingController(control.controller(), images, replicas);
-    NodeBrokerClient brokers = new NodeBrokerClient(nodeId, control.otherBrokers());
+    NodeBrokerClient brokers =
+        new NodeBrokerClient(nodeId, control.otherBrokers(), NodeContext.timersOf(system));
     RequestHandlers handlers = new RequestHandlers();
     NodeContext context =
         new NodeContext(

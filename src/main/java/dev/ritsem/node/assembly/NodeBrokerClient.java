@@ -2,13 +2,14 @@ package dev.ritsem.node.assembly;
 
 import dev.ritsem.client.transport.LocalBroker;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.Timers;
 import dev.ritsem.protocol.WireRecords;
 import dev.ritsem.routing.BrokerClient;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -24,6 +25,7 @@ final class NodeBrokerClient implements BrokerClient {
   private final BrokerId self;
   private final String clientId;
   private final BrokerClient others;
+  private final Timers timers;
   private volatile @Nullable LocalBroker local;
 
   /** One timer serves all: one for each request would wake up the timer's thread each time. */
@@ -35,10 +37,11 @@ final class NodeBrokerClient implements BrokerClient {
   /** A request to this broker without a response, and the interval in which it was sent. */
   private record Open(CompletableFuture<ApiMessage> response, int interval) {}
 
-  NodeBrokerClient(BrokerId self, BrokerClient others) {
+  NodeBrokerClient(BrokerId self, BrokerClient others, Timers timers) {
     this.self = self;
     this.clientId = "broker-" + self;
     this.others = others;
+    this.timers = timers;
   }
 
   /** Sets where requests to this broker go; until then they fail. */
@@ -85,8 +88,15 @@ final class NodeBrokerClient implements BrokerClient {
 
   private void setTimer() {
     if (isTimerSet.compareAndSet(false, true)) {
-      CompletableFuture.delayedExecutor(EXPIRY_MS, TimeUnit.MILLISECONDS, Runnable::run)
-          .execute(this::expire);
+      try {
+        timers.afterMs(EXPIRY_MS, this::expire);
+      } catch (RejectedExecutionException stopped) {
+        isTimerSet.set(false);
+        for (Open one : open) {
+          one.response()
+              .completeExceptionally(new DisconnectException("This broker has stopped", stopped));
+        }
+      }
     }
   }
 

@@ -18,6 +18,7 @@ import dev.ritsem.model.Clock;
 import dev.ritsem.model.HeapExhaustion;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.Sources;
+import dev.ritsem.model.Timers;
 import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
 import dev.ritsem.routing.BrokerClient;
@@ -26,6 +27,7 @@ import dev.ritsem.server.plugin.ReconfigurablePlugins;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -138,6 +140,24 @@ public record NodeContext(
             .scheduler()
             .scheduleWithFixedDelay(interval, interval, task, system.executionContext());
     shutdown.onEnd(timer::cancel);
+  }
+
+  Timers timers() {
+    return timersOf(system);
+  }
+
+  /** The scheduler of an actor system, for code that does not know Akka. */
+  public static Timers timersOf(ActorSystem<?> system) {
+    return (delayMs, task) -> {
+      try {
+        var unused =
+            system
+                .scheduler()
+                .scheduleOnce(Duration.ofMillis(delayMs), task, system.executionContext());
+      } catch (IllegalStateException terminated) {
+        throw new RejectedExecutionException("The node has stopped", terminated);
+      }
+    };
   }
 
   /** Runs a task once. */

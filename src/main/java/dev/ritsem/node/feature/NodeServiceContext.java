@@ -15,7 +15,6 @@ import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.Backoff;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
-import dev.ritsem.model.IdleThreads;
 import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.routing.ClusterClient;
@@ -70,7 +69,7 @@ final class NodeServiceContext implements ServiceContext {
     this.http = http;
     this.retries =
         new Retries(
-            IdleThreads.scheduled("ritsem-service-timers", 1),
+            node.timers(),
             node.clock(),
             OPERATION_MS_MAX,
             new Backoff(RETRY_MS, RETRY_MS_MAX, node.machine().sources().random()));

@@ -91,6 +91,7 @@ public final class RegistryFeature implements Feature {
                 node.images(),
                 node.cluster().brokers(),
                 node.clock(),
+                node.timers(),
                 bytesMax));
     schemas = new RegisteredSchemas(registry, node.clock(), bytesMax);
     node.handlers().addRegistry(new RegistryEnvelopeHandler(registry));

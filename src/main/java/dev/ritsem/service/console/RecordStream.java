@@ -103,7 +103,12 @@ final class RecordStream {
         stream ->
             new RecordStream(
                     () -> call.access().allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic),
-                    new RecordSearch(reader, query, schemas.apply(call.access()), clock),
+                    new RecordSearch(
+                        reader,
+                        query,
+                        schemas.apply(call.access()),
+                        clock,
+                        (delayMs, task) -> stream.later(Duration.ofMillis(delayMs), task)),
                     stream,
                     clock,
                     running)

@@ -6,6 +6,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.Timers;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.RecordBatch;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
@@ -45,7 +45,7 @@ final class MetadataReader {
 
   private final Clock clock;
   private final Backoff pauses;
-  private final BiConsumer<Long, Runnable> timer;
+  private final Timers timer;
   private final Executor executor;
   private final MetadataBatches batches = new MetadataBatches();
   private final Set<Loop> running = ConcurrentHashMap.newKeySet();
@@ -64,7 +64,7 @@ final class MetadataReader {
       BrokerClient brokers,
       Clock clock,
       Backoff pauses,
-      BiConsumer<Long, Runnable> timer,
+      Timers timer,
       Executor executor) {
     this.topic = topic;
     this.progress = progress;
@@ -116,7 +116,7 @@ final class MetadataReader {
     List<Position> due = all.stream().filter(one -> isDue(one, now)).toList();
     if (due.isEmpty()) {
       long waitNanos = all.stream().mapToLong(one -> one.notBeforeNanos() - now).min().orElse(0);
-      timer.accept(TimeUnit.NANOSECONDS.toMillis(waitNanos) + 1, () -> step(loop));
+      timer.afterMs(TimeUnit.NANOSECONDS.toMillis(waitNanos) + 1, () -> step(loop));
       return;
     }
     request(loop, image, due)

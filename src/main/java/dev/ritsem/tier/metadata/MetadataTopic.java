@@ -12,13 +12,13 @@ import dev.ritsem.model.Backoff;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.SystemTopics;
+import dev.ritsem.model.Timers;
 import dev.ritsem.routing.KeyPartitioner;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ final class MetadataTopic {
   private final ImagePublisher images;
   private final Controller controller;
   private final MetadataTopicSettings settings;
-  private final BiConsumer<Long, Runnable> timer;
+  private final Timers timer;
   private final Backoff pauses;
 
   /** Whether a creation runs, or waits for its repetition. */
@@ -53,7 +53,7 @@ final class MetadataTopic {
       ImagePublisher images,
       Controller controller,
       MetadataTopicSettings settings,
-      BiConsumer<Long, Runnable> timer,
+      Timers timer,
       Backoff pauses) {
     this.images = images;
     this.controller = controller;
@@ -124,7 +124,7 @@ final class MetadataTopic {
                 result == null
                     ? CompletionCause.ofNullable(failure)
                     : result.error() + ": " + result.message());
-    timer.accept(
+    timer.afterMs(
         pauses.pauseMs(attempt),
         () -> {
           if (image() == null) {

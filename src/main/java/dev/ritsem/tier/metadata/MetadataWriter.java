@@ -6,6 +6,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.Timers;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
 import dev.ritsem.routing.BrokerClient;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -53,7 +53,7 @@ final class MetadataWriter {
   private final Clock clock;
   private final long limitMs;
   private final Backoff pauses;
-  private final BiConsumer<Long, Runnable> timer;
+  private final Timers timer;
   private final Executor executor;
 
   /** Writes that are not complete. */
@@ -104,7 +104,7 @@ final class MetadataWriter {
       Clock clock,
       long limitMs,
       Backoff pauses,
-      BiConsumer<Long, Runnable> timer,
+      Timers timer,
       Executor executor) {
     this.topic = topic;
     this.progress = progress;
@@ -282,7 +282,7 @@ final class MetadataWriter {
       failures = ++queue.failures;
     }
     if (!closed) {
-      timer.accept(pauses.pauseMs(failures), () -> send(partition));
+      timer.afterMs(pauses.pauseMs(failures), () -> send(partition));
     }
   }
 

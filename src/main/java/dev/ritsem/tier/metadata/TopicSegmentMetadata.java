@@ -5,6 +5,7 @@ import dev.ritsem.metadata.image.ImagePublisher;
 import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.model.Backoff;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.Timers;
 import dev.ritsem.routing.BrokerClient;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -16,7 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
@@ -77,14 +77,14 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager, Seg
       Controller controller,
       Clock clock,
       RandomGenerator random,
-      BiConsumer<Long, Runnable> timer,
+      Timers timer,
       Executor executor) {}
 
   public TopicSegmentMetadata(Parts parts, MetadataTopicSettings settings) {
     this.parts = parts;
     Backoff pauses = new Backoff(FIRST_PAUSE_MS, LONGEST_PAUSE_MS, parts.random());
-    BiConsumer<Long, Runnable> timer =
-        (delayMs, task) -> parts.timer().accept(delayMs, () -> parts.executor().execute(task));
+    Timers timer =
+        (delayMs, task) -> parts.timer().afterMs(delayMs, () -> parts.executor().execute(task));
     this.topic = new MetadataTopic(parts.images(), parts.controller(), settings, timer, pauses);
     this.reader =
         new MetadataReader(
@@ -265,7 +265,7 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager, Seg
 
   private void scheduleCheck() {
     if (checkScheduled.compareAndSet(false, true)) {
-      parts.timer().accept(CHECK_MS, () -> parts.executor().execute(this::check));
+      parts.timer().afterMs(CHECK_MS, () -> parts.executor().execute(this::check));
     }
   }
 

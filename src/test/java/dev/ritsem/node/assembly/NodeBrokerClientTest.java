@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.client.transport.LocalBroker;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.Timers;
 import dev.ritsem.protocol.WireRecords;
 import dev.ritsem.record.RecordsSlice;
 import dev.ritsem.transport.BrokerAddress;
 import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -48,7 +52,10 @@ class NodeBrokerClientTest {
   @Test
   void recordsThatComeAfterTheEndOfTheRequestAreReleased() {
     NodeBrokerClient client =
-        new NodeBrokerClient(SELF, (other, api, request, version) -> new CompletableFuture<>());
+        new NodeBrokerClient(
+            SELF,
+            (other, api, request, version) -> new CompletableFuture<>(),
+            (delayMs, task) -> {});
     client.serve(broker);
     CompletionStage<ApiMessage> response = client.send(SELF, ApiKeys.FETCH, new FetchRequestData());
     // In place of the time limit.
@@ -73,5 +80,35 @@ class NodeBrokerClientTest {
                 .setResponses(List.of(new FetchableTopicResponse().setPartitions(List.of(late)))));
 
     assertThat(calls).containsExactly("release");
+  }
+
+  @Test
+  void aRequestWithoutAResponseFailsAfterTwoIntervals() {
+    Queue<Runnable> timers = new ArrayDeque<>();
+    CompletionStage<ApiMessage> response = fetch((delayMs, task) -> timers.add(task));
+
+    timers.remove().run();
+    assertThat(response).isNotDone();
+    timers.remove().run();
+    assertThat(response).isCompletedExceptionally();
+    assertThat(timers).isEmpty();
+  }
+
+  @Test
+  void aRequestFailsIfTheTimersHaveStopped() {
+    assertThat(
+            fetch(
+                (delayMs, task) -> {
+                  throw new RejectedExecutionException();
+                }))
+        .isCompletedExceptionally();
+  }
+
+  private CompletionStage<ApiMessage> fetch(Timers timers) {
+    NodeBrokerClient client =
+        new NodeBrokerClient(
+            SELF, (other, api, request, version) -> new CompletableFuture<>(), timers);
+    client.serve(broker);
+    return client.send(SELF, ApiKeys.FETCH, new FetchRequestData());
   }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.http;
 
 import dev.ritsem.config.Settings;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.LruCache;
 import dev.ritsem.security.ClientProof;
 import dev.ritsem.security.ListenerSecurity;
 import dev.ritsem.security.PasswordLogin;
@@ -17,9 +18,7 @@ import java.security.cert.Certificate;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -55,16 +54,8 @@ public final class HttpLogin implements AutoCloseable {
 
   private final Clock clock;
 
-  /** The principals of the logins that were checked lately. Guards itself. */
-  private final Map<Attempt, Checked> checked =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Attempt, Checked> eldest) {
-          return size() > REMEMBERED_MAX;
-        }
-      };
+  /** The principals of the logins that were checked lately. */
+  private final LruCache<Attempt, Checked> checked = new LruCache<>(REMEMBERED_MAX);
 
   /** A principal builder may use the address and the certificates as well as the user name. */
   private record Attempt(String headerDigest, InetAddress client, List<Certificate> certificates) {
@@ -207,10 +198,7 @@ public final class HttpLogin implements AutoCloseable {
    * Whether this header was right before. Unauthenticated clients cannot have such a one checked.
    */
   boolean remembers(String authorization, @Nullable SSLSession session, InetAddress client) {
-    Attempt key = Attempt.of(authorization, session, client);
-    synchronized (checked) {
-      return checked.containsKey(key);
-    }
+    return checked.find(Attempt.of(authorization, session, client)) != null;
   }
 
   SSLEngine newEngine(InetSocketAddress client) {
@@ -245,11 +233,9 @@ public final class HttpLogin implements AutoCloseable {
       return Optional.empty();
     }
     Attempt key = Attempt.of(authorization, session, client);
-    synchronized (checked) {
-      Checked known = checked.get(key);
-      if (known != null && clock.nanoTime() - known.sinceNanos() < REMEMBERED_NANOS) {
-        return Optional.of(known.principal());
-      }
+    Checked known = checked.find(key);
+    if (known != null && clock.nanoTime() - known.sinceNanos() < REMEMBERED_NANOS) {
+      return Optional.of(known.principal());
     }
     Optional<KafkaPrincipal> principal =
         credentials(authorization.substring(BASIC.length()))
@@ -262,10 +248,8 @@ public final class HttpLogin implements AutoCloseable {
                         client,
                         users.encrypts() ? session : null,
                         clock));
-    synchronized (checked) {
-      checked.remove(key);
-      principal.ifPresent(user -> checked.put(key, new Checked(user, clock.nanoTime())));
-    }
+    principal.ifPresentOrElse(
+        user -> checked.put(key, new Checked(user, clock.nanoTime())), () -> checked.remove(key));
     return principal;
   }
 

@@ -1,13 +1,11 @@
 package dev.ritsem.registry;
 
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.LruCache;
 import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.security.access.RequestAccess;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +26,7 @@ final class RecentReplies {
   private final long bytesMax;
   private final Clock clock;
 
-  /** The least recently used first. Guarded by this, like the sum. */
-  private final Map<Key, Known> replies = new LinkedHashMap<>(16, 0.75f, true);
-
-  private long bytes;
+  private final LruCache<Key, Known> replies;
 
   private record Key(RegistryCall call, KafkaPrincipal user, InetAddress address) {
     static Key of(RegistryCall call, RequestAccess user) {
@@ -39,11 +34,12 @@ final class RecentReplies {
     }
   }
 
-  private record Known(RegistryReply reply, Object acls, long sinceNanos, long sizeInBytes) {}
+  private record Known(RegistryReply reply, Object acls, long sinceNanos) {}
 
   RecentReplies(long bytesMax, Clock clock) {
     this.bytesMax = bytesMax;
     this.clock = clock;
+    this.replies = new LruCache<>(bytesMax);
   }
 
   /**
@@ -53,18 +49,17 @@ final class RecentReplies {
    */
   // The image of the ACLs is another object after each change.
   @SuppressWarnings("ReferenceEquality")
-  synchronized @Nullable RegistryReply find(RegistryCall call, RequestAccess user, Object acls) {
+  @Nullable RegistryReply find(RegistryCall call, RequestAccess user, Object acls) {
     if (!call.operation().equals(QUESTION)) {
       return null;
     }
     Key key = Key.of(call, user);
-    Known known = replies.get(key);
+    Known known = replies.find(key);
     if (known == null) {
       return null;
     }
     if (known.acls() != acls || clock.nanoTime() - known.sinceNanos() > KEPT_NANOS) {
       replies.remove(key);
-      bytes -= known.sizeInBytes();
       return null;
     }
     return known.reply();
@@ -75,21 +70,13 @@ final class RecentReplies {
    *
    * @param acls those before the call
    */
-  synchronized void add(RegistryCall call, RequestAccess user, Object acls, RegistryReply reply) {
+  void add(RegistryCall call, RequestAccess user, Object acls, RegistryReply reply) {
     if (!call.operation().equals(QUESTION) || reply.status() != OK) {
       return;
     }
-    Known added =
-        new Known(
-            reply,
-            acls,
-            clock.nanoTime(),
-            ENTRY_BYTES + reply.body().remaining() + 2L * call.toString().length());
-    Known before = replies.put(Key.of(call, user), added);
-    bytes += added.sizeInBytes() - (before == null ? 0 : before.sizeInBytes());
-    for (Iterator<Known> oldest = replies.values().iterator(); bytes > bytesMax; ) {
-      bytes -= oldest.next().sizeInBytes();
-      oldest.remove();
+    long bytes = ENTRY_BYTES + reply.body().remaining() + 2L * call.toString().length();
+    if (bytes <= bytesMax) {
+      replies.put(Key.of(call, user), new Known(reply, acls, clock.nanoTime()), bytes);
     }
   }
 }

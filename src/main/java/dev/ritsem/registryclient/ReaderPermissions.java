@@ -3,8 +3,8 @@ package dev.ritsem.registryclient;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.model.LruCache;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +26,7 @@ final class ReaderPermissions {
   private final RemoteRegistry registry;
   private final Clock clock;
 
-  /** By id, the oldest first. Guarded by this. */
-  private final Map<Integer, Answer> answers = new LinkedHashMap<>();
+  private final LruCache<Integer, Answer> answers = new LruCache<>(IDS_MAX);
 
   /** A refusal counts until its time. */
   private record Answer(boolean isAllowed, long untilNanos) {}
@@ -41,8 +40,8 @@ final class ReaderPermissions {
   }
 
   /** Whether the reader may read a schema; null if that has to be requested. */
-  synchronized @Nullable Boolean mayRead(int id) {
-    Answer answer = answers.get(id);
+  @Nullable Boolean mayRead(int id) {
+    Answer answer = answers.find(id);
     if (answer == null) {
       return null;
     }
@@ -89,10 +88,7 @@ final class ReaderPermissions {
         && fault.status() == NOT_FOUND;
   }
 
-  private synchronized void keep(int id, boolean isAllowed) {
+  private void keep(int id, boolean isAllowed) {
     answers.put(id, new Answer(isAllowed, clock.nanoTime() + KnownSchemas.RETRY_NANOS));
-    if (answers.size() > IDS_MAX) {
-      answers.remove(answers.keySet().iterator().next());
-    }
   }
 }

@@ -1,8 +1,6 @@
 package dev.ritsem.schema;
 
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import dev.ritsem.model.LruCache;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +19,11 @@ public final class SchemaCache<K, V> {
 
   private final long charactersMax;
 
-  /** The least recently used first. Guarded by this, like the sum. */
-  private final Map<K, Entry<V>> entries = new LinkedHashMap<>(16, 0.75f, true);
-
-  private long characters;
-
-  private record Entry<V>(V value, long characters) {}
+  private final LruCache<K, V> entries;
 
   public SchemaCache(long bytesMax) {
     this.charactersMax = bytesMax / BYTES_PER_CHARACTER;
+    this.entries = new LruCache<>(charactersMax);
   }
 
   /** The length of all texts that it can hold. */
@@ -38,9 +32,8 @@ public final class SchemaCache<K, V> {
   }
 
   /** Null if it is not there. */
-  public synchronized @Nullable V find(K key) {
-    Entry<V> found = entries.get(key);
-    return found == null ? null : found.value();
+  public @Nullable V find(K key) {
+    return entries.find(key);
   }
 
   /**
@@ -48,20 +41,12 @@ public final class SchemaCache<K, V> {
    *
    * @param length its {@link SchemaType#weight}
    */
-  public synchronized void add(K key, V value, long length) {
-    remove(key);
-    entries.put(key, new Entry<>(value, length + ENTRY_CHARACTERS));
-    characters += length + ENTRY_CHARACTERS;
-    Iterator<Entry<V>> oldest = entries.values().iterator();
-    while (characters > charactersMax && entries.size() > 1) {
-      characters -= oldest.next().characters();
-      oldest.remove();
-    }
+  public void add(K key, V value, long length) {
+    entries.put(key, value, length + ENTRY_CHARACTERS);
   }
 
   /** Forgets a schema. */
-  public synchronized void remove(K key) {
-    Entry<V> removed = entries.remove(key);
-    characters -= removed == null ? 0 : removed.characters();
+  public void remove(K key) {
+    entries.remove(key);
   }
 }

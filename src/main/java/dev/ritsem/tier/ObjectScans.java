@@ -1,10 +1,10 @@
 package dev.ritsem.tier;
 
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.LruCache;
 import dev.ritsem.model.OffsetRange;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,9 +32,8 @@ final class ObjectScans {
   private final Map<RemoteLogSegmentId, CompletableFuture<ScannedObject>> running =
       new ConcurrentHashMap<>();
 
-  /** The objects that readers cannot read by their index; least recently used first. */
-  private final Map<RemoteLogSegmentId, ScannedObject> recent =
-      new LinkedHashMap<>(16, 0.75f, true);
+  /** The objects that readers cannot read by their index. */
+  private final LruCache<RemoteLogSegmentId, ScannedObject> recent = new LruCache<>(RECENT_MAX);
 
   /** The damaged offsets of the objects whose last scan has found any. */
   private final Map<TopicIdPartition, Map<RemoteLogSegmentId, List<OffsetRange>>> damage =
@@ -115,7 +114,7 @@ final class ObjectScans {
 
   /** The last scan for readers; null if there is none. */
   synchronized @Nullable ScannedObject recent(RemoteLogSegmentMetadata segment) {
-    return recent.get(segment.remoteLogSegmentId());
+    return recent.find(segment.remoteLogSegmentId());
   }
 
   /**
@@ -149,9 +148,6 @@ final class ObjectScans {
     recent.remove(id);
     if (forReaders) {
       recent.put(id, scanned);
-      if (recent.size() > RECENT_MAX) {
-        recent.remove(recent.keySet().iterator().next());
-      }
     }
     TopicIdPartition partition = id.topicIdPartition();
     if (!scanned.damaged().isEmpty()) {

@@ -6,9 +6,9 @@ import dev.ritsem.metadata.telemetry.ClientMetricsSubscription;
 import dev.ritsem.model.ClientPattern;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.LruCache;
 import dev.ritsem.model.WireException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,8 +41,7 @@ public final class ClientMetricsSubscriptions {
 
   private final Clock clock;
 
-  /** The least recently used first. Guarded by this. */
-  private final Map<Uuid, Client> clients = new LinkedHashMap<>(16, 0.75f, true);
+  private final LruCache<Uuid, Client> clients = new LruCache<>(CLIENTS_MAX);
 
   private volatile List<Wanted> wanted = List.of();
 
@@ -156,13 +155,7 @@ public final class ClientMetricsSubscriptions {
   }
 
   private Client client(Uuid instance) {
-    Client client = clients.computeIfAbsent(instance, missing -> new Client());
-    if (clients.size() > CLIENTS_MAX) {
-      var oldest = clients.keySet().iterator();
-      oldest.next();
-      oldest.remove();
-    }
-    return client;
+    return clients.findOrAdd(instance, Client::new);
   }
 
   private Subscription subscriptionFor(Uuid instance, TelemetryClient client) {

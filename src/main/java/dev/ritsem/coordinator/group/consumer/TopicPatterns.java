@@ -6,9 +6,9 @@ import dev.ritsem.metadata.topic.TopicImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.LruCache;
 import dev.ritsem.model.PatternThread;
 import dev.ritsem.model.WireException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,16 +39,8 @@ public final class TopicPatterns implements TopicMatcher {
   private final Map<Sender, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
   /** The newest matches, all of the same topics. Guarded by itself. */
-  private final Map<String, CompletionStage<List<TopicImage>>> recent =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(
-            Map.Entry<String, CompletionStage<List<TopicImage>>> eldest) {
-          return size() > RECENT_MAX;
-        }
-      };
+  private final LruCache<String, CompletionStage<List<TopicImage>>> recent =
+      new LruCache<>(RECENT_MAX);
 
   /** Guarded by {@code recent}. */
   private @Nullable TopicsImage recentTopics;
@@ -132,7 +124,7 @@ public final class TopicPatterns implements TopicMatcher {
         recent.clear();
         recentTopics = topics;
       }
-      CompletionStage<List<TopicImage>> known = recent.get(regex);
+      CompletionStage<List<TopicImage>> known = recent.find(regex);
       if (known == null) {
         known = thread.select(regex, topics.all(), TopicImage::name);
         if (!known.toCompletableFuture().isCompletedExceptionally()) {

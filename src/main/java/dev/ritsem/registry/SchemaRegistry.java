@@ -12,6 +12,7 @@ import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.IdleThreads;
+import dev.ritsem.model.Lazy;
 import dev.ritsem.model.Limiter;
 import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.Timers;
@@ -71,8 +72,7 @@ public final class SchemaRegistry {
   private final RecentReplies recent;
   private final Limiter<Object> forwarded = new Limiter<>();
 
-  /** Empty until it is needed. Guarded by this. */
-  private List<RegistryOperation> operations = List.of();
+  private final Lazy<List<RegistryOperation>> operations;
 
   /**
    * What the registry uses.
@@ -92,16 +92,15 @@ public final class SchemaRegistry {
 
   public SchemaRegistry(Parts parts) {
     this.parts = parts;
+    this.operations =
+        new Lazy<>(() -> RegistryOperations.all(() -> parts.images().current().clusterId()));
     this.calls = new OpenCalls(parts.sizeMax());
     this.recent = new RecentReplies(parts.sizeMax() / RECENT_PART, parts.clock());
   }
 
   /** What the registry can do. The table is made when it is first needed. */
-  public synchronized List<RegistryOperation> operations() {
-    if (operations.isEmpty()) {
-      operations = RegistryOperations.all(() -> parts.images().current().clusterId());
-    }
-    return operations;
+  public List<RegistryOperation> operations() {
+    return operations.get();
   }
 
   /** A call on its way to the leader, for a user, until a time. */

@@ -16,6 +16,7 @@ import dev.ritsem.metrics.MetricTable.Rows;
 import dev.ritsem.metrics.MetricsObserver.Kind;
 import dev.ritsem.metrics.PrometheusText;
 import dev.ritsem.model.Clock;
+import dev.ritsem.model.SingleFlight;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,8 +47,8 @@ final class ClusterMetrics {
   private final GroupReader groups;
   private final MemberCounts members;
 
-  /** The reading in progress, which readers that come meanwhile share. Guarded by this. */
-  private @Nullable CompletionStage<Reading> reading;
+  /** The reading in progress, which readers that come meanwhile share. */
+  private final SingleFlight<ClusterReader, Reading> reading = new SingleFlight<>();
 
   /** What was read; each user gets a text of its own. */
   record Reading(
@@ -107,18 +108,8 @@ final class ClusterMetrics {
     this.members = new MemberCounts(reader);
   }
 
-  synchronized CompletionStage<Reading> read() {
-    CompletionStage<Reading> current = reading;
-    if (current == null) {
-      current = reader.state().thenCompose(this::read);
-      reading = current;
-      var unused = current.whenComplete((text, failure) -> forget());
-    }
-    return current;
-  }
-
-  private synchronized void forget() {
-    reading = null;
+  CompletionStage<Reading> read() {
+    return reading.run(reader, () -> reader.state().thenCompose(this::read));
   }
 
   private CompletionStage<Reading> read(ClusterState state) {

@@ -3,9 +3,8 @@ package dev.ritsem.node.feature;
 import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.metadata.balance.BalanceRequest.ControlBalancer;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.SingleFlight;
 import dev.ritsem.model.WireException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class BalanceReports {
   private static final int COMMANDS_MAX = 10;
 
-  private final Map<Optional<ControlBalancer>, CompletableFuture<BalanceReport>> underWay =
-      new HashMap<>();
+  private final SingleFlight<Optional<ControlBalancer>, BalanceReport> reports =
+      new SingleFlight<>();
 
   /**
    * A report.
@@ -31,37 +30,14 @@ final class BalanceReports {
    */
   CompletionStage<BalanceReport> get(
       @Nullable ControlBalancer command, Supplier<CompletionStage<BalanceReport>> work) {
-    Optional<ControlBalancer> key = Optional.ofNullable(command);
-    CompletableFuture<BalanceReport> begun = new CompletableFuture<>();
-    synchronized (this) {
-      CompletableFuture<BalanceReport> before = underWay.get(key);
-      if (before != null) {
-        return before;
-      }
-      if (command != null && underWay.size() >= COMMANDS_MAX) {
-        return CompletableFuture.failedStage(
-            new WireException(
-                ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-                "Too many plans are being made; try again in a few seconds."));
-      }
-      underWay.put(key, begun);
-    }
-    CompletionStage<BalanceReport> unused =
-        CompletableFuture.completedFuture(key)
-            .thenCompose(begins -> work.get())
-            .whenComplete(
-                (report, failure) -> {
-                  end(key);
-                  if (failure == null) {
-                    begun.complete(report);
-                  } else {
-                    begun.completeExceptionally(failure);
-                  }
-                });
-    return begun;
-  }
-
-  private synchronized void end(Optional<ControlBalancer> key) {
-    underWay.remove(key);
+    return reports
+        .tryRun(
+            Optional.ofNullable(command), command == null ? Integer.MAX_VALUE : COMMANDS_MAX, work)
+        .orElseGet(
+            () ->
+                CompletableFuture.failedStage(
+                    new WireException(
+                        ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+                        "Too many plans are being made; try again in a few seconds.")));
   }
 }

@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import dev.ritsem.http.HttpException;
+import dev.ritsem.model.Lazy;
 import dev.ritsem.model.ShellWords;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.service.rest.ConsumerCall.Reply;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The way to this node's {@link HttpConsumers}, which start with the first request. Thread-safe.
@@ -28,12 +28,15 @@ final class LocalConsumers {
   private final ActorSystem<?> system;
   private final HttpConsumers.Parts parts;
 
-  /** Guarded by this; null before the first request. */
-  private @Nullable ActorRef<HttpConsumers.Command> parent;
+  private final Lazy<ActorRef<HttpConsumers.Command>> parent;
 
   LocalConsumers(ActorSystem<?> system, HttpConsumers.Parts parts) {
     this.system = system;
     this.parts = parts;
+    this.parent =
+        new Lazy<>(
+            () ->
+                system.systemActorOf(HttpConsumers.create(parts), "http-consumers", Props.empty()));
   }
 
   /** Answers a request. Errors are responses, too. */
@@ -53,7 +56,7 @@ final class LocalConsumers {
             ? ConsumerBody.parse(call.body()).options()
             : null;
     return AskPattern.ask(
-        parent(),
+        parent.get(),
         replyTo ->
             options == null
                 ? new HttpConsumers.Request(call, user, replyTo)
@@ -62,19 +65,13 @@ final class LocalConsumers {
         system.scheduler());
   }
 
-  private synchronized ActorRef<HttpConsumers.Command> parent() {
-    if (parent == null) {
-      parent = system.systemActorOf(HttpConsumers.create(parts), "http-consumers", Props.empty());
-    }
-    return parent;
-  }
-
   /** Ends all consumers. The groups remove those that cannot leave in time after their sessions. */
-  synchronized CompletionStage<Done> close() {
-    return parent == null
+  CompletionStage<Done> close() {
+    ActorRef<HttpConsumers.Command> started = parent.ifCreated().orElse(null);
+    return started == null
         ? CompletableFuture.completedFuture(Done.getInstance())
         : AskPattern.<HttpConsumers.Command, Done>ask(
-                parent, HttpConsumers.Stop::new, CLOSE_MAX, system.scheduler())
+                started, HttpConsumers.Stop::new, CLOSE_MAX, system.scheduler())
             .exceptionally(late -> Done.getInstance());
   }
 }

@@ -25,7 +25,7 @@ final class LiveState {
   private final Function<HttpCall, CompletionStage<?>> state;
   private final EventStream stream;
 
-  /** Guarded by this. */
+  /** Needs no lock: an update schedules the next one only after it has sent its event. */
   private byte[] last = {};
 
   /**
@@ -96,7 +96,7 @@ final class LiveState {
     }
   }
 
-  private synchronized void send(String name, byte[] json) {
+  private void send(String name, byte[] json) {
     if (Arrays.equals(last, json)) {
       stream.send("alive", NOTHING);
     } else {

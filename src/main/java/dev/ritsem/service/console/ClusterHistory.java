@@ -33,7 +33,7 @@ public final class ClusterHistory {
   /** Of the sample before. Written by one reading after the other. */
   private volatile TopicRates rates = TopicRates.NONE;
 
-  /** Guarded by this. */
+  /** Used only by {@link #sampleIfDue}. */
   private CompletionStage<?> reading = CompletableFuture.completedFuture(null);
 
   public ClusterHistory(ClusterReader reader, Clock clock) {
@@ -43,8 +43,8 @@ public final class ClusterHistory {
     this.samples = new RecentSamples(clock);
   }
 
-  /** Takes the sample of this minute if it is missing; called more often than that. */
-  public synchronized void sampleIfDue() {
+  /** Takes the sample of this minute if it is missing; called by one timer, never concurrently. */
+  public void sampleIfDue() {
     if (samples.isDue() && reading.toCompletableFuture().isDone()) {
       reading = reader.state().thenCompose(this::sample);
     }

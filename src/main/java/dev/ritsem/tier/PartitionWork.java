@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the work of one partition done when it is due: one task at a time, and after a failure again
- * with growing pauses. For the manager's timer, except for the tasks themselves.
+ * The scheduler of one partition's uploads and expiry: one task at a time, with backoff after
+ * failures. Its state belongs to the tier's timer thread, to which each task reports its end.
  */
 final class PartitionWork {
   private static final Logger logger = LoggerFactory.getLogger(PartitionWork.class);
@@ -39,17 +39,19 @@ final class PartitionWork {
   private final Supplier<Settings> settings;
   private final Sources sources;
 
+  /** Also read by tasks, metrics and requests. */
   private volatile Role role = Role.OFFLINE;
+
   private int leaderEpoch = -1;
   private boolean led;
   private boolean expires;
   private boolean deletes;
+  private boolean busy;
+  private long nextNanos;
 
-  // Written by the tasks.
-  private volatile boolean busy;
-  private volatile boolean deleted;
-  private volatile long nextNanos;
-  private volatile long nextExpirationNanos;
+  // While busy, the fields below belong to the task.
+  private boolean deleted;
+  private long nextExpirationNanos;
 
   private final CopyDelay delay;
 
@@ -67,7 +69,7 @@ final class PartitionWork {
   private long nextUploadNanos;
 
   /** The leader epoch in which nothing is copied any more. */
-  private volatile int stoppedEpoch = -1;
+  private int stoppedEpoch = -1;
 
   PartitionWork(
       TieredPartition tiered,
@@ -116,7 +118,7 @@ final class PartitionWork {
   }
 
   boolean isDeleted() {
-    return deleted;
+    return !busy && deleted;
   }
 
   boolean isBusy() {
@@ -270,15 +272,25 @@ final class PartitionWork {
   }
 
   private void run(LongSupplier task) {
-    long pauseMs = 0;
+    OptionalLong pauseMs = OptionalLong.empty();
     try {
-      pauseMs = task.getAsLong();
+      pauseMs = OptionalLong.of(task.getAsLong());
     } finally {
-      nextNanos = sources.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs);
-      busy = false;
+      OptionalLong result = pauseMs;
+      threads.onTimer(() -> onTaskEnded(result));
     }
-    if (pauseMs == 0 && role == Role.LEADER && tiered.log().segments() != null) {
-      threads.onTimer(this::runDue);
+  }
+
+  /**
+   * @param pauseMs empty if the task threw an error; the next periodic check then starts another
+   */
+  private void onTaskEnded(OptionalLong pauseMs) {
+    busy = false;
+    nextNanos = sources.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMs.orElse(0));
+    if (pauseMs.equals(OptionalLong.of(0))
+        && role == Role.LEADER
+        && tiered.log().segments() != null) {
+      runDue();
     }
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares each image with the one before. Every node does so, and keeps what is not recorded yet:
- * if the controller moves, its next node records the rest. Thread-safe.
+ * if the controller moves, its next node records the rest. Not thread-safe.
  */
 public final class HistoryRecorder {
   private static final int WAITING_MAX = 100;
@@ -46,7 +46,7 @@ public final class HistoryRecorder {
   }
 
   /** Takes the first image, with which the next one is compared; later calls do nothing. */
-  public synchronized void begin(ClusterImage image) {
+  public void begin(ClusterImage image) {
     if (last == null) {
       last = image;
     }
@@ -57,7 +57,7 @@ public final class HistoryRecorder {
    *
    * @return what this node has to record now: nothing, unless it has the controller
    */
-  public synchronized List<RecordedChange> update(ClusterImage image) {
+  public List<RecordedChange> update(ClusterImage image) {
     ClusterImage before = last;
     last = image;
     if (before != null && before.version() < image.version()) {

@@ -192,7 +192,7 @@ public final class BalanceFeature implements Feature {
                     (goesOn, failure) -> {
                       busy.set(false);
                       if (failure == null && goesOn) {
-                        node.after(STEP_INTERVAL, this::wake);
+                        node.timers().afterMs(STEP_INTERVAL.toMillis(), this::wake);
                       }
                       if (failure != null) {
                         log.info(

@@ -160,11 +160,6 @@ public record NodeContext(
     };
   }
 
-  /** Runs a task once. */
-  void after(Duration delay, Runnable task) {
-    var unused = system.scheduler().scheduleOnce(delay, task, system.executionContext());
-  }
-
   /**
    * What the coordinators of any kind need; they are spread over the event loops.
    *

@@ -114,7 +114,7 @@ public final class ShareFeature implements Feature {
                     node.clock()),
                 values,
                 metrics,
-                (delayMs, task) -> node.after(Duration.ofMillis(delayMs), task),
+                node.timers()::afterMs,
                 node.clock(),
                 node.blockingIo()));
     addStateHandlers(node, states, stateMetrics);

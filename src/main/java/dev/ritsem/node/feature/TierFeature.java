@@ -11,7 +11,6 @@ import dev.ritsem.tier.metadata.TopicSegmentMetadata;
 import dev.ritsem.tier.storage.KafkaPlugin;
 import dev.ritsem.tier.storage.S3Settings;
 import dev.ritsem.tier.storage.TierStorages;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
@@ -90,7 +89,7 @@ public final class TierFeature implements Feature {
             node.controller(),
             node.clock(),
             node.machine().sources().random(),
-            (delayMs, task) -> node.after(Duration.ofMillis(delayMs), task),
+            node.timers(),
             node.blockingIo()),
         metadataTopic(node, node.cluster().voters()));
   }

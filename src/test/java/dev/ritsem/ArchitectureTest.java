@@ -46,6 +46,7 @@ class ArchitectureTest {
   @ArchTest static final ArchTests layers = ArchTests.in(LayerRules.class);
   @ArchTest static final ArchTests actor_protocols = ArchTests.in(ActorProtocolRules.class);
   @ArchTest static final ArchTests features = ArchTests.in(FeatureRules.class);
+  @ArchTest static final ArchTests concurrency = ArchTests.in(ConcurrencyRules.class);
 
   @ArchTest
   static final ArchRule akka_stays_out_of_the_lower_packages_and_the_cores =

@@ -1,0 +1,169 @@
+package dev.ritsem;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.Timer;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The places that may create threads and use locks. See "Threads" in docs/architecture.md. */
+class ConcurrencyRules {
+  private static final Path SOURCES = Path.of("src/main/java/dev/ritsem");
+
+  private static final Pattern LOCK =
+      Pattern.compile(
+          "^(?!\\s*[/*]).*(\\bsynchronized|java\\.util\\.concurrent\\.locks\\.\\w*Lock\\b)");
+
+  /** Files, and directories with a trailing slash. */
+  private static final List<String> MAY_LOCK =
+      List.of(
+          // Record bytes pass through these packages, where a hand-off to an actor costs too much.
+          "log/",
+          "replication/",
+          "server/",
+          "transport/",
+          "tier/",
+          "metrics/",
+          // Shared limits and caches, which event loops must query without waiting.
+          "model/FairExecutor",
+          "model/Lazy",
+          "model/Limiter",
+          "model/LruCache",
+          "model/SharedBudget",
+          "model/SingleFlight",
+          "model/TokenBucket",
+          // Caches with their own rules for loading or expiry.
+          "client/Admin",
+          "coordinator/CoordinatorLocator",
+          "coordinator/ProducerIds",
+          "coordinator/group/consumer/TopicPatterns",
+          "http/HttpSessions",
+          "insight/ConnectorReader",
+          "insight/LagTrend",
+          "registryclient/KnownSchemas",
+          "service/console/RecentSamples",
+          "service/console/Refreshed",
+          "service/rest/MatchingTopics",
+          // Exception: starting and closing resources, which must also work without a running actor
+          // system.
+          "client/transport/LoginWhenNeeded",
+          "node/assembly/",
+          "node/feature/HttpFeature",
+          "node/feature/MetricsFeature",
+          "security/TlsKeys",
+          // Exception: commands and test tools, whose callbacks run outside of actors.
+          "cli/connect/KeptProgram",
+          "cli/process/NodeRecord",
+          "cli/tool/ConnectionNotices",
+          "cli/tool/ToolBrokers",
+          "connect/DownloadListener",
+          "insight/ClusterVerification",
+          "testkit/",
+          // Exception: required by an interface or an object of Akka, the JDK, a library or a
+          // plugin.
+          "cli/tool/LogOutput",
+          "liveness/membership/MemberDetector",
+          "node/akka/TicklessScheduler",
+          "node/feature/QuotaFeature",
+          "routing/Retries",
+          "schema/LimitedJson",
+          "security/ListenerConfigs",
+          // Exception: state that actors or stream stages share with synchronous callers.
+          "client/ConnectionEvents",
+          "client/internal/RestartingControl",
+          "client/internal/group/TransactionHold",
+          "coordinator/group/GroupMetrics",
+          "coordinator/share/ShareCoordinatorMetrics",
+          "liveness/BrokerSession",
+          "metadata/image/ImageArrivals",
+          "metadata/image/ImagePublisher",
+          "node/cluster/NamedVoters");
+
+  /** Reads the sources, because ArchUnit does not see synchronized blocks. */
+  @ArchTest
+  static void locks_are_used_only_in_the_listed_places(JavaClasses unused) throws IOException {
+    List<String> locking = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(SOURCES)) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
+        if (Files.readAllLines(file).stream().anyMatch(LOCK.asPredicate())) {
+          locking.add(SOURCES.relativize(file).toString().replace('\\', '/'));
+        }
+      }
+    }
+    assertThat(locking)
+        .as("locks outside of the list: use an actor, or a cache or limit from the model package")
+        .filteredOn(file -> MAY_LOCK.stream().noneMatch(place -> covers(place, file)))
+        .isEmpty();
+    assertThat(MAY_LOCK)
+        .as("listed places without a lock: remove them from the list")
+        .filteredOn(place -> locking.stream().noneMatch(file -> covers(place, file)))
+        .isEmpty();
+  }
+
+  private static boolean covers(String place, String file) {
+    return place.endsWith("/") ? file.startsWith(place) : file.equals(place + ".java");
+  }
+
+  /** Akka's scheduler must use the thread factory that Akka passes in. */
+  @ArchTest
+  static void thread_pools_are_created_in_one_place(JavaClasses all) {
+    assertThat(
+            callers(
+                all,
+                call ->
+                    call.getTargetOwner().isEquivalentTo(Executors.class)
+                        || creates(call, ThreadPoolExecutor.class)
+                        || creates(call, ScheduledThreadPoolExecutor.class)
+                        || creates(call, ForkJoinPool.class)
+                        || creates(call, Timer.class)))
+        .containsOnly("model.IdleThreads", "node.akka.TicklessScheduler");
+  }
+
+  @ArchTest
+  static void single_threads_only_start_and_stop_a_node(JavaClasses all) {
+    assertThat(callers(all, call -> creates(call, Thread.class)))
+        .filteredOn(ConcurrencyRules::canRunInANode)
+        .containsOnly(
+            "model.IdleThreads",
+            "node.HostedNode",
+            "node.RitsemNode",
+            "node.akka.NodeAkkaConfig",
+            "node.assembly.RestartingNode");
+  }
+
+  @ArchTest
+  static void a_node_submits_no_tasks_to_the_shared_pools_of_the_jvm(JavaClasses all) {
+    assertThat(
+            callers(all, call -> Set.of("delayedExecutor", "commonPool").contains(call.getName())))
+        .noneMatch(ConcurrencyRules::canRunInANode);
+  }
+
+  private static boolean canRunInANode(String type) {
+    return !type.startsWith("cli.") && !type.startsWith("testkit.");
+  }
+
+  private static boolean creates(JavaAccess<?> call, Class<?> type) {
+    return call.getName().equals("<init>") && call.getTargetOwner().isAssignableTo(type);
+  }
+
+  private static List<String> callers(JavaClasses all, Predicate<JavaAccess<?>> matches) {
+    return all.stream()
+        .filter(type -> type.getAccessesFromSelf().stream().anyMatch(matches))
+        .map(type -> type.getName().substring("dev.ritsem.".length()))
+        .toList();
+  }
+}

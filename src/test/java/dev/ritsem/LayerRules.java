@@ -1,9 +1,13 @@
 package dev.ritsem;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.core.domain.properties.HasReturnType.Predicates.rawReturnType;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +17,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.routing.ClusterClient;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.service.connect.ConnectWorkers;
 import dev.ritsem.service.console.ConsoleService;
@@ -111,6 +117,32 @@ class LayerRules {
           .should()
           .dependOnClassesThat()
           .haveNameMatching("org.apache.kafka.clients.admin.(Kafka)?Admin(Client)?");
+
+  /**
+   * Every operation in {@code insight} needs a {@link ClusterReader}. Without one, services and
+   * tools can reach the operations only through {@code Admin} and its monitor.
+   */
+  @ArchTest
+  static final ArchRule services_and_tools_administer_through_admin =
+      noClasses()
+          .that(in(SERVICES + " " + TOOLS + " cli"))
+          .should()
+          .dependOnClassesThat(type(ClusterReader.class))
+          .orShould()
+          .callMethodWhere(target(rawReturnType(ClusterReader.class)));
+
+  /**
+   * They only pass connections on. The exception is automatic topic creation, which is part of
+   * producing.
+   */
+  @ArchTest
+  static final ArchRule services_and_tools_route_no_requests =
+      noClasses()
+          .that(in(SERVICES + " " + TOOLS))
+          .should()
+          .callMethodWhere(
+              target(owner(type(ClusterClient.class)))
+                  .and(not(target(name("createAutomatically")))));
 
   /** So that removing a service means deleting its package and its line in that list. */
   @ArchTest

@@ -132,7 +132,7 @@ public final class RecordSearch {
    *
    * @param schemas decodes keys and values; null without a schema registry
    */
-  public RecordSearch(
+  RecordSearch(
       ClusterReader reader,
       Query query,
       @Nullable SchemaDecoder schemas,

@@ -4,6 +4,7 @@ import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.insight.RecordFetch;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.routing.LocalMetadata;
 import dev.ritsem.routing.TopicLeaders;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
@@ -20,8 +22,29 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Reads committed records from the leaders. Thread-safe; does not block. */
-public record TopicReader(ClusterReader reader, LocalMetadata metadata) {
+public final class TopicReader {
+  /** In place of a timestamp: the end of the log. */
+  public static final long END = ClusterReader.END;
+
+  /** In place of a timestamp: the start of the log. */
+  public static final long START = ClusterReader.START;
+
+  /** In place of an offset: there is no record at or after the timestamp. */
+  public static final long NONE = ClusterReader.NONE;
+
   private static final int FETCH_BYTES_MAX = 1_000_000;
+
+  private final ClusterReader reader;
+  private final LocalMetadata metadata;
+
+  /**
+   * @param threads process the responses
+   */
+  public TopicReader(
+      BrokerClient brokers, BrokerId self, Executor threads, LocalMetadata metadata) {
+    this.reader = new ClusterReader(brokers, self, threads);
+    this.metadata = metadata;
+  }
 
   /**
    * Reads some records; none at the end of the partition. Where the first ones were deleted, it
@@ -58,7 +81,7 @@ public record TopicReader(ClusterReader reader, LocalMetadata metadata) {
     if (!(cause instanceof OffsetOutOfRangeException)) {
       return CompletableFuture.failedFuture(cause);
     }
-    return offsets(List.of(partition), ClusterReader.START)
+    return offsets(List.of(partition), START)
         .thenApply(
             starts ->
                 new ReadRecords(
@@ -80,9 +103,9 @@ public record TopicReader(ClusterReader reader, LocalMetadata metadata) {
   /**
    * Looks up offsets.
    *
-   * @param timestamp a time in ms, {@link ClusterReader#END} or {@link ClusterReader#START}
-   * @return {@link ClusterReader#NONE} if there is no record from this time on; partitions that
-   *     cannot be read are missing
+   * @param timestamp a time in ms, {@link #END} or {@link #START}
+   * @return {@link #NONE} if there is no record from this time on; partitions that cannot be read
+   *     are missing
    */
   public CompletionStage<Map<TopicPartition, Long>> offsets(
       Collection<TopicPartition> partitions, long timestamp) {

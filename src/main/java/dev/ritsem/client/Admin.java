@@ -16,8 +16,14 @@ import dev.ritsem.client.internal.admin.ClusterReplicas;
 import dev.ritsem.client.internal.admin.ClusterTopics;
 import dev.ritsem.client.internal.admin.ClusterTransactions;
 import dev.ritsem.client.internal.admin.OffsetResets;
+import dev.ritsem.insight.ClusterMonitor;
+import dev.ritsem.insight.ClusterState;
+import dev.ritsem.insight.ClusterVerification;
+import dev.ritsem.insight.Departure;
 import dev.ritsem.insight.Health;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
+import dev.ritsem.insight.NodeDrain;
+import dev.ritsem.insight.Quorum;
 import dev.ritsem.insight.ReplicaMover.Elected;
 import dev.ritsem.insight.ReplicaMover.Move;
 import dev.ritsem.insight.ReplicaMover.Ongoing;
@@ -537,9 +543,33 @@ public final class Admin implements AutoCloseable {
     return replicas().cancel(partitions);
   }
 
-  /** Elects leaders (KIP-460). An unclean election can lose records. */
+  /**
+   * Starts moving replicas of a broker to one of its log directories (KIP-113).
+   *
+   * @return the partitions that were refused, with the reason
+   */
+  public CompletionStage<Map<TopicPartition, String>> alterReplicaLogDirs(
+      int broker, String path, Collection<TopicPartition> partitions) {
+    return replicas().moveToDirectory(broker, path, partitions);
+  }
+
+  /**
+   * Throttles the replication of topics to out-of-sync replicas. All throttled topics share one
+   * rate.
+   *
+   * @param bytesPerSecond per broker; 0 removes the throttle from these topics
+   */
+  public CompletionStage<Done> throttleReplication(Collection<String> topics, long bytesPerSecond) {
+    return replicas().throttle(topics, bytesPerSecond);
+  }
+
+  /**
+   * Elects leaders (KIP-460). An unclean election can lose records.
+   *
+   * @param partitions null for all
+   */
   public CompletionStage<Elected> electLeaders(
-      ElectionType type, Collection<TopicPartition> partitions) {
+      ElectionType type, @Nullable Collection<TopicPartition> partitions) {
     return replicas().elect(type, partitions);
   }
 
@@ -570,6 +600,51 @@ public final class Admin implements AutoCloseable {
   /** Starts, pauses or resumes the balancer, or has it fill or empty brokers. */
   public CompletionStage<Done> controlBalancer(BalancerCommand command) {
     return replicas().control(command);
+  }
+
+  /** Adds a node to the voters of the metadata quorum (KIP-853). Not retried. */
+  public CompletionStage<Done> addVoter(int node) {
+    return replicas().addVoter(node);
+  }
+
+  /** Removes a voter that {@link ClusterMonitor#quorumMembers} has listed. Not retried. */
+  public CompletionStage<Done> removeVoter(Quorum.Member voter) {
+    return replicas().removeVoter(voter);
+  }
+
+  /**
+   * Creates a monitor for lag, restart checks and other diagnostics. It uses this client's
+   * connections.
+   */
+  public ClusterMonitor newMonitor() {
+    return replicas().newMonitor();
+  }
+
+  /**
+   * Prepares to move leaderships or replicas off a node, as {@code ritsem drain} does. The steps
+   * are not retried.
+   */
+  public NodeDrain prepareDrain(int node) {
+    return replicas().drain(node);
+  }
+
+  /**
+   * Prepares to decommission a node, as {@code ritsem leave} does. Call {@link Departure#next} and
+   * {@link Departure#begin} until the node is gone. The steps are not retried.
+   */
+  public Departure prepareDeparture(int node) {
+    return replicas().departure(node);
+  }
+
+  /**
+   * Prepares to verify the records of all replicas, as {@code ritsem verify} does. The first {@link
+   * ClusterVerification#poll} starts the verification.
+   *
+   * @param state from a {@linkplain #newMonitor monitor} of this client
+   * @param topic null for all
+   */
+  public ClusterVerification prepareVerification(ClusterState state, @Nullable String topic) {
+    return replicas().verification(state, topic);
   }
 
   /** The id, brokers and controller of the cluster. */

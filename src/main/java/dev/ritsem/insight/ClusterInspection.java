@@ -16,17 +16,17 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /** Collects from all nodes what {@link ClusterChecks} judges. */
-public final class ClusterInspection {
+final class ClusterInspection {
   private final ClusterReader reader;
   private final Clock clock;
 
-  public ClusterInspection(ClusterReader reader, Clock clock) {
+  ClusterInspection(ClusterReader reader, Clock clock) {
     this.reader = reader;
     this.clock = clock;
   }
 
   /** Inspects the cluster once. */
-  public CompletionStage<List<Finding>> run() {
+  CompletionStage<List<Finding>> run() {
     return reader
         .state()
         .thenCompose(

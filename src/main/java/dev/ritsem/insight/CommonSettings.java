@@ -26,7 +26,7 @@ public record CommonSettings(Map<String, String> values, Set<String> secrets) {
   private static final List<String> TIER_PREFIXES = List.of("ritsem.tier", "remote.log.");
 
   /** Reads those of a node that runs. The stage fails without the DescribeConfigs permission. */
-  public static CompletionStage<CommonSettings> read(ClusterReader cluster, int node) {
+  static CompletionStage<CommonSettings> read(ClusterReader cluster, int node) {
 
     return cluster
         .askOne(

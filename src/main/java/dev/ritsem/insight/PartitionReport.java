@@ -61,7 +61,7 @@ public record PartitionReport(
   }
 
   /** The same with the log directories that the reader reads, if there is something to report. */
-  public static CompletionStage<List<PartitionReport>> read(
+  static CompletionStage<List<PartitionReport>> read(
       ClusterReader reader, ClusterState state, String name) {
     Topic named = state.topics().get(name);
     Set<Topic> topics =

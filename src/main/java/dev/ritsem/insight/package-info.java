@@ -1,13 +1,13 @@
 /**
  * Answers operators' questions about a cluster, and moves its replicas: is it healthy, why does a
- * partition lack replicas, which groups are behind. {@code Admin}, the console and the commands
- * share this code.
+ * partition lack replicas, which groups are behind. Services and commands reach this code through
+ * {@code Admin} and {@code ClusterMonitor}.
  *
  * <p>Everything goes through Kafka's protocol and Ritsem's own calls, so it works from inside a
  * node and from outside. Classes that judge have neither threads nor I/O.
  *
  * <p>May use: {@code routing}, {@code calls} and {@code placement}. Start reading at {@link
- * dev.ritsem.insight.ClusterReader} and {@link dev.ritsem.insight.Health}.
+ * dev.ritsem.insight.ClusterMonitor} and {@link dev.ritsem.insight.Health}.
  */
 @NullMarked
 package dev.ritsem.insight;

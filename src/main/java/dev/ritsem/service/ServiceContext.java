@@ -8,6 +8,7 @@ import dev.ritsem.client.Admin;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.http.HttpPath;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.registryclient.SchemaDecoder;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -53,6 +55,14 @@ public interface ServiceContext {
 
   /** An admin client over {@link #brokersOf}. It needs no closing. */
   Admin adminOf(RequestAccess user, String clientId);
+
+  /**
+   * The read-only diagnostics of {@link Admin#newMonitor}, with the permissions of this node. The
+   * service must filter the results for its user.
+   *
+   * @param threads process the responses, so that no event loop does
+   */
+  ClusterMonitor newMonitor(Executor threads);
 
   /** Decodes records with the schemas that a user may read. */
   SchemaDecoder schemasOf(RequestAccess user);

@@ -7,6 +7,7 @@ import dev.ritsem.calls.BalancerCommand;
 import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.insight.Health;
 import dev.ritsem.insight.ReplicaMover.Move;
+import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +88,18 @@ class AdminOperationsTest {
     assertThat(await(admin.listReassignments())).isEmpty();
     assertThat(await(admin.electLeaders(ElectionType.PREFERRED, List.of(partition))).elected())
         .isEmpty();
+  }
+
+  @Test
+  void aNewClientFindsTheBrokerOfALogDirectory(Admin admin, @BootstrapServers String servers) {
+    await(admin.createTopic(new NewTopic("stored", 1, (short) 1)));
+    TopicPartition partition = new TopicPartition("stored", 0);
+    int broker = await(admin.newMonitor().state()).controller();
+
+    try (Admin fresh = Admin.create(AdminSettings.create(Map.of("bootstrap.servers", servers)))) {
+      assertThat(await(fresh.alterReplicaLogDirs(broker, "/no-such-directory", List.of(partition))))
+          .containsOnlyKeys(partition);
+    }
   }
 
   @Test

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.browse.RecordBrowser;
 import dev.ritsem.calls.RecordedChange;
 import dev.ritsem.calls.RitsemCall;
 import dev.ritsem.http.metrics.MetricsPaths;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.metrics.MetricName;
 import dev.ritsem.metrics.Metrics;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.service.console.ConsolePaths;
 import dev.ritsem.testing.ManualClock;
@@ -68,16 +71,16 @@ class ConsolePermissionsTest {
   /** The names of what the user may see and read. */
   private final Set<String> allowed = new HashSet<>(Set.of(Resource.CLUSTER_NAME, OPEN, GROUP));
 
-  private final ClusterReader reader =
-      new ClusterReader(
-          (broker, api, request, version) -> respond(api), new BrokerId(1), Runnable::run);
+  private final BrokerClient brokers = (broker, api, request, version) -> respond(api);
+  private final ClusterReader reader = new ClusterReader(brokers, new BrokerId(1), Runnable::run);
 
   private final List<HttpPath> paths =
       Stream.concat(
               ConsolePaths.of(
                   new BrokerId(1),
                   () -> "c",
-                  reader,
+                  new ClusterMonitor(reader, new ManualClock(0)),
+                  new RecordBrowser(brokers, new BrokerId(1), Runnable::run, new ManualClock(0)),
                   ConsolePermissionsTest::changes,
                   user -> null,
                   new ManualClock(0),

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.browse.RecordBrowser;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.service.console.ConsolePaths;
 import dev.ritsem.testing.ManualClock;
@@ -37,12 +40,14 @@ import org.junit.jupiter.api.Test;
 class ManyTopicsInConsoleTest {
   private static final int TOPICS = 10_000;
 
+  private final BrokerClient brokers = (broker, api, request, version) -> respond(api);
   private final List<HttpPath> paths =
       ConsolePaths.of(
           new BrokerId(1),
           () -> "shop",
-          new ClusterReader(
-              (broker, api, request, version) -> respond(api), new BrokerId(1), Runnable::run),
+          new ClusterMonitor(
+              new ClusterReader(brokers, new BrokerId(1), Runnable::run), new ManualClock(0)),
+          new RecordBrowser(brokers, new BrokerId(1), Runnable::run, new ManualClock(0)),
           List::of,
           user -> null,
           new ManualClock(0),

@@ -10,7 +10,6 @@ import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.insight.BalanceView;
 import dev.ritsem.insight.BalanceView.NextMove;
 import dev.ritsem.insight.BalanceView.NodeLoad;
-import dev.ritsem.insight.Balancing;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.Quantities;
 import java.util.List;
@@ -70,11 +69,10 @@ public final class BalanceCommand extends InsightCommand {
 
   @Override
   int run(ToolCluster cluster) {
-    Balancing balancing = new Balancing(cluster.reader());
     Choice chosen = choice;
     Optional<Command> command = chosen == null ? Optional.empty() : chosen.command();
     if (command.isPresent()) {
-      cluster.await(balancing.control(new BalancerCommand(command.get(), List.of())));
+      cluster.await(cluster.admin().controlBalancer(new BalancerCommand(command.get(), List.of())));
       return confirm(command.get());
     }
     boolean plans = chosen != null && chosen.plan;
@@ -82,8 +80,10 @@ public final class BalanceCommand extends InsightCommand {
     BalanceView report =
         BalanceView.of(
             cluster.await(
-                balancing.report(
-                    state, plans ? new BalancerCommand(Command.START, List.of()) : null)));
+                cluster
+                    .monitor()
+                    .balancerPlan(
+                        state, plans ? new BalancerCommand(Command.START, List.of()) : null)));
     if (printsTable()) {
       table(report, plans);
     } else {

@@ -2,7 +2,6 @@ package dev.ritsem.cli.insight;
 
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolCluster;
-import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.RestartCheck;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,9 +33,7 @@ public final class CanRestartCommand extends InsightCommand {
 
   @Override
   int run(ToolCluster cluster) {
-    ClusterState state = cluster.state();
-    RestartCheck check =
-        RestartCheck.of(state, cluster.await(cluster.reader().logDirectories(state)), node);
+    RestartCheck check = cluster.await(cluster.monitor().canRestart(cluster.state(), node));
     if (acceptsOutage && check.isOutageInevitable()) {
       check = new RestartCheck(true, true, "you accept that " + check.reason());
     }

@@ -7,7 +7,6 @@ import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.ClusterState.Broker;
 import dev.ritsem.insight.CommonSettings;
-import dev.ritsem.insight.Quorum;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -41,8 +40,7 @@ public record ClusterNodes(
   public static ClusterNodes read(ConnectionOptions connection) {
     try (ToolCluster cluster = ToolCluster.open(connection)) {
       ClusterState state = cluster.state();
-      Quorum quorum = new Quorum(cluster.reader());
-      List<String> voters = cluster.await(quorum.addresses());
+      List<String> voters = cluster.await(cluster.monitor().voterAddresses());
       if (voters.isEmpty()) {
         Broker alone = state.brokers().values().iterator().next();
         throw new ToolException(
@@ -53,7 +51,7 @@ public record ClusterNodes(
                 .formatted(alone.id(), alone.host()));
       }
       Set<Integer> ids = new HashSet<>(state.brokers().keySet());
-      cluster.await(quorum.members()).forEach(member -> ids.add(member.id()));
+      cluster.await(cluster.monitor().quorumMembers()).forEach(member -> ids.add(member.id()));
       int first =
           state.brokers().values().stream()
               .filter(Broker::up)
@@ -61,7 +59,7 @@ public record ClusterNodes(
               .min()
               .orElseThrow(
                   () -> new ToolException(ExitCode.UNREACHABLE, "no node of the cluster serves"));
-      CommonSettings settings = cluster.await(CommonSettings.read(cluster.reader(), first));
+      CommonSettings settings = cluster.await(cluster.monitor().commonSettings(first));
       return new ClusterNodes(state.clusterId(), state.brokers().values(), ids, voters, settings);
     }
   }

@@ -3,12 +3,8 @@ package dev.ritsem.cli.insight;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.insight.ClusterInspection;
-import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.insight.ClusterState;
-import dev.ritsem.insight.GroupReader;
-import dev.ritsem.insight.Health;
-import dev.ritsem.model.SystemClock;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -67,29 +63,15 @@ public final class DebugBundleCommand extends InsightCommand {
 
   private static void addCluster(ZipOutputStream zip, List<String> entries, ToolCluster cluster)
       throws IOException {
-    ClusterReader reader = cluster.reader();
+    ClusterMonitor monitor = cluster.monitor();
     ClusterState state = cluster.state();
-    GroupReader groups = new GroupReader(reader, SystemClock.INSTANCE);
     add(zip, entries, "state.json", () -> state);
-    add(
-        zip,
-        entries,
-        "health.json",
-        () ->
-            Health.of(
-                state,
-                cluster.await(reader.logDirectories(state)),
-                cluster.await(groups.read(state))));
-    awaited(zip, entries, "disks.json", cluster, () -> reader.logDirectories(state));
-    awaited(zip, entries, "groups.json", cluster, () -> groups.read(state));
-    awaited(
-        zip,
-        entries,
-        "checks.json",
-        cluster,
-        () -> new ClusterInspection(reader, SystemClock.INSTANCE).run());
+    awaited(zip, entries, "health.json", cluster, () -> monitor.health(state));
+    awaited(zip, entries, "disks.json", cluster, () -> monitor.logDirectories(state));
+    awaited(zip, entries, "groups.json", cluster, () -> monitor.groupLags(state));
+    awaited(zip, entries, "checks.json", cluster, monitor::inspect);
     for (int node : state.brokers().keySet()) {
-      awaited(zip, entries, "settings-" + node + ".json", cluster, () -> reader.settings(node));
+      awaited(zip, entries, "settings-" + node + ".json", cluster, () -> monitor.settings(node));
     }
   }
 

@@ -79,7 +79,7 @@ public final class DisksCommand extends InsightCommand {
 
   @Override
   int run(ToolCluster cluster) {
-    LogDirectories found = cluster.await(cluster.reader().logDirectories(cluster.state()));
+    LogDirectories found = cluster.await(cluster.monitor().logDirectories(cluster.state()));
     SortedMap<Integer, String> missing = new TreeMap<>(found.missing());
     missing.keySet().removeIf(node -> !isWanted(node));
     List<Disk> disks =

@@ -4,8 +4,6 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.insight.ClusterChecks.Finding;
 import dev.ritsem.insight.ClusterChecks.Level;
-import dev.ritsem.insight.ClusterInspection;
-import dev.ritsem.model.SystemClock;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -17,8 +15,7 @@ import picocli.CommandLine.Command;
 public final class DoctorCommand extends InsightCommand {
   @Override
   int run(ToolCluster cluster) {
-    List<Finding> findings =
-        cluster.await(new ClusterInspection(cluster.reader(), SystemClock.INSTANCE).run());
+    List<Finding> findings = cluster.await(cluster.monitor().inspect());
     if (printsTable()) {
       findings.forEach(one -> out().printf("%-8s %-9s %s%n", one.level(), one.area(), one.text()));
     } else {

@@ -6,13 +6,10 @@ import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.DrainPlan;
-import dev.ritsem.insight.ReplicaMover;
-import dev.ritsem.insight.ReplicaMover.Move;
+import dev.ritsem.insight.NodeDrain;
+import dev.ritsem.insight.NodeDrain.RemainingReplicas;
 import dev.ritsem.insight.RestartCheck;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
-import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -53,13 +50,6 @@ public final class DrainCommand extends InsightCommand {
   /** The result. */
   record Result(int node, int moved, int leads, RestartCheck restart) {}
 
-  /**
-   * What is left on the node.
-   *
-   * @param moving how many of its replicas are being copied to other nodes
-   */
-  record Emptied(int node, int replicas, int moving) {}
-
   @Override
   int run(ToolCluster cluster) {
     if (replicas && undo) {
@@ -70,18 +60,11 @@ public final class DrainCommand extends InsightCommand {
 
   private int empty(ToolCluster cluster) {
     ClusterState state = cluster.state();
-    ReplicaMover mover = new ReplicaMover(cluster.reader());
-    Set<TopicPartition> moving = cluster.await(mover.movingSince(state));
-    Set<Integer> cordoned = cluster.await(cluster.reader().cordoned(state));
-    DrainPlan plan = new DrainPlan(state, node);
-    List<Move> moves = plan.replicasAway(moving, cordoned);
-    cluster.await(mover.move(moves));
-    List<TopicPartition> left = plan.replicas();
-    if (left.isEmpty() && !state.brokers().containsKey(node)) {
+    RemainingReplicas result =
+        cluster.await(cluster.admin().prepareDrain(node).moveReplicas(state));
+    if (result.replicas() == 0 && !state.brokers().containsKey(node)) {
       throw new ToolException(ExitCode.FAILED, "there is no node " + node);
     }
-    int begun = (int) left.stream().filter(moving::contains).count();
-    Emptied result = new Emptied(node, left.size(), begun + moves.size());
     if (printsTable()) {
       out()
           .printf(
@@ -95,16 +78,11 @@ public final class DrainCommand extends InsightCommand {
 
   private int moveLeaderships(ToolCluster cluster) {
     ClusterState state = cluster.state();
-    ReplicaMover mover = new ReplicaMover(cluster.reader());
-    Set<TopicPartition> moving = cluster.await(mover.movingSince(state));
-    // Another order would keep the replicas that a partition is about to lose.
-    DrainPlan plan = new DrainPlan(state, node);
-    List<Move> moves =
-        (undo ? plan.leadershipsBack() : plan.leadershipsAway())
-            .stream().filter(move -> !moving.contains(move.partition())).toList();
-    cluster.await(mover.move(moves));
-    int expected = undo ? plan.led() + moves.size() : 0;
-    for (int i = 0; i < CHECKS && !moves.isEmpty(); i++) {
+    NodeDrain drain = cluster.admin().prepareDrain(node);
+    int moved =
+        cluster.await(undo ? drain.restoreLeaderships(state) : drain.moveLeaderships(state));
+    int expected = undo ? new DrainPlan(state, node).led() + moved : 0;
+    for (int i = 0; i < CHECKS && moved > 0; i++) {
       int leads = new DrainPlan(state, node).led();
       if (undo ? leads >= expected : leads == 0) {
         break;
@@ -113,14 +91,13 @@ public final class DrainCommand extends InsightCommand {
       state = cluster.state();
     }
     int leads = new DrainPlan(state, node).led();
-    RestartCheck restart =
-        RestartCheck.of(state, cluster.await(cluster.reader().logDirectories(state)), node);
-    Result result = new Result(node, moves.size(), leads, restart);
+    RestartCheck restart = cluster.await(cluster.monitor().canRestart(state, node));
+    Result result = new Result(node, moved, leads, restart);
     if (printsTable()) {
       out()
           .printf(
               "Moved %d leaderships %s node %d; it leads %d now. May it restart? %s: %s%n",
-              moves.size(),
+              moved,
               undo ? "to" : "from",
               node,
               leads,

@@ -73,11 +73,13 @@ public final class ElectCommand extends InsightCommand {
     ClusterState state = cluster.state();
     Set<TopicPartition> partitions = names.isEmpty() ? null : PartitionNames.find(state, names);
     Map<TopicPartition, SuspectLogs> suspects =
-        lossAccepted ? cluster.await(cluster.reader().suspectLogs(state)) : Map.of();
+        lossAccepted ? cluster.await(cluster.monitor().suspectLogs(state)) : Map.of();
     ReplicaMover.Elected elected =
         cluster.await(
-            new ReplicaMover(cluster.reader())
-                .elect(lossAccepted ? ElectionType.UNCLEAN : ElectionType.PREFERRED, partitions));
+            cluster
+                .admin()
+                .electLeaders(
+                    lossAccepted ? ElectionType.UNCLEAN : ElectionType.PREFERRED, partitions));
     Result result = new Result(new ArrayList<>(), new TreeMap<>(), new TreeMap<>());
     for (TopicPartition partition : elected.elected()) {
       if (lossAccepted && state.leaderOf(partition) != ClusterState.NONE) {

@@ -5,7 +5,6 @@ import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.GroupReader;
 import dev.ritsem.insight.Hit;
-import dev.ritsem.model.SystemClock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,7 +38,7 @@ public final class FindCommand extends InsightCommand {
     ClusterState state = cluster.state();
     GroupReader.Names groups =
         kind == null || kind.equals("group")
-            ? cluster.await(new GroupReader(cluster.reader(), SystemClock.INSTANCE).names(state))
+            ? cluster.await(cluster.monitor().groupNames(state))
             : GroupReader.Names.NONE;
     groups.missing().forEach(reason -> err().println("Without groups of " + reason));
     List<Hit> hits =

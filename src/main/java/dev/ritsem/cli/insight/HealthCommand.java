@@ -5,11 +5,9 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.insight.ClusterState;
-import dev.ritsem.insight.GroupReader;
 import dev.ritsem.insight.Health;
 import dev.ritsem.insight.Health.Node;
 import dev.ritsem.insight.Health.Status;
-import dev.ritsem.model.SystemClock;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,19 +39,18 @@ public final class HealthCommand extends InsightCommand {
 
   @Override
   int run(ToolCluster cluster) {
-    GroupReader groups = new GroupReader(cluster.reader(), SystemClock.INSTANCE);
-    Health last = print(cluster, groups, null);
+    Health last = print(cluster, null);
     while (watch && !(exitWhenHealthy && last.isServing())) {
       AnnouncedWait.pause(INTERVAL);
-      last = print(cluster, groups, last);
+      last = print(cluster, last);
     }
     return (watch && exitWhenHealthy) || last.status() == Status.HEALTHY
         ? ExitCode.OK
         : ExitCode.FAILED;
   }
 
-  private Health print(ToolCluster cluster, GroupReader groups, @Nullable Health last) {
-    Health health = HealthReport.read(cluster, groups);
+  private Health print(ToolCluster cluster, @Nullable Health last) {
+    Health health = cluster.await(cluster.monitor().health(cluster.state()));
     if (!health.equals(last)) {
       if (printsTable()) {
         table(health);

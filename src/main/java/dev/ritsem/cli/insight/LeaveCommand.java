@@ -87,7 +87,7 @@ public final class LeaveCommand extends InsightCommand {
       throw new ToolException(
           ExitCode.FAILED, "the cluster has no node %d; it may have left already".formatted(node));
     }
-    Departure departure = new Departure(cluster.reader(), node);
+    Departure departure = cluster.admin().prepareDeparture(node);
     if (cancel) {
       cluster.await(departure.cancel());
       return end("Node %d stays, and gets new replicas again.".formatted(node), true);

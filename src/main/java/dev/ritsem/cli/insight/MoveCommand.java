@@ -6,11 +6,9 @@ import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
-import dev.ritsem.insight.CopyThrottle;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
 import dev.ritsem.insight.MovePlan;
 import dev.ritsem.insight.Quantities;
-import dev.ritsem.insight.ReplicaMover;
 import dev.ritsem.insight.ReplicaMover.Move;
 import dev.ritsem.insight.ReplicaMover.Ongoing;
 import java.util.ArrayList;
@@ -109,19 +107,18 @@ public final class MoveCommand extends InsightCommand {
           "name partitions, and one of --to, --disk, --cancel and --throttle; or nothing");
     }
     ClusterState state = cluster.state();
-    ReplicaMover mover = new ReplicaMover(cluster.reader());
     if (names.isEmpty()) {
-      return show(underWay(cluster, state, mover), "Nothing moves between nodes.");
+      return show(underWay(cluster, state), "Nothing moves between nodes.");
     }
     Set<TopicPartition> partitions = PartitionNames.find(state, names);
     if (disk != null) {
-      return toDisk(cluster, state, mover, partitions, disk);
+      return toDisk(cluster, state, partitions, disk);
     }
     if (!nodes.isEmpty()) {
-      return toNodes(cluster, state, mover, partitions);
+      return toNodes(cluster, state, partitions);
     }
     limit(cluster, partitions);
-    return cancel ? cancel(cluster, mover, partitions) : ExitCode.OK;
+    return cancel ? cancel(cluster, partitions) : ExitCode.OK;
   }
 
   /**
@@ -136,7 +133,7 @@ public final class MoveCommand extends InsightCommand {
         partitions.stream()
             .map(TopicPartition::topic)
             .collect(Collectors.toCollection(TreeSet::new));
-    cluster.await(new CopyThrottle(cluster.reader()).set(topics, bytesPerSecond));
+    cluster.await(cluster.admin().throttleReplication(topics, bytesPerSecond));
     if (printsTable()) {
       out()
           .println(
@@ -148,9 +145,9 @@ public final class MoveCommand extends InsightCommand {
     }
   }
 
-  private List<Moving> underWay(ToolCluster cluster, ClusterState state, ReplicaMover mover) {
-    List<LogDirectory> directories = cluster.await(cluster.reader().logDirectories(state)).known();
-    return cluster.await(mover.ongoing()).stream()
+  private List<Moving> underWay(ToolCluster cluster, ClusterState state) {
+    List<LogDirectory> directories = cluster.await(cluster.monitor().logDirectories(state)).known();
+    return cluster.await(cluster.admin().listReassignments()).stream()
         .map(
             one ->
                 new Moving(
@@ -182,9 +179,8 @@ public final class MoveCommand extends InsightCommand {
         .sum();
   }
 
-  private int toNodes(
-      ToolCluster cluster, ClusterState state, ReplicaMover mover, Set<TopicPartition> partitions) {
-    requireSteady(partitions, cluster.await(mover.movingSince(state)));
+  private int toNodes(ToolCluster cluster, ClusterState state, Set<TopicPartition> partitions) {
+    requireSteady(partitions, cluster.await(cluster.monitor().reassignedSince(state)));
     List<Move> moves;
     try {
       moves = MovePlan.to(state, partitions, nodes);
@@ -193,7 +189,9 @@ public final class MoveCommand extends InsightCommand {
     }
     limit(cluster, partitions);
     Map<TopicPartition, String> refused =
-        dryRun || moves.isEmpty() ? Map.of() : cluster.await(mover.assign(moves));
+        dryRun || moves.isEmpty()
+            ? Map.of()
+            : cluster.await(cluster.admin().reassignPartitions(moves));
     return show(
         moves.stream()
             .map(
@@ -223,15 +221,18 @@ public final class MoveCommand extends InsightCommand {
     }
   }
 
-  private int cancel(ToolCluster cluster, ReplicaMover mover, Set<TopicPartition> partitions) {
+  private int cancel(ToolCluster cluster, Set<TopicPartition> partitions) {
     List<Ongoing> ended =
-        cluster.await(mover.ongoing()).stream()
+        cluster.await(cluster.admin().listReassignments()).stream()
             .filter(one -> partitions.contains(one.partition()))
             .toList();
     Map<TopicPartition, String> refused =
         dryRun || ended.isEmpty()
             ? Map.of()
-            : cluster.await(mover.cancel(ended.stream().map(Ongoing::partition).toList()));
+            : cluster.await(
+                cluster
+                    .admin()
+                    .cancelReassignments(ended.stream().map(Ongoing::partition).toList()));
     return show(
         ended.stream()
             .map(
@@ -247,11 +248,7 @@ public final class MoveCommand extends InsightCommand {
   }
 
   private int toDisk(
-      ToolCluster cluster,
-      ClusterState state,
-      ReplicaMover mover,
-      Set<TopicPartition> partitions,
-      String target) {
+      ToolCluster cluster, ClusterState state, Set<TopicPartition> partitions, String target) {
     int colon = target.indexOf(':');
     if (colon < 1 || !target.substring(0, colon).chars().allMatch(Character::isDigit)) {
       throw new ToolException(ExitCode.USAGE, "--disk is like 2:/disk-2, and not " + target);
@@ -266,7 +263,7 @@ public final class MoveCommand extends InsightCommand {
     }
     limit(cluster, partitions);
     Map<TopicPartition, String> refused =
-        dryRun ? Map.of() : cluster.await(mover.toDirectory(node, path, here));
+        dryRun ? Map.of() : cluster.await(cluster.admin().alterReplicaLogDirs(node, path, here));
     Map<String, String> results = new LinkedHashMap<>();
     here.forEach(one -> results.put(one.toString(), refused.getOrDefault(one, "")));
     if (printsTable()) {

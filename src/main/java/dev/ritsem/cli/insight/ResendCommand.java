@@ -6,7 +6,6 @@ import dev.ritsem.browse.RecordResender.Resent;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
-import dev.ritsem.model.SystemClock;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -66,8 +65,7 @@ public final class ResendCommand extends InsightCommand {
         to == null ? new RecordResender.ToOrigin(origins) : new RecordResender.ToTopic(to);
     Resent resent =
         cluster.await(
-            new RecordResender(cluster.client(), SystemClock.INSTANCE)
-                .resend(records.stream().map(this::place).toList(), target));
+            cluster.resender().resend(records.stream().map(this::place).toList(), target));
     if (printsTable()) {
       resent.written().forEach(place -> out().println("Written to " + place + "."));
       out().flush();

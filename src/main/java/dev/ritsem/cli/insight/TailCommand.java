@@ -84,21 +84,21 @@ public final class TailCommand extends InsightCommand {
   @Override
   int run(ToolCluster cluster) {
     RecordSearch search =
-        new RecordSearch(
-            cluster.reader(),
-            new RecordSearch.Query(
-                topic,
-                partition,
-                RecordFilter.parse(where),
-                since == null ? latest : 0,
-                null,
-                since == null ? 0 : from(since),
-                Long.MAX_VALUE,
-                max,
-                since == null),
-            schemas.decoder(connection(), Map.of(), cluster.registry()),
-            SystemClock.INSTANCE,
-            Timers.of(IdleThreads.scheduled("ritsem-tail", 1)));
+        cluster
+            .records()
+            .search(
+                new RecordSearch.Query(
+                    topic,
+                    partition,
+                    RecordFilter.parse(where),
+                    since == null ? latest : 0,
+                    null,
+                    since == null ? 0 : from(since),
+                    Long.MAX_VALUE,
+                    max,
+                    since == null),
+                schemas.decoder(connection(), Map.of(), cluster.registry()),
+                Timers.of(IdleThreads.scheduled("ritsem-tail", 1)));
     while (true) {
       Step step = cluster.await(search.next());
       List<String> missing = step.progress().missing();

@@ -7,11 +7,10 @@ import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.insight.ClientTraffic;
 import dev.ritsem.insight.ClientTraffic.BrokerClients;
-import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.GroupLag;
 import dev.ritsem.insight.GroupLags;
-import dev.ritsem.insight.GroupReader;
 import dev.ritsem.insight.Health;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.Quantities;
@@ -73,20 +72,20 @@ public final class TopCommand extends InsightCommand {
 
   @Override
   int run(ToolCluster cluster) {
-    GroupReader groups = new GroupReader(cluster.reader(), SystemClock.INSTANCE);
+    ClusterMonitor monitor = cluster.monitor();
     ClusterState state = cluster.state();
-    CompletionStage<Map<Integer, BrokerClients>> before = cluster.reader().clients(state);
+    CompletionStage<Map<Integer, BrokerClients>> before = monitor.clients(state);
     TopicRates rates = rates(cluster, state, TopicRates.NONE);
     ClientTraffic traffic = ClientTraffic.NONE.next(cluster.await(before), SystemClock.INSTANCE);
-    cluster.await(groups.read(state, rates.ends()));
+    cluster.await(monitor.groupLags(state, rates.ends()));
     for (int i = 0; i < count; i++) {
       AnnouncedWait.pause(i == 0 ? FIRST : INTERVAL);
       state = cluster.state();
-      CompletionStage<LogDirectories> disks = cluster.reader().logDirectories(state);
-      CompletionStage<Map<Integer, BrokerClients>> clients = cluster.reader().clients(state);
+      CompletionStage<LogDirectories> disks = monitor.logDirectories(state);
+      CompletionStage<Map<Integer, BrokerClients>> clients = monitor.clients(state);
       rates = rates(cluster, state, rates);
       traffic = traffic.next(cluster.await(clients), SystemClock.INSTANCE);
-      GroupLags lags = cluster.await(groups.read(state, rates.ends()));
+      GroupLags lags = cluster.await(monitor.groupLags(state, rates.ends()));
       View view =
           new View(
               Health.of(state, cluster.await(disks), lags).summary(),
@@ -112,9 +111,7 @@ public final class TopCommand extends InsightCommand {
 
   private static TopicRates rates(ToolCluster cluster, ClusterState state, TopicRates before) {
     return before.next(
-        state,
-        cluster.await(cluster.reader().offsets(state, state.allPartitions(), ClusterReader.END)),
-        SystemClock.INSTANCE);
+        state, cluster.await(cluster.monitor().endOffsets(state)), SystemClock.INSTANCE);
   }
 
   private static long unknown(ClusterState state, TopicRates rates) {

@@ -54,7 +54,7 @@ public final class VerifyCommand extends InsightCommand {
       throw new ToolException(
           ExitCode.FAILED, "there is no topic named '%s', or you may not see it".formatted(topic));
     }
-    ClusterVerification verification = new ClusterVerification(cluster.reader(), state, topic);
+    ClusterVerification verification = cluster.admin().prepareVerification(state, topic);
     follow(verification);
     Result result = result(cluster, verification);
     for (long polls = Duration.ofSeconds(repairWaitS).dividedBy(ClusterVerification.INTERVAL);
@@ -99,7 +99,7 @@ public final class VerifyCommand extends InsightCommand {
 
   private static Result result(ToolCluster cluster, ClusterVerification verification) {
     ClusterState state = cluster.state();
-    return verification.result(state, cluster.await(cluster.reader().suspectLogs(state)).keySet());
+    return verification.result(state, cluster.await(cluster.monitor().suspectLogs(state)).keySet());
   }
 
   private void show(Result result) {

@@ -6,7 +6,6 @@ import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.ClusterState.Broker;
-import dev.ritsem.insight.Quorum;
 import dev.ritsem.insight.Quorum.Member;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,21 +41,19 @@ public final class VotersCommand extends InsightCommand {
     if (added != null && removed != null) {
       throw new ToolException(ExitCode.USAGE, "change one voter at a time");
     }
-    Quorum quorum = new Quorum(cluster.reader());
-    List<Member> members = cluster.await(quorum.members());
     if (added != null) {
-      cluster.await(quorum.add(added, members));
+      cluster.await(cluster.admin().addVoter(added));
     } else if (removed != null) {
       int id = removed;
       Member voter =
-          members.stream()
+          cluster.await(cluster.monitor().quorumMembers()).stream()
               .filter(one -> one.id() == id && one.voter())
               .findFirst()
               .orElseThrow(
                   () -> new ToolException(ExitCode.FAILED, "node %d is no voter".formatted(id)));
-      cluster.await(quorum.remove(voter));
+      cluster.await(cluster.admin().removeVoter(voter));
     }
-    print(cluster, added == null && removed == null ? members : cluster.await(quorum.members()));
+    print(cluster, cluster.await(cluster.monitor().quorumMembers()));
     return ExitCode.OK;
   }
 

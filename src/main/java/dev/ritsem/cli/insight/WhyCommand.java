@@ -9,11 +9,9 @@ import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.GroupLag;
 import dev.ritsem.insight.GroupLag.PartitionLag;
 import dev.ritsem.insight.GroupLags;
-import dev.ritsem.insight.GroupReader;
 import dev.ritsem.insight.PartitionReport;
 import dev.ritsem.insight.PartitionReport.Replica;
 import dev.ritsem.insight.Quantities;
-import dev.ritsem.model.SystemClock;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +42,7 @@ public final class WhyCommand extends InsightCommand {
   @Override
   int run(ToolCluster cluster) {
     ClusterState state = cluster.state();
-    List<PartitionReport> reports =
-        cluster.await(PartitionReport.read(cluster.reader(), state, name));
+    List<PartitionReport> reports = cluster.await(cluster.monitor().explainPartitions(state, name));
     if (!reports.isEmpty()) {
       partitions(reports);
       return ExitCode.OK;
@@ -54,18 +51,17 @@ public final class WhyCommand extends InsightCommand {
       out().printf("All replicas of topic %s are in sync.%n", name);
       return ExitCode.OK;
     }
-    GroupReader groups = new GroupReader(cluster.reader(), SystemClock.INSTANCE);
-    GroupLag group = group(cluster, groups, state);
+    GroupLag group = group(cluster, state);
     if (group.isBehind()) {
       AnnouncedWait.pause(PACE);
-      group = group(cluster, groups, state);
+      group = group(cluster, state);
     }
     show(group);
     return ExitCode.OK;
   }
 
-  private GroupLag group(ToolCluster cluster, GroupReader groups, ClusterState state) {
-    GroupLags found = cluster.await(groups.read(state, name));
+  private GroupLag group(ToolCluster cluster, ClusterState state) {
+    GroupLags found = cluster.await(cluster.monitor().groupLag(state, name));
     if (found.groups().isEmpty()) {
       throw new ToolException(
           ExitCode.FAILED,

@@ -1,10 +1,13 @@
 package dev.ritsem.cli.tool;
 
+import dev.ritsem.browse.RecordBrowser;
+import dev.ritsem.browse.RecordResender;
 import dev.ritsem.client.Admin;
 import dev.ritsem.client.transport.ConnectedBrokers;
-import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.model.CompletionCause;
+import dev.ritsem.model.SystemClock;
 import dev.ritsem.registryclient.RemoteRegistry;
 import dev.ritsem.routing.ClusterClient;
 import java.time.Duration;
@@ -22,8 +25,8 @@ public final class ToolCluster implements AutoCloseable {
   private final ToolBrokers connections;
   private final ConnectedBrokers brokers;
 
-  /** One for the whole command, since it knows which brokers stand still. */
-  private final ClusterReader reader;
+  /** One for the whole command, because it compares lag with its earlier readings. */
+  private final ClusterMonitor monitor;
 
   private ToolCluster(ConnectionOptions options) {
     this.timeout = options.timeout();
@@ -32,7 +35,7 @@ public final class ToolCluster implements AutoCloseable {
             options.err(), "a response of " + options.servers().list(), options.timeout());
     this.connections = new ToolBrokers(options);
     this.brokers = connections.brokers();
-    this.reader = new ClusterReader(brokers, ConnectedBrokers.ANY, Runnable::run);
+    this.monitor = connections.admin().newMonitor();
   }
 
   /**
@@ -57,13 +60,19 @@ public final class ToolCluster implements AutoCloseable {
   }
 
   /** Reads the cluster through a broker that responds. */
-  public ClusterReader reader() {
-    return reader;
+  public ClusterMonitor monitor() {
+    return monitor;
   }
 
-  /** Sends requests to the leaders of partitions. */
-  public ClusterClient client() {
-    return new ClusterClient(brokers, ConnectedBrokers.ANY);
+  /** Searches the records of topics. */
+  public RecordBrowser records() {
+    return new RecordBrowser(brokers, ConnectedBrokers.ANY, Runnable::run, SystemClock.INSTANCE);
+  }
+
+  /** Sends records again. */
+  public RecordResender resender() {
+    return new RecordResender(
+        new ClusterClient(brokers, ConnectedBrokers.ANY), SystemClock.INSTANCE);
   }
 
   /** Administers the cluster over the same connections. */
@@ -78,11 +87,11 @@ public final class ToolCluster implements AutoCloseable {
 
   public ClusterState state() {
     try {
-      return await(reader.state());
+      return await(monitor.state());
     } catch (NetworkException | DisconnectException e) {
       // That broker has gone, perhaps for a restart. The others know the state, too.
       await(brokers.findResponding());
-      return await(reader.state());
+      return await(monitor.state());
     }
   }
 

@@ -8,6 +8,8 @@ import dev.ritsem.client.Admin;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.http.HttpPath;
+import dev.ritsem.insight.ClusterMonitor;
+import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.metadata.history.HistoryImage;
 import dev.ritsem.metadata.history.HistoryRequest.RecordChanges;
@@ -38,6 +40,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -132,6 +135,11 @@ final class NodeServiceContext implements ServiceContext {
   public Admin adminOf(RequestAccess user, String clientId) {
     return Admin.over(
         new ClusterClient(brokersOf(user, clientId), nodeId()), retries, REQUEST_MS_MAX);
+  }
+
+  @Override
+  public ClusterMonitor newMonitor(Executor threads) {
+    return new ClusterMonitor(new ClusterReader(brokers(), nodeId(), threads), clock());
   }
 
   @Override

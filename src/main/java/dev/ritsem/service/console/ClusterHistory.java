@@ -1,9 +1,8 @@
 package dev.ritsem.service.console;
 
-import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.GroupLag;
-import dev.ritsem.insight.GroupReader;
 import dev.ritsem.insight.TopicRates;
 import dev.ritsem.model.Clock;
 import java.util.LinkedHashMap;
@@ -25,8 +24,7 @@ public final class ClusterHistory {
   /** The series of a group's lag has its name behind this. */
   static final String GROUPS = "groups/";
 
-  private final ClusterReader reader;
-  private final GroupReader groups;
+  private final ClusterMonitor monitor;
   private final Clock clock;
   private final RecentSamples samples;
 
@@ -36,9 +34,8 @@ public final class ClusterHistory {
   /** Used only by {@link #sampleIfDue}. */
   private CompletionStage<?> reading = CompletableFuture.completedFuture(null);
 
-  public ClusterHistory(ClusterReader reader, Clock clock) {
-    this.reader = reader;
-    this.groups = new GroupReader(reader, clock);
+  public ClusterHistory(ClusterMonitor monitor, Clock clock) {
+    this.monitor = monitor;
     this.clock = clock;
     this.samples = new RecentSamples(clock);
   }
@@ -46,17 +43,17 @@ public final class ClusterHistory {
   /** Takes the sample of this minute if it is missing; called by one timer, never concurrently. */
   public void sampleIfDue() {
     if (samples.isDue() && reading.toCompletableFuture().isDone()) {
-      reading = reader.state().thenCompose(this::sample);
+      reading = monitor.state().thenCompose(this::sample);
     }
   }
 
   private CompletionStage<Void> sample(ClusterState state) {
-    return reader
-        .offsets(state, state.allPartitions(), ClusterReader.END)
+    return monitor
+        .endOffsets(state)
         .thenCompose(
             ends -> {
               rates = rates.next(state, ends, clock);
-              return groups.read(state, ends);
+              return monitor.groupLags(state, ends);
             })
         .thenAccept(lags -> samples.add(values(rates.total(), lags.groups())));
   }

@@ -2,15 +2,12 @@ package dev.ritsem.service.console;
 
 import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.insight.Balancing;
 import dev.ritsem.insight.ClientTraffic;
-import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.ClusterState.Broker;
-import dev.ritsem.insight.ConnectorReader;
 import dev.ritsem.insight.Connectors;
 import dev.ritsem.insight.GroupLags;
-import dev.ritsem.insight.GroupReader;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.TopicRates;
 import dev.ritsem.model.BrokerId;
@@ -61,16 +58,16 @@ final class ClusterReadings {
   private volatile TopicRates lastRates = TopicRates.NONE;
   private volatile ClientTraffic lastTraffic = ClientTraffic.NONE;
 
-  ClusterReadings(BrokerId self, ClusterReader reader, Clock clock, Executor background) {
+  ClusterReadings(BrokerId self, ClusterMonitor monitor, Clock clock, Executor background) {
     this.clock = clock;
     this.background = background;
-    this.state = new Refreshed<>(reader::state, STATE_AGE, clock, background);
-    this.groups = refreshed(new GroupReader(reader, clock)::read, LAG_AGE);
+    this.state = new Refreshed<>(monitor::state, STATE_AGE, clock, background);
+    this.groups = refreshed(monitor::groupLags, LAG_AGE);
     this.rates =
         refreshed(
             known ->
-                reader
-                    .offsets(known, known.allPartitions(), ClusterReader.END)
+                monitor
+                    .endOffsets(known)
                     .thenApply(
                         ends -> {
                           lastRates = lastRates.next(known, ends, clock);
@@ -80,7 +77,7 @@ final class ClusterReadings {
     this.clients =
         refreshed(
             known ->
-                reader
+                monitor
                     .clients(known)
                     .thenApply(
                         found -> {
@@ -91,11 +88,13 @@ final class ClusterReadings {
     this.consoles =
         refreshed(
             known ->
-                reader.consoles(known, "").thenApply(found -> OtherConsoles.of(known, self, found)),
+                monitor
+                    .consoles(known, "")
+                    .thenApply(found -> OtherConsoles.of(known, self, found)),
             CONSOLES_AGE);
-    this.connectors = refreshed(new ConnectorReader(reader)::read, LAG_AGE);
-    this.balancer = refreshed(new Balancing(reader)::status, LAG_AGE);
-    this.directories = refreshed(reader::logDirectories, SIZES_AGE);
+    this.connectors = refreshed(monitor::connectors, LAG_AGE);
+    this.balancer = refreshed(monitor::balancerStatus, LAG_AGE);
+    this.directories = refreshed(monitor::logDirectories, SIZES_AGE);
   }
 
   /** A value that is read from the brokers of the newest state. */

@@ -3,7 +3,7 @@ package dev.ritsem.service.console;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.insight.ClientTraffic;
-import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.Connectors;
 import dev.ritsem.insight.GroupLag;
@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterViews {
   private final BrokerId self;
-  private final ClusterReader reader;
+  private final ClusterMonitor monitor;
   private final ClusterReadings readings;
 
-  ClusterViews(BrokerId self, ClusterReader reader, ClusterReadings readings) {
+  ClusterViews(BrokerId self, ClusterMonitor monitor, ClusterReadings readings) {
     this.self = self;
-    this.reader = reader;
+    this.monitor = monitor;
     this.readings = readings;
   }
 
@@ -82,7 +82,7 @@ final class ClusterViews {
         .state
         .get()
         .thenCombine(readings.groups.get(), (known, lags) -> requireSeries(call, known, lags))
-        .thenCompose(known -> reader.consoles(known, call.part("series")))
+        .thenCompose(known -> monitor.consoles(known, call.part("series")))
         .thenApply(
             reports -> {
               TreeMap<Long, Double> merged = new TreeMap<>();

@@ -1,5 +1,6 @@
 package dev.ritsem.service.console;
 
+import dev.ritsem.browse.RecordBrowser;
 import dev.ritsem.calls.BalancerCommand;
 import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.calls.RecordedChange;
@@ -8,8 +9,7 @@ import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.insight.BalanceView;
-import dev.ritsem.insight.Balancing;
-import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.SharedBudget;
@@ -37,7 +37,7 @@ public final class ConsolePaths {
   private ConsolePaths() {}
 
   /**
-   * Paths about the cluster that the reader reads.
+   * The read-only paths of the console.
    *
    * @param clusterId empty until the cluster has one
    * @param changes the recorded changes, the oldest first
@@ -47,13 +47,14 @@ public final class ConsolePaths {
   public static List<HttpPath> of(
       BrokerId self,
       Supplier<String> clusterId,
-      ClusterReader reader,
+      ClusterMonitor monitor,
+      RecordBrowser records,
       Supplier<List<RecordedChange>> changes,
       Function<RequestAccess, @Nullable SchemaDecoder> schemas,
       Clock clock,
       Executor background) {
-    ClusterReadings readings = new ClusterReadings(self, reader, clock, background);
-    ClusterViews views = new ClusterViews(self, reader, readings);
+    ClusterReadings readings = new ClusterReadings(self, monitor, clock, background);
+    ClusterViews views = new ClusterViews(self, monitor, readings);
     HealthPage health = new HealthPage(readings);
     TopicViews topics = new TopicViews(readings);
     GroupViews groups = new GroupViews(readings);
@@ -93,7 +94,7 @@ public final class ConsolePaths {
             .option("all", "true: with a plan that evens out all nodes.")
             .option("turn", "Any number, by which pages read it again.")
             .answerLater(
-                call -> balance(reader, call.parameter("all").filter("true"::equals).isPresent())),
+                call -> balance(monitor, call.parameter("all").filter("true"::equals).isPresent())),
         HttpPath.get("/api/connectors", "The connectors of Kafka Connect with their tasks.")
             .needs(AclOperation.DESCRIBE)
             .live(call -> views.connectors()),
@@ -109,7 +110,7 @@ public final class ConsolePaths {
             .live(call -> changes(call, changes)),
         RecordStream.describe(
                 HttpPath.get("/api/records/{topic}", "The records of a topic, as a stream."))
-            .answer(call -> RecordStream.open(call, reader, schemas, clock, searches)),
+            .answer(call -> RecordStream.open(call, records, schemas, clock, searches)),
         HttpPath.get("/api/{path*}", "Nothing.").answer(ConsolePaths::unknown));
   }
 
@@ -122,13 +123,13 @@ public final class ConsolePaths {
         .option("limit", "The most rows.");
   }
 
-  private static CompletionStage<HttpReply> balance(ClusterReader reader, boolean allNodes) {
-    return reader
+  private static CompletionStage<HttpReply> balance(ClusterMonitor monitor, boolean allNodes) {
+    return monitor
         .state()
         .thenCompose(
             state ->
-                new Balancing(reader)
-                    .report(state, allNodes ? new BalancerCommand(Command.START, List.of()) : null))
+                monitor.balancerPlan(
+                    state, allNodes ? new BalancerCommand(Command.START, List.of()) : null))
         .thenApply(report -> HttpReply.json(BalanceView.of(report)));
   }
 

@@ -1,10 +1,10 @@
 package dev.ritsem.service.console;
 
+import dev.ritsem.browse.RecordBrowser;
 import dev.ritsem.calls.ConsoleReport;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.config.SettingsCatalogue;
-import dev.ritsem.insight.ClusterReader;
-import dev.ritsem.insight.ConnectorReader;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.registryclient.SchemaSettings;
 import dev.ritsem.service.Service;
@@ -35,8 +35,7 @@ public final class ConsoleService implements Service {
   @Override
   public void start(ServiceContext node) {
     Executor threads = IdleThreads.of("ritsem-console", THREADS);
-    ClusterReader reader = new ClusterReader(node.brokers(), node.nodeId(), threads);
-    ClusterHistory history = new ClusterHistory(reader, node.clock());
+    ClusterHistory history = new ClusterHistory(node.newMonitor(threads), node.clock());
     node.every(SAMPLE_CHECK, history::sampleIfDue);
     node.answer(
         RitsemCalls.DESCRIBE_CONSOLE,
@@ -47,18 +46,19 @@ public final class ConsoleService implements Service {
         ConsolePaths.of(
             node.nodeId(),
             node::clusterId,
-            reader,
+            node.newMonitor(threads),
+            new RecordBrowser(node.brokers(), node.nodeId(), threads, node.clock()),
             node::history,
             node::schemasOf,
             node.clock(),
             threads));
-    ConnectorReader connectors = new ConnectorReader(reader);
+    ClusterMonitor monitor = node.newMonitor(threads);
     node.serve(
         ConsoleActions.of(
             new ConsoleActions.Parts(
                 node,
                 IdleThreads.of("ritsem-console-actions", THREADS, ACTIONS_WAITING_MAX, 0),
-                () -> reader.state().thenCompose(connectors::read),
+                () -> monitor.state().thenCompose(monitor::connectors),
                 () -> ConnectWorkers.clients(node.settings()))));
   }
 }

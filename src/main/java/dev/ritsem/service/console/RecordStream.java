@@ -1,5 +1,6 @@
 package dev.ritsem.service.console;
 
+import dev.ritsem.browse.RecordBrowser;
 import dev.ritsem.browse.RecordFilter;
 import dev.ritsem.browse.RecordSearch;
 import dev.ritsem.browse.RecordSearch.Step;
@@ -8,7 +9,6 @@ import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
-import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.SharedBudget;
@@ -77,7 +77,7 @@ final class RecordStream {
   /** Begins a search for a user who may read the topic. */
   static HttpReply open(
       HttpCall call,
-      ClusterReader reader,
+      RecordBrowser records,
       Function<RequestAccess, @Nullable SchemaDecoder> schemas,
       Clock clock,
       SharedBudget<String> running) {
@@ -103,11 +103,9 @@ final class RecordStream {
         stream ->
             new RecordStream(
                     () -> call.access().allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic),
-                    new RecordSearch(
-                        reader,
+                    records.search(
                         query,
                         schemas.apply(call.access()),
-                        clock,
                         (delayMs, task) -> stream.later(Duration.ofMillis(delayMs), task)),
                     stream,
                     clock,

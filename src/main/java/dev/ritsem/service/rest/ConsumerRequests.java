@@ -1,9 +1,9 @@
 package dev.ritsem.service.rest;
 
 import dev.ritsem.browse.PolledGroupMember.Next;
+import dev.ritsem.browse.TopicReader;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpReply;
-import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.model.ShellWords;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.service.rest.ConsumerCall.Reply;
@@ -77,8 +77,8 @@ final class ConsumerRequests {
             .thenApply(offsets -> json(Map.of("offsets", described(offsets))));
       }
       case SEEK -> consumer.seek(body.positions()).thenApply(ConsumerRequests::done);
-      case SEEK_START -> seek(body, ClusterReader.START, user);
-      case SEEK_END -> seek(body, ClusterReader.END, user);
+      case SEEK_START -> seek(body, TopicReader.START, user);
+      case SEEK_END -> seek(body, TopicReader.END, user);
       case CREATE, DELETE -> throw new IllegalStateException(operation + " is no request to one");
     };
   }

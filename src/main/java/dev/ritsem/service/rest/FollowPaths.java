@@ -17,7 +17,6 @@ import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.http.UserLimit;
-import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.routing.TopicLeaders;
 import dev.ritsem.security.access.RequestAccess;
@@ -163,7 +162,7 @@ final class FollowPaths {
             .map(id -> StreamPosition.parse(id).offsets())
             .orElseGet(TreeMap::new);
     // Partitions that were added meanwhile are read from their start.
-    long from = known.isEmpty() ? time(call.parameter("from").orElse("end")) : ClusterReader.START;
+    long from = known.isEmpty() ? time(call.parameter("from").orElse("end")) : TopicReader.START;
     List<TopicPartition> others =
         partitions.stream()
             .filter(partition -> !known.containsKey(partition))
@@ -211,8 +210,8 @@ final class FollowPaths {
     if (partitions.isEmpty()) {
       return CompletableFuture.completedFuture(Map.of());
     }
-    CompletionStage<Map<TopicPartition, Long>> ends = reader.offsets(partitions, ClusterReader.END);
-    return from == ClusterReader.END
+    CompletionStage<Map<TopicPartition, Long>> ends = reader.offsets(partitions, TopicReader.END);
+    return from == TopicReader.END
         ? ends
         : ends.thenCombine(
             reader.offsets(partitions, from),
@@ -221,7 +220,7 @@ final class FollowPaths {
               all.keySet().retainAll(found.keySet());
               found.forEach(
                   (partition, offset) -> {
-                    if (offset != ClusterReader.NONE) {
+                    if (offset != TopicReader.NONE) {
                       all.put(partition, offset);
                     }
                   });
@@ -257,7 +256,7 @@ final class FollowPaths {
 
   private static long time(String from) {
     if (from.equals("end") || from.equals("start")) {
-      return from.equals("end") ? ClusterReader.END : ClusterReader.START;
+      return from.equals("end") ? TopicReader.END : TopicReader.START;
     }
     try {
       return from.chars().allMatch(Character::isDigit)

@@ -6,7 +6,6 @@ import dev.ritsem.browse.PolledGroupMember.Next;
 import dev.ritsem.browse.ReadRecords.ReadRecord;
 import dev.ritsem.browse.TopicReader;
 import dev.ritsem.http.HttpException;
-import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.routing.LocalMetadata;
@@ -195,7 +194,7 @@ final class HttpConsumer {
   CompletionStage<ConsumedRecords> read(int bytesMax) {
     return commitForNextRead()
         .thenCompose(committed -> findPositions())
-        .thenCompose(found -> parts.reader().offsets(positions.keySet(), ClusterReader.END))
+        .thenCompose(found -> parts.reader().offsets(positions.keySet(), TopicReader.END))
         .thenCompose(
             ends -> {
               List<TopicPartition> longer =
@@ -271,8 +270,7 @@ final class HttpConsumer {
                   ? done(Map.<TopicPartition, Long>of())
                   : parts
                       .reader()
-                      .offsets(
-                          added, options.fromStart() ? ClusterReader.START : ClusterReader.END);
+                      .offsets(added, options.fromStart() ? TopicReader.START : TopicReader.END);
             })
         .thenApply(
             others -> {

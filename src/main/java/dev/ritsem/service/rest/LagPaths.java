@@ -4,10 +4,9 @@ import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
-import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.insight.GroupLag;
 import dev.ritsem.insight.GroupLag.PartitionLag;
-import dev.ritsem.insight.GroupReader;
 import dev.ritsem.model.ShellWords;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +16,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** The groups of consumers with their lag, as REST Proxy v3 has them. */
-record LagPaths(ClusterPaths cluster, ClusterReader reader, GroupReader groups) {
+record LagPaths(ClusterPaths cluster, ClusterMonitor monitor) {
   private static final String GROUPS = ClusterPaths.CLUSTER + "/consumer-groups";
   private static final int UNAVAILABLE = 503;
 
@@ -50,9 +49,9 @@ record LagPaths(ClusterPaths cluster, ClusterReader reader, GroupReader groups) 
   }
 
   private CompletionStage<HttpReply> groups(HttpCall call, String prefix) {
-    return reader
+    return monitor
         .state()
-        .thenCompose(groups::names)
+        .thenCompose(monitor::groupNames)
         .thenApply(
             names -> {
               if (!names.missing().isEmpty()) {
@@ -75,9 +74,9 @@ record LagPaths(ClusterPaths cluster, ClusterReader reader, GroupReader groups) 
       throw HttpException.missingPermission(
           call.access(), "Describe", "group", ShellWords.option("--group", name));
     }
-    return reader
+    return monitor
         .state()
-        .thenCompose(state -> groups.read(state, name))
+        .thenCompose(state -> monitor.groupLag(state, name))
         .thenApply(
             found ->
                 found.groups().stream()

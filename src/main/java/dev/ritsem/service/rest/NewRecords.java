@@ -3,7 +3,6 @@ package dev.ritsem.service.rest;
 import akka.actor.typed.ActorSystem;
 import akka.pattern.Patterns;
 import dev.ritsem.browse.TopicReader;
-import dev.ritsem.insight.ClusterReader;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -66,7 +65,7 @@ final class NewRecords {
   private CompletionStage<Map<TopicPartition, Long>> readEnds() {
     Set<TopicPartition> partitions = new HashSet<>();
     waiting.values().forEach(one -> partitions.addAll(one.positions().keySet()));
-    return reader.offsets(partitions, ClusterReader.END);
+    return reader.offsets(partitions, TopicReader.END);
   }
 
   // The futures are keys by their identity.

@@ -6,8 +6,6 @@ import dev.ritsem.browse.TopicReader;
 import dev.ritsem.client.transport.NodeConnector;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.UserLimit;
-import dev.ritsem.insight.ClusterReader;
-import dev.ritsem.insight.GroupReader;
 import dev.ritsem.model.PatternThread;
 import dev.ritsem.registryclient.RemoteRegistry;
 import dev.ritsem.service.ServiceContext;
@@ -38,10 +36,9 @@ final class RestPaths {
   RestPaths(ServiceContext node, Executor threads) {
     UserTopics topics = new UserTopics(node);
     UserQuotas quotas = new UserQuotas(node);
-    ClusterReader state = new ClusterReader(node.brokers(), node.nodeId(), threads);
     this.cluster = new ClusterPaths(node);
-    this.lags = new LagPaths(cluster, state, new GroupReader(state, node.clock()));
-    this.reader = new TopicReader(state, node.metadata());
+    this.lags = new LagPaths(cluster, node.newMonitor(threads));
+    this.reader = new TopicReader(node.brokers(), node.nodeId(), threads, node.metadata());
     this.follow = new FollowPaths(topics, reader, node.system(), node::schemasOf, quotas);
     this.consumers =
         new LocalConsumers(

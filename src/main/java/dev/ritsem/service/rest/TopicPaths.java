@@ -5,7 +5,6 @@ import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
-import dev.ritsem.insight.ClusterReader;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -115,9 +114,9 @@ record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader)
             found -> {
               TopicPartition partition = new TopicPartition(call.part("topic"), found.partition());
               return reader
-                  .offsets(List.of(partition), ClusterReader.START)
+                  .offsets(List.of(partition), TopicReader.START)
                   .thenCombine(
-                      reader.offsets(List.of(partition), ClusterReader.END),
+                      reader.offsets(List.of(partition), TopicReader.END),
                       (starts, ends) -> {
                         Long start = starts.get(partition);
                         Long end = ends.get(partition);

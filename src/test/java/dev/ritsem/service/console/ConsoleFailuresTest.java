@@ -3,12 +3,14 @@ package dev.ritsem.service.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.ritsem.browse.RecordBrowser;
 import dev.ritsem.http.HttpAddress;
 import dev.ritsem.http.HttpLogin;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.http.HttpServer;
 import dev.ritsem.http.HttpSites;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.SystemClock;
@@ -167,7 +169,9 @@ class ConsoleFailuresTest {
             ConsolePaths.of(
                 new BrokerId(node),
                 () -> "shop",
-                new ClusterReader(cluster, new BrokerId(node), threads),
+                new ClusterMonitor(
+                    new ClusterReader(cluster, new BrokerId(node), threads), SystemClock.INSTANCE),
+                new RecordBrowser(cluster, new BrokerId(node), threads, SystemClock.INSTANCE),
                 List::of,
                 user -> null,
                 SystemClock.INSTANCE,

@@ -87,8 +87,7 @@ class HttpConsumerTest {
                 /* commitsItself= */ true),
             new HttpConsumer.Parts(
                 new ImageMetadata(images),
-                new TopicReader(
-                    new ClusterReader(brokers, BROKER, Runnable::run), new ImageMetadata(images)),
+                new TopicReader(brokers, BROKER, Runnable::run, new ImageMetadata(images)),
                 new GroupRequests(brokers, BROKER),
                 user -> {
                   throw new AssertionError("no schemas are read");

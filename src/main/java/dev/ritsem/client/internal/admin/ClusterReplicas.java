@@ -4,10 +4,16 @@ import akka.Done;
 import dev.ritsem.calls.BalanceReport;
 import dev.ritsem.calls.BalancerCommand;
 import dev.ritsem.insight.Balancing;
+import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterState;
+import dev.ritsem.insight.ClusterVerification;
+import dev.ritsem.insight.CopyThrottle;
+import dev.ritsem.insight.Departure;
 import dev.ritsem.insight.Health;
-import dev.ritsem.insight.HealthReader;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
+import dev.ritsem.insight.NodeDrain;
+import dev.ritsem.insight.Quorum;
 import dev.ritsem.insight.ReplicaMover;
 import dev.ritsem.insight.ReplicaMover.Elected;
 import dev.ritsem.insight.ReplicaMover.Move;
@@ -27,7 +33,7 @@ public final class ClusterReplicas {
   private final ClusterReader reader;
   private final ReplicaMover mover;
   private final Balancing balancing;
-  private final HealthReader health;
+  private final ClusterMonitor monitor;
 
   public ClusterReplicas(AdminConnection connection) {
     this.retries = connection.retries();
@@ -36,7 +42,52 @@ public final class ClusterReplicas {
             connection.cluster().brokers(), connection.cluster().any(), Runnable::run);
     this.mover = new ReplicaMover(reader);
     this.balancing = new Balancing(reader);
-    this.health = new HealthReader(reader, retries.clock());
+    this.monitor = newMonitor();
+  }
+
+  public ClusterMonitor newMonitor() {
+    return new ClusterMonitor(reader, retries.clock());
+  }
+
+  public NodeDrain drain(int node) {
+    return new NodeDrain(reader, node);
+  }
+
+  public Departure departure(int node) {
+    return new Departure(reader, node);
+  }
+
+  public ClusterVerification verification(ClusterState state, @Nullable String topic) {
+    return new ClusterVerification(reader, state, topic);
+  }
+
+  public CompletionStage<Done> addVoter(int node) {
+    Quorum quorum = new Quorum(reader);
+    return quorum
+        .members()
+        .thenCompose(members -> quorum.add(node, members))
+        .thenApply(done -> Done.getInstance());
+  }
+
+  public CompletionStage<Done> removeVoter(Quorum.Member voter) {
+    return new Quorum(reader).remove(voter).thenApply(done -> Done.getInstance());
+  }
+
+  public CompletionStage<Done> throttle(Collection<String> topics, long bytesPerSecond) {
+    return retries.run(
+        "Throttling replication",
+        () ->
+            new CopyThrottle(reader)
+                .set(topics, bytesPerSecond)
+                .thenApply(done -> Done.getInstance()));
+  }
+
+  public CompletionStage<Map<TopicPartition, String>> moveToDirectory(
+      int broker, String path, Collection<TopicPartition> partitions) {
+    // The state supplies the broker's address, which a new client does not know yet.
+    return retries.run(
+        "Moving replicas to " + path,
+        () -> monitor.state().thenCompose(state -> mover.toDirectory(broker, path, partitions)));
   }
 
   public CompletionStage<List<Ongoing>> moves() {
@@ -51,23 +102,24 @@ public final class ClusterReplicas {
     return retries.run("Cancelling reassignments", () -> mover.cancel(moving));
   }
 
-  public CompletionStage<Elected> elect(ElectionType type, Collection<TopicPartition> partitions) {
+  public CompletionStage<Elected> elect(
+      ElectionType type, @Nullable Collection<TopicPartition> partitions) {
     return retries.run("Electing leaders", () -> mover.elect(type, partitions));
   }
 
   public CompletionStage<LogDirectories> logDirectories() {
     return retries.run(
-        "Describing log directories", () -> reader.state().thenCompose(reader::logDirectories));
+        "Describing log directories", () -> monitor.state().thenCompose(monitor::logDirectories));
   }
 
   public CompletionStage<Health> health() {
-    return retries.run("Reading the health", () -> reader.state().thenCompose(health::read));
+    return retries.run("Reading the health", () -> monitor.state().thenCompose(monitor::health));
   }
 
   public CompletionStage<BalanceReport> balance(@Nullable BalancerCommand command) {
     return retries.run(
         "Planning a balance",
-        () -> reader.state().thenCompose(state -> balancing.report(state, command)));
+        () -> monitor.state().thenCompose(state -> monitor.balancerPlan(state, command)));
   }
 
   public CompletionStage<Done> control(BalancerCommand command) {

@@ -1,0 +1,37 @@
+package dev.ritsem.browse;
+
+import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.Clock;
+import dev.ritsem.model.Timers;
+import dev.ritsem.registryclient.SchemaDecoder;
+import dev.ritsem.routing.BrokerClient;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** The source of record searches in one cluster. Thread-safe. */
+public final class RecordBrowser {
+  /** Shared by all searches, because it remembers which brokers do not respond. */
+  private final ClusterReader reader;
+
+  private final Clock clock;
+
+  /**
+   * @param any the broker to ask for metadata
+   * @param threads decode and filter the records
+   */
+  public RecordBrowser(BrokerClient brokers, BrokerId any, Executor threads, Clock clock) {
+    this.reader = new ClusterReader(brokers, any, threads);
+    this.clock = clock;
+  }
+
+  /**
+   * Creates a search without starting it.
+   *
+   * @param schemas decodes keys and values; null without a schema registry
+   */
+  public RecordSearch search(
+      RecordSearch.Query query, @Nullable SchemaDecoder schemas, Timers timers) {
+    return new RecordSearch(reader, query, schemas, clock, timers);
+  }
+}

@@ -20,8 +20,6 @@ import com.tngtech.archunit.lang.ArchRule;
 import dev.ritsem.insight.ClusterReader;
 import dev.ritsem.routing.ClusterClient;
 import dev.ritsem.security.access.RequestAccess;
-import dev.ritsem.service.connect.ConnectWorkers;
-import dev.ritsem.service.console.ConsoleService;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -45,7 +43,7 @@ class LayerRules {
           Map.entry("insight", "model placement calls record protocol routing"),
           Map.entry("client", "model config calls record protocol transport routing insight"),
           Map.entry("registryclient", "model config schema routing"),
-          Map.entry("connectclient", "model insight"),
+          Map.entry("connectclient", "model config insight"),
           Map.entry("browse", "model record protocol routing insight registryclient"));
 
   /** What every package of the broker may use of the client layer. */
@@ -156,16 +154,9 @@ class LayerRules {
           .dependOnClassesThat()
           .resideInAPackage("dev.ritsem.service.*..");
 
-  /**
-   * The exception: the console shows the connectors of the workers that the Connect proxy knows.
-   */
   @ArchTest
   static final ArchRule services_do_not_use_each_other =
-      slices()
-          .matching("dev.ritsem.service.(*)..")
-          .should()
-          .notDependOnEachOther()
-          .ignoreDependency(ConsoleService.class, ConnectWorkers.class);
+      slices().matching("dev.ritsem.service.(*)..").should().notDependOnEachOther();
 
   @ArchTest
   static final ArchRule a_node_uses_no_tool =

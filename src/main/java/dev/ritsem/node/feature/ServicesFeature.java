@@ -20,7 +20,8 @@ public final class ServicesFeature implements Feature {
 
   @Override
   public List<SettingsCatalogue.Section> settings() {
-    return services.stream().flatMap(service -> service.settings().stream()).toList();
+    // Services may share a section.
+    return services.stream().flatMap(service -> service.settings().stream()).distinct().toList();
   }
 
   @Override

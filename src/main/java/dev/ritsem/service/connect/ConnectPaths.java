@@ -42,7 +42,7 @@ public final class ConnectPaths {
    *
    * @param prefix in front of each
    */
-  public static List<HttpPath> of(ConnectWorkers workers, String prefix) {
+  static List<HttpPath> of(ConnectWorkers workers, String prefix) {
     ConnectPaths all = new ConnectPaths(workers, prefix);
     all.addStates();
     all.addSettings();

@@ -1,6 +1,7 @@
 package dev.ritsem.service.connect;
 
 import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.connectclient.WorkerEndpoints;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
 import java.util.List;
@@ -11,7 +12,7 @@ public final class ConnectService implements Service {
 
   @Override
   public List<SettingsCatalogue.Section> settings() {
-    return List.of(ConnectWorkers.section());
+    return List.of(WorkerEndpoints.section());
   }
 
   @Override

@@ -1,10 +1,8 @@
 package dev.ritsem.service.connect;
 
-import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
-import dev.ritsem.config.SettingsCatalogue.Section;
-import dev.ritsem.connectclient.ConnectRest;
 import dev.ritsem.connectclient.WorkerCredentials;
+import dev.ritsem.connectclient.WorkerEndpoints;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpReply;
@@ -21,13 +19,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,34 +32,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A worker gets the request with its own password, and not with the credentials of the user.
  */
-public final class ConnectWorkers {
+final class ConnectWorkers {
   private static final Logger log = LoggerFactory.getLogger(ConnectWorkers.class);
-
-  private static final Pattern ADDRESS =
-      Pattern.compile("([\\w.-]+|\\[[\\da-fA-F:.]+]):([1-9]\\d{0,4})");
-
-  private static final int PORT_MAX = 65_535;
-
-  private static final Setting<List<String>> WORKERS =
-      Setting.ofList("ritsem.connect.workers", List.of())
-          .dynamic()
-          .rule(
-              "addresses of the form host:port",
-              all -> all.stream().allMatch(ConnectWorkers::isAddress))
-          .documentation(
-              "Workers of one cluster of Kafka Connect. Nodes serve their REST API below /connect,"
-                  + " for users with the Describe permission or Alter on the cluster. Each request goes"
-                  + " to the first worker that can be reached.")
-          .build();
-
-  private static final Setting<String> PASSWORD =
-      Setting.ofPassword(WorkerCredentials.SETTING)
-          .dynamic()
-          .documentation(
-              "The password of these workers, from the file "
-                  + WorkerCredentials.FILE
-                  + " in their directory.")
-          .build();
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -98,7 +67,7 @@ public final class ConnectWorkers {
   /**
    * @param settings that are in force
    */
-  public ConnectWorkers(Supplier<Settings> settings) {
+  ConnectWorkers(Supplier<Settings> settings) {
     this(settings, TIMEOUT);
   }
 
@@ -110,30 +79,6 @@ public final class ConnectWorkers {
     this.limit = limit;
   }
 
-  private static boolean isAddress(String text) {
-    Matcher address = ADDRESS.matcher(text);
-    return address.matches() && Integer.parseInt(address.group(2)) <= PORT_MAX;
-  }
-
-  /** The setting with the addresses. */
-  public static Section section() {
-    return new Section(
-        "Kafka Connect behind the logins of this node", "", List.of(WORKERS, PASSWORD));
-  }
-
-  /** Clients for the workers in the settings; none if these name none. */
-  public static List<ConnectRest> clients(Settings settings) {
-    return settings.get(WORKERS).stream()
-        .map(
-            worker ->
-                new ConnectRest(URI.create("http://" + worker), credentials(settings).orElse(null)))
-        .toList();
-  }
-
-  private static Optional<WorkerCredentials> credentials(Settings settings) {
-    return settings.optional(PASSWORD).map(WorkerCredentials::new);
-  }
-
   /**
    * The response of a worker.
    *
@@ -142,7 +87,7 @@ public final class ConnectWorkers {
    */
   CompletionStage<HttpReply.Document> send(
       String user, HttpMethod method, String path, byte[] body) {
-    List<String> workers = settings.get().get(WORKERS);
+    List<String> workers = settings.get().get(WorkerEndpoints.WORKERS);
     if (workers.isEmpty()) {
       throw new HttpException(
           UNAVAILABLE,
@@ -161,7 +106,7 @@ public final class ConnectWorkers {
     }
     HttpRequest.Builder builder =
         HttpRequest.newBuilder(URI.create("http://" + workers.get(index) + path));
-    credentials(settings.get()).ifPresent(known -> known.authorize(builder));
+    WorkerEndpoints.credentials(settings.get()).ifPresent(known -> known.authorize(builder));
     HttpRequest request =
         builder
             .timeout(limit)
@@ -201,7 +146,7 @@ public final class ConnectWorkers {
       return new HttpException(
               UNAVAILABLE,
               "The worker refuses this node's password. Set %s as in the worker's %s"
-                  .formatted(PASSWORD, WorkerCredentials.FILE))
+                  .formatted(WorkerEndpoints.PASSWORD, WorkerCredentials.FILE))
           .document();
     }
     return new HttpReply.Document(

@@ -4,12 +4,12 @@ import dev.ritsem.browse.RecordBrowser;
 import dev.ritsem.calls.ConsoleReport;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.connectclient.WorkerEndpoints;
 import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.registryclient.SchemaSettings;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
-import dev.ritsem.service.connect.ConnectWorkers;
 import dev.ritsem.service.console.action.ConsoleActions;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class ConsoleService implements Service {
 
   @Override
   public List<SettingsCatalogue.Section> settings() {
-    return List.of(SchemaSettings.section());
+    return List.of(SchemaSettings.section(), WorkerEndpoints.section());
   }
 
   @Override
@@ -59,6 +59,6 @@ public final class ConsoleService implements Service {
                 node,
                 IdleThreads.of("ritsem-console-actions", THREADS, ACTIONS_WAITING_MAX, 0),
                 () -> monitor.state().thenCompose(monitor::connectors),
-                () -> ConnectWorkers.clients(node.settings()))));
+                () -> WorkerEndpoints.clients(node.settings()))));
   }
 }

@@ -43,6 +43,8 @@ public interface ServiceContext {
 
   LocalMetadata metadata();
 
+  NodeProbes probes();
+
   /** The brokers with the permissions of this node. The service has to check those of its user. */
   BrokerClient brokers();
 

@@ -1,14 +1,13 @@
 package dev.ritsem.node.feature;
 
 import akka.Done;
-import dev.ritsem.http.HttpPath;
-import dev.ritsem.http.HttpReply;
 import dev.ritsem.metadata.broker.BrokerRegistration;
 import dev.ritsem.metadata.broker.BrokersImage;
 import dev.ritsem.metrics.MetricName;
 import dev.ritsem.node.NodeIdentity;
 import dev.ritsem.node.cluster.ClusterSettings;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
+import dev.ritsem.service.NodeProbes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,34 +19,17 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * The health checks of a node: {@code /health/live} fails if it must be restarted, {@code
- * /health/ready} if clients should not be sent to it. Both return the reasons.
- */
+/** The state of a node, as a metric and as the liveness and readiness that services can read. */
 public final class HealthFeature implements Feature {
   /** A loop that runs nothing for so long does not serve its clients either. */
   private static final long LOOP_MS_MAX = 4_000;
-
-  private static final int OK = 200;
-  private static final int UNAVAILABLE = 503;
 
   // Kafka's broker states.
   static final int STARTING = 1;
   static final int RUNNING = 3;
   static final int PENDING_CONTROLLED_SHUTDOWN = 6;
 
-  private final HttpFeature http;
   private volatile int state = STARTING;
-
-  /**
-   * @param http serves the paths
-   */
-  public HealthFeature(HttpFeature http) {
-    this.http = http;
-  }
-
-  /** The body of a response. */
-  private record Health(String status, List<String> reasons) {}
 
   @Override
   public void start(NodeContext node) {
@@ -55,15 +37,6 @@ public final class HealthFeature implements Feature {
         .gauge(
             MetricName.of("kafka.server", "KafkaServer", "Value").tagged("name", "BrokerState"),
             () -> state);
-    http.add(
-        HttpPath.get("/health/live", "Whether the node must be restarted: then 503.")
-            .forEveryone()
-            .answerLater(
-                call -> faults(node).thenApply(reasons -> reply("live", "restart it", reasons))));
-    http.add(
-        HttpPath.get("/health/ready", "Whether clients should use the node: else 503.")
-            .forEveryone()
-            .answer(call -> reply("ready", "not ready", obstacles(node))));
   }
 
   @Override
@@ -78,9 +51,18 @@ public final class HealthFeature implements Feature {
             });
   }
 
-  private static HttpReply reply(String good, String bad, List<String> reasons) {
-    Health health = new Health(reasons.isEmpty() ? good : bad, reasons);
-    return HttpReply.probe(reasons.isEmpty() ? OK : UNAVAILABLE, health);
+  NodeProbes probes(NodeContext node) {
+    return new NodeProbes() {
+      @Override
+      public CompletionStage<List<String>> livenessFailures() {
+        return faults(node);
+      }
+
+      @Override
+      public List<String> readinessFailures() {
+        return obstacles(node);
+      }
+    };
   }
 
   /** What only a restart repairs. */

@@ -4,6 +4,7 @@ import dev.ritsem.node.StartObserver;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.connect.ConnectService;
 import dev.ritsem.service.console.ConsoleService;
+import dev.ritsem.service.health.HealthService;
 import dev.ritsem.service.rest.RestService;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class NodeFeatures {
 
   private static List<Service> services() {
     List<Service> services = new ArrayList<>();
+    services.add(new HealthService());
     services.add(new ConsoleService());
     services.add(new RestService());
     services.add(new ConnectService());
@@ -40,6 +42,7 @@ public final class NodeFeatures {
   private static List<Feature> builtIn(StartObserver observer) {
     HttpFeature http = new HttpFeature(observer);
 
+    HealthFeature health = new HealthFeature();
     TierFeature tier = new TierFeature();
     RegistryFeature registry = new RegistryFeature(http);
     GroupFeature groups = new GroupFeature();
@@ -49,10 +52,10 @@ public final class NodeFeatures {
         http,
         new HistoryFeature(),
         new MetricsFeature(http, transactions),
-        new HealthFeature(http),
+        health,
         new TelemetryFeature(http),
         registry,
-        new ServicesFeature(http, services()),
+        new ServicesFeature(http, health, services()),
         groups,
         shares,
         new StreamsFeature(groups),

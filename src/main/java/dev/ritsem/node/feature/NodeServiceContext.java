@@ -29,6 +29,7 @@ import dev.ritsem.server.forwarding.UserBrokers;
 import dev.ritsem.server.handler.ConfigDescriptions;
 import dev.ritsem.server.quota.ClientQuotas;
 import dev.ritsem.server.quota.ConnectionQuota;
+import dev.ritsem.service.NodeProbes;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.TopicSettingChoice;
 import java.time.Duration;
@@ -62,14 +63,16 @@ final class NodeServiceContext implements ServiceContext {
 
   private final NodeContext node;
   private final HttpFeature http;
+  private final NodeProbes probes;
   private final Retries retries;
   private final Function<RequestAccess, SchemaDecoder> schemas;
   private final BrokerClient forwarding;
   private final CompletableFuture<Void> served = new CompletableFuture<>();
 
-  NodeServiceContext(NodeContext node, HttpFeature http) {
+  NodeServiceContext(NodeContext node, HttpFeature http, NodeProbes probes) {
     this.node = node;
     this.http = http;
+    this.probes = probes;
     this.retries =
         new Retries(
             node.timers(),
@@ -119,6 +122,11 @@ final class NodeServiceContext implements ServiceContext {
   @Override
   public LocalMetadata metadata() {
     return new ImageMetadata(node.images());
+  }
+
+  @Override
+  public NodeProbes probes() {
+    return probes;
   }
 
   @Override

@@ -8,13 +8,15 @@ import org.jspecify.annotations.Nullable;
 /** Runs the services of a node that serves HTTP. */
 public final class ServicesFeature implements Feature {
   private final HttpFeature http;
+  private final HealthFeature health;
   private final List<Service> services;
 
   /** Null if the node serves no HTTP. */
   private @Nullable NodeServiceContext context;
 
-  public ServicesFeature(HttpFeature http, List<Service> services) {
+  public ServicesFeature(HttpFeature http, HealthFeature health, List<Service> services) {
     this.http = http;
+    this.health = health;
     this.services = List.copyOf(services);
   }
 
@@ -27,7 +29,7 @@ public final class ServicesFeature implements Feature {
   @Override
   public void start(NodeContext node) {
     if (http.isServed(node)) {
-      NodeServiceContext started = new NodeServiceContext(node, http);
+      NodeServiceContext started = new NodeServiceContext(node, http, health.probes(node));
       services.forEach(service -> service.start(started));
       context = started;
     }

@@ -1,0 +1,47 @@
+package dev.ritsem.service.health;
+
+import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.http.HttpReply;
+import dev.ritsem.service.NodeProbes;
+import dev.ritsem.service.Service;
+import dev.ritsem.service.ServiceContext;
+import java.util.List;
+
+/**
+ * The health endpoints of a node: {@code /health/live} fails if it must be restarted, {@code
+ * /health/ready} if clients should not be sent to it. Both return the reasons.
+ */
+public final class HealthService implements Service {
+  private static final int OK = 200;
+  private static final int UNAVAILABLE = 503;
+
+  private record ProbeResult(String status, List<String> reasons) {}
+
+  @Override
+  public List<SettingsCatalogue.Section> settings() {
+    return List.of();
+  }
+
+  @Override
+  public void start(ServiceContext node) {
+    NodeProbes probes = node.probes();
+    node.serve(
+        List.of(
+            HttpPath.get("/health/live", "Whether the node must be restarted: then 503.")
+                .forEveryone()
+                .answerLater(
+                    call ->
+                        probes
+                            .livenessFailures()
+                            .thenApply(reasons -> reply("live", "restart it", reasons))),
+            HttpPath.get("/health/ready", "Whether clients should use the node: else 503.")
+                .forEveryone()
+                .answer(call -> reply("ready", "not ready", probes.readinessFailures()))));
+  }
+
+  private static HttpReply reply(String good, String bad, List<String> reasons) {
+    ProbeResult result = new ProbeResult(reasons.isEmpty() ? good : bad, reasons);
+    return HttpReply.probe(reasons.isEmpty() ? OK : UNAVAILABLE, result);
+  }
+}

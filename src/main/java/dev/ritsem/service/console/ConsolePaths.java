@@ -92,7 +92,7 @@ public final class ConsolePaths {
         HttpPath.get("/api/balance", "What the balancer does, and why partitions stay.")
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .option("all", "true: with a plan that evens out all nodes.")
-            .option("turn", "Any number, by which pages read it again.")
+            .option("refresh", "Any number, by which pages read it again.")
             .answerLater(
                 call -> balance(monitor, call.parameter("all").filter("true"::equals).isPresent())),
         HttpPath.get("/api/connectors", "The connectors of Kafka Connect with their tasks.")

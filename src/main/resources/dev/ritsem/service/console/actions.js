@@ -4,22 +4,22 @@ import { html, request, useContext, useEffect, useRef, useState } from '/parts.j
 
 // ---- Permissions: the node says which actions the user may not do, and why
 
-const Rights = createContext({});
+const Permissions = createContext({});
 
 // about: the topic or group of the actions, as { topic: 'orders' }
-export function WithRights({ about, children }) {
+export function WithPermissions({ about, children }) {
   const [missing, setMissing] = useState({});
   const query = new URLSearchParams(about).toString();
   useEffect(() => {
-    request('/api/rights?' + query).then(response => response.ok ? response.json() : {}).then(setMissing, () => {}); // the brokers decide in any case
+    request('/api/permissions?' + query).then(response => response.ok ? response.json() : {}).then(setMissing, () => {}); // the brokers decide in any case
   }, [query]);
-  return html`<${Rights.Provider} value=${missing}>${children}<//>`;
+  return html`<${Permissions.Provider} value=${missing}>${children}<//>`;
 }
 
 // A button that opens the dialog of an action, or says why the user may not do it.
 export function Action({ name, label, primary, dialog: Content, ...data }) {
   const [open, setOpen] = useState(false);
-  const missing = useContext(Rights)[name];
+  const missing = useContext(Permissions)[name];
   const close = () => setOpen(false);
   return html`<button type="button" class=${primary ? 'primary' : 'plain'} aria-disabled=${missing ? 'true' : undefined} title=${missing} onClick=${() => setOpen(true)}>${label}</button>
     ${open && (missing ? html`<${Refusal} title=${label} reason=${missing} close=${close} />` : html`<${Content} ...${data} close=${close} />`)}`;

@@ -1,22 +1,22 @@
 // What the balancer does, the load of each node, and why partitions stay where they are.
-import { Action, ActionDialog, useAnswer, WithRights } from '/actions.js';
+import { Action, ActionDialog, useAnswer, WithPermissions } from '/actions.js';
 import { bytes, count, html, plural, useEffect, useState } from '/parts.js';
 
 // Each answer reads the disks of all nodes.
 const AGE_MS = 10000;
 
 export function BalancePage() {
-  const [turn, setTurn] = useState(0);
+  const [refresh, setRefresh] = useState(0);
   const [all, setAll] = useState(false);
-  const { data, error } = useAnswer(`/api/balance?all=${all}&turn=${turn}`);
+  const { data, error } = useAnswer(`/api/balance?all=${all}&refresh=${refresh}`);
   const [last, setLast] = useState();
-  const again = () => setTurn(old => old + 1);
+  const again = () => setRefresh(old => old + 1);
   useEffect(() => { if (data) setLast(data); }, [data]);
   useEffect(() => {
     const timer = setInterval(() => document.hidden || again(), AGE_MS);
     return () => clearInterval(timer);
   }, []);
-  return html`<${WithRights}><div class="head"><h1>Balance</h1>${last && html`
+  return html`<${WithPermissions}><div class="head"><h1>Balance</h1>${last && html`
       ${last.phase === 'PAUSED' ? html`<${Action} name="balance" label="Resume" dialog=${Command} command="resume" after=${again} />`
         : html`<${Action} name="balance" label="Pause" dialog=${Command} command="pause" after=${again} />`}
       <${Action} name="balance" label="Even out now" primary dialog=${Command} command="now" after=${again} />`}</div>

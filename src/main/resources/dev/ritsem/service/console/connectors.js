@@ -1,5 +1,5 @@
 // The connectors of Kafka Connect, with the cause of each failure.
-import { Action, ActionDialog, WithRights } from '/actions.js';
+import { Action, ActionDialog, WithPermissions } from '/actions.js';
 import { html, Live, plural } from '/parts.js';
 
 const COLOURS = { RUNNING: 'ok', FAILED: 'bad' };
@@ -7,7 +7,7 @@ const said = state => state.toLowerCase();
 const State = ({ part }) => html`<span class=${COLOURS[part.state] || 'warn'}>${said(part.state)}</span>`;
 
 export function ConnectorsPage() {
-  return html`<${WithRights}><div class="head"><h1>Connectors</h1></div><${Live} path="/api/connectors">${({ connectors, missing }) => html`
+  return html`<${WithPermissions}><div class="head"><h1>Connectors</h1></div><${Live} path="/api/connectors">${({ connectors, missing }) => html`
     <div class="panel table">${connectors.length === 0 ? html`<p class="empty">${missing ? 'Not known.' : html`No connector runs. <code>ritsem connect</code> copies databases and files into topics, and back.`}</p>` : html`<table>
       <thead><tr><th>Connector</th><th>State</th><th class="minor">Worker</th><th></th></tr></thead>
       <tbody>${connectors.map(({ name, parts: [itself, ...tasks] }) => html`<tr key=${name}><td><b>${name}</b>${[itself, ...tasks].filter(part => part.error).map(part => html`

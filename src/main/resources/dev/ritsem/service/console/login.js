@@ -14,13 +14,13 @@ export function Login({ instead, children }) {
       if (response.ok && !body.seesCluster && location.pathname === '/') go('/topics', true); // the first page that shows something
       if (response.status !== 401) setState(response.ok ? { me: body } : { error: body.error });
     }).catch(() => { timer = setTimeout(ask, RETRY_MS); });
-    const stranger = () => setState({ stranger: true });
-    addEventListener('stranger', stranger);
+    const unauthenticated = () => setState({ unauthenticated: true });
+    addEventListener('unauthenticated', unauthenticated);
     addEventListener('user', ask);
     ask();
-    return () => { clearTimeout(timer); removeEventListener('stranger', stranger); removeEventListener('user', ask); };
+    return () => { clearTimeout(timer); removeEventListener('unauthenticated', unauthenticated); removeEventListener('user', ask); };
   }, []);
-  if (state.stranger) return html`<${Page} instead=${instead} />`;
+  if (state.unauthenticated) return html`<${Page} instead=${instead} />`;
   if (state.error) return html`<p class="empty" role="alert">${state.error}</p>`;
   return state.me ? children : null;
 }
@@ -45,7 +45,7 @@ function Page({ instead }) {
   </form>`;
 }
 
-const logOut = () => request('/logout', { method: 'POST' }).then(() => dispatchEvent(new Event('stranger')));
+const logOut = () => request('/logout', { method: 'POST' }).then(() => dispatchEvent(new Event('unauthenticated')));
 
 export function User({ me }) {
   return html`<div class="me muted small"><p title="The id of the cluster">Cluster ${me.clusterId}</p><p>Node ${me.node}, user <b>${me.user}</b></p>

@@ -5,7 +5,7 @@ const PAUSE_MS = 2000;
 
 // Pages that were opened with a password in their address may not use it in relative ones.
 export const request = (path, options) => fetch(location.origin + path, options).then(response => {
-  if (response.status === 401) dispatchEvent(new Event('stranger')); // shows the login page
+  if (response.status === 401) dispatchEvent(new Event('unauthenticated')); // shows the login page
   return response;
 });
 

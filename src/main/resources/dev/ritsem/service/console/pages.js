@@ -1,6 +1,6 @@
 // The views. Each function is one, with the data of one path below /api/.
 import { bytes, change, count, Current, duration, go, html, List, listen, Live, plural, Search, time, Trend, useAddress, useContext, useEffect, useRef, useState } from '/parts.js';
-import { WithRights } from '/actions.js';
+import { WithPermissions } from '/actions.js';
 import { GroupActions, Members } from '/group-actions.js';
 import { Produce, Resend } from '/record-actions.js';
 import { CreateTopic, TopicActions } from '/topic-actions.js';
@@ -66,7 +66,7 @@ function DiskSpace({ disk }) {
 const size = topic => (topic.partly ? '≥ ' : '') + bytes(topic.bytes) + (topic.remoteBytes ? ` + ${bytes(topic.remoteBytes)} remote` : '');
 
 export function TopicsPage() {
-  return html`<div class="head"><h1 class="grow">Topics</h1><${Search} hint="Name of a topic" /><${WithRights}><${CreateTopic} /><//></div>
+  return html`<div class="head"><h1 class="grow">Topics</h1><${Search} hint="Name of a topic" /><${WithPermissions}><${CreateTopic} /><//></div>
     <${List} path="/api/topics" sorted="name" empty="There is no such topic, or you may not see it." columns=${[
       { title: 'Topic', sort: 'name', cell: row => topicLink(row.name) },
       { title: 'Records/s', sort: 'rate', class: 'number', cell: row => count(row.perSecond) },
@@ -80,14 +80,14 @@ export function TopicsPage() {
 
 export function TopicPage({ name }) {
   return html`<${Live} path=${'/api/topics/' + encodeURIComponent(name)}>${({ topic, minIsr, partitions, groups, missing }) => html`
-    <div class="head"><h1 class="name">${name}</h1><${WithRights} about=${{ topic: name }}><${TopicActions} topic=${topic} groups=${missing.length > 0 ? undefined : groups} /><//></div>
+    <div class="head"><h1 class="name">${name}</h1><${WithPermissions} about=${{ topic: name }}><${TopicActions} topic=${topic} groups=${missing.length > 0 ? undefined : groups} /><//></div>
     <div class="figures">
       <${Figure} value=${count(topic.perSecond)} name="records per second" />
       <${Figure} value=${count(topic.written)} name="records" />
       <${Figure} value=${size(topic)} name="on all disks" />
       <${Figure} value=${count(topic.partitions)} name=${`partitions, ${plural(topic.replicas, 'replica')} each`} />
     </div>
-    <${WithRights} about=${{ topic: name }}><div class="head section"><h2>Records</h2><${Produce} topic=${name} partitions=${topic.partitions} /></div>
+    <${WithPermissions} about=${{ topic: name }}><div class="head section"><h2>Records</h2><${Produce} topic=${name} partitions=${topic.partitions} /></div>
     ${partitions.some(one => one.leader < 0) && html`<p class="bad">Records are missing here, because ${plural(partitions.filter(one => one.leader < 0).length, 'partition')} cannot be read. <a href=${'/partitions/' + encodeURIComponent(name)}>Why?</a></p>`}
     <${Records} topic=${name} /><//>
     <h2>Groups that read it</h2>
@@ -243,7 +243,7 @@ const isOfConsumers = group => /classic|consumer/i.test(group.type);
 
 export function GroupPage({ name }) {
   return html`<${Live} path=${'/api/groups/' + encodeURIComponent(name)}>${group => html`
-    <${WithRights} about=${{ group: name }}><div class="head"><h1 class="name">${name}</h1>${isOfConsumers(group) && html`<${GroupActions} group=${group} />`}</div><p>${group.verdict}.</p>
+    <${WithPermissions} about=${{ group: name }}><div class="head"><h1 class="name">${name}</h1>${isOfConsumers(group) && html`<${GroupActions} group=${group} />`}</div><p>${group.verdict}.</p>
     <div class="figures">
       <${Figure} value=${behindBy(group)} name="behind" />
       <${Figure} value=${count(group.lag)} name="records to read" />

@@ -68,7 +68,7 @@ export function useLive(path) {
     let at = heard;
     let refused;
     let problem;
-    const judge = () => {
+    const checkFreshness = () => {
       const isSilent = Date.now() - heard > SILENCE_MS;
       const before = problem;
       problem = isSilent ? `${servingNode()} does not respond.`
@@ -80,7 +80,7 @@ export function useLive(path) {
       heard = Date.now();
       refused = fault;
       if (isRight) at = heard;
-      judge();
+      checkFreshness();
     };
     const open = () => {
       if (document.hidden || stop) return;
@@ -89,12 +89,12 @@ export function useLive(path) {
         alive: () => hear(!refused, refused),
         waiting: () => hear(false, refused),
         fault: ({ error }) => hear(false, error),
-        lost: () => { heard = 0; judge(); },
+        lost: () => { heard = 0; checkFreshness(); },
       });
     };
     const close = () => { stop?.(); stop = undefined; };
-    const toggle = () => { if (document.hidden) close(); else { judge(); open(); } };
-    const timer = setInterval(() => document.hidden || judge(), 1000);
+    const toggle = () => { if (document.hidden) close(); else { checkFreshness(); open(); } };
+    const timer = setInterval(() => document.hidden || checkFreshness(), 1000);
     open();
     document.addEventListener('visibilitychange', toggle);
     return () => { clearInterval(timer); close(); document.removeEventListener('visibilitychange', toggle); };

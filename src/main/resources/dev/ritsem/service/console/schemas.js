@@ -1,5 +1,5 @@
 // The schemas of the cluster's registry.
-import { Action, ActionDialog, Field, useAnswer, WithRights } from '/actions.js';
+import { Action, ActionDialog, Field, useAnswer, WithPermissions } from '/actions.js';
 import { change, count, go, html, plural, request, Search, useAddress, useEffect, useState } from '/parts.js';
 
 const of = subject => '/registry/subjects/' + encodeURIComponent(subject);
@@ -13,7 +13,7 @@ export function SchemasPage() {
   const search = (query.get('search') || '').toLowerCase();
   const { data, error } = useAnswer('/registry/schemas?latestOnly=true');
   const rows = (data || []).filter(one => one.subject.toLowerCase().includes(search));
-  return html`<${WithRights}><div class="head"><h1 class="grow">Schemas</h1><${Search} hint="Name of a subject" /><${Action} name="register-schema" label="Register schema" primary dialog=${Register} /></div>
+  return html`<${WithPermissions}><div class="head"><h1 class="grow">Schemas</h1><${Search} hint="Name of a subject" /><${Action} name="register-schema" label="Register schema" primary dialog=${Register} /></div>
     ${error ? html`<p class="empty">${error}</p>` : !data ? html`<p class="empty">Reading…</p>` : html`<div class="panel table">${rows.length === 0
       ? html`<p class="empty">${data.length === 0 ? 'The registry has no schemas that you may see.' : 'There is no such subject.'}</p>` : html`<table>
       <thead><tr><th>Subject</th><th>Type</th><th class="number">Version</th><th class="number minor">Id</th></tr></thead>
@@ -30,7 +30,7 @@ export function SchemaPage({ name }) {
   const newest = versions[versions.length - 1];
   const to = +(query.get('to') || newest);
   const from = +(query.get('from') || versions[versions.indexOf(to) - 1] || to);
-  return html`<${WithRights} about=${{ topic: topicOf(name) }}><div class="head"><h1 class="name">${name}</h1><div class="actions">
+  return html`<${WithPermissions} about=${{ topic: topicOf(name) }}><div class="head"><h1 class="name">${name}</h1><div class="actions">
       <${Action} name="register-schema" label="Register a version" dialog=${Register} subject=${name} />
       <${Action} name="delete-schemas" label="Delete" dialog=${Delete} subject=${name} versions=${versions} /></div></div>
     <div class="versions"><${Field} label="Version" value=${from} set=${value => change('from', value)} options=${versions} />

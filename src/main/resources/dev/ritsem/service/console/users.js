@@ -1,5 +1,5 @@
 // The users: their passwords, permissions and quotas.
-import { Action, ActionDialog, Field, option, WithRights, written } from '/actions.js';
+import { Action, ActionDialog, Field, option, WithPermissions, written } from '/actions.js';
 import { bytes, count, go, html, Live, Search, useAddress, useState } from '/parts.js';
 
 const of = name => '/api/users/' + encodeURIComponent(name);
@@ -19,7 +19,7 @@ const aclText = acl => `${acl.permission === 'deny' ? 'not ' : ''}${acl.operatio
 
 export function UsersPage() {
   const { query } = useAddress();
-  return html`<${WithRights}><div class="head"><h1 class="grow">Users</h1><${Search} hint="Name of a user" /><${Action} name="create-user" label="Create user" primary dialog=${Create} /></div>
+  return html`<${WithPermissions}><div class="head"><h1 class="grow">Users</h1><${Search} hint="Name of a user" /><${Action} name="create-user" label="Create user" primary dialog=${Create} /></div>
     <${Live} path=${'/api/users?' + new URLSearchParams({ search: query.get('search') || '' })}>${users => html`
       <div class="panel table">${users.length === 0 ? html`<p class="empty">There is no such user.</p>` : html`<table>
         <thead><tr><th>User</th><th class="minor">Password</th><th>May</th><th class="minor">Quotas</th></tr></thead>
@@ -31,7 +31,7 @@ export function UsersPage() {
 }
 
 export function UserPage({ name }) {
-  return html`<${WithRights}><${Live} path=${of(name)}>${user => html`
+  return html`<${WithPermissions}><${Live} path=${of(name)}>${user => html`
     <div class="head"><h1 class="name">${called(name)}</h1><div class="actions">
       ${name !== EVERYBODY && html`<${Action} name="change-password" label=${user.password ? 'Change password' : 'Set password'} dialog=${Password} user=${user} />`}
       <${Action} name="change-quotas" label="Quotas" dialog=${Quotas} user=${user} />
@@ -43,7 +43,7 @@ export function UserPage({ name }) {
       <thead><tr><th>Permission</th><th>On</th><th class="minor">From</th><th></th></tr></thead>
       <tbody>${user.acls.map(acl => html`<tr key=${JSON.stringify(acl)}><td><span class=${acl.permission === 'deny' ? 'bad' : 'ok'}>${acl.permission}</span> ${acl.operation.replace('-', ' ')}</td>
         <td>${acl.type === 'cluster' ? 'the cluster' : html`${acl.type.replace('-', ' ')} <b>${acl.name}</b>`}</td><td class="minor">${acl.host === '*' ? 'anywhere' : acl.host}</td>
-        <td class="number"><${Action} name="remove-right" label="Remove" dialog=${RemoveRight} user=${user} acl=${acl} /></td></tr>`)}</tbody></table>`}</div>`}<//><//>`;
+        <td class="number"><${Action} name="remove-acl" label="Remove" dialog=${RemoveAcl} user=${user} acl=${acl} /></td></tr>`)}</tbody></table>`}</div>`}<//><//>`;
 }
 
 function Create({ close }) {
@@ -94,23 +94,23 @@ function Quotas({ user, close }) {
 }
 
 // By the options of the command.
-const RIGHTS = [['read', 'Read a topic'], ['write', 'Write to a topic'], ['create', 'Create a topic'], ['alter', 'Change the partitions and settings of a topic'],
+const ACL_KINDS = [['read', 'Read a topic'], ['write', 'Write to a topic'], ['create', 'Create a topic'], ['alter', 'Change the partitions and settings of a topic'],
   ['delete', 'Delete a topic or its records'], ['describe', 'See that a topic exists'], ['group', 'Be a member of a group and commit its offsets'], ['delete-group', 'Delete a group'],
   ['transactional-id', 'Write transactions under an id'], ['cluster', 'Do something with the cluster']];
 const OPERATIONS = ['describe', 'describe-configs', 'create', 'alter', 'alter-configs', 'cluster-action', 'idempotent-write', 'all'];
 
 function Allow({ user, close }) {
   const [permission, setPermission] = useState('allow');
-  const [right, setRight] = useState('read');
+  const [kind, setKind] = useState('read');
   const [name, setName] = useState('');
   const [operation, setOperation] = useState(OPERATIONS[0]);
-  const value = right === 'cluster' ? operation : name;
+  const value = kind === 'cluster' ? operation : name;
   return html`<${ActionDialog} title=${'Permissions of ' + called(user.name).toLowerCase()} verb=${permission === 'allow' ? 'Allow' : 'Deny'} close=${close}
-    request=${{ method: 'POST', path: of(user.name) + '/rights', body: { right, name: value, deny: permission === 'deny' } }}
-    command=${['ritsem acls ' + permission, option('--user', user.name), option('--' + right, value || 'NAME')]}>
+    request=${{ method: 'POST', path: of(user.name) + '/acls', body: { kind, name: value, deny: permission === 'deny' } }}
+    command=${['ritsem acls ' + permission, option('--user', user.name), option('--' + kind, value || 'NAME')]}>
     <${Field} label="Permission" value=${permission} set=${setPermission} options=${[['allow', 'Allow'], ['deny', 'Deny, whatever else allows it']]} />
-    <${Field} label="To" value=${right} set=${setRight} options=${RIGHTS} autofocus />
-    ${right === 'cluster' ? html`<${Field} label="Operation" value=${operation} set=${setOperation} options=${OPERATIONS} />`
+    <${Field} label="To" value=${kind} set=${setKind} options=${ACL_KINDS} autofocus />
+    ${kind === 'cluster' ? html`<${Field} label="Operation" value=${operation} set=${setOperation} options=${OPERATIONS} />`
       : html`<${Field} label="Name" value=${name} set=${setName} required hint="An asterisk at the end stands for all names that begin so." />`}
   <//>`;
 }
@@ -119,10 +119,10 @@ function Allow({ user, close }) {
 const optionOf = ({ type, operation }) => type === 'cluster' ? 'cluster'
   : ({ topic: { read: 'read', write: 'write', create: 'create', delete: 'delete', describe: 'describe' }, group: { read: 'group', delete: 'delete-group' }, 'transactional-id': { write: 'transactional-id' } })[type]?.[operation];
 
-function RemoveRight({ user, acl, close }) {
+function RemoveAcl({ user, acl, close }) {
   const isPrefix = acl.name.endsWith('*') && acl.name.length > 1;
   const known = optionOf(acl);
-  return html`<${ActionDialog} title="Remove a permission" verb="Remove" close=${close} request=${{ method: 'DELETE', path: of(user.name) + '/rights', body: acl }}
+  return html`<${ActionDialog} title="Remove a permission" verb="Remove" close=${close} request=${{ method: 'DELETE', path: of(user.name) + '/acls', body: acl }}
     command=${known ? ['ritsem acls remove', option('--user', user.name), option('--' + known, acl.type === 'cluster' ? acl.operation : acl.name)]
       : ['kafka-acls --remove', option(`--${acl.permission}-principal`, 'User:' + user.name), option('--operation', acl.operation.replace('-', '')),
         option('--' + acl.type, isPrefix ? acl.name.slice(0, -1) : acl.name), isPrefix ? ['--resource-pattern-type', 'prefixed'] : []]}>

@@ -181,7 +181,7 @@ class ConsoleFailuresTest {
             .forEveryone()
             .answer(call -> HttpReply.probe(200, Map.of())));
     // The pages ask which of their buttons the user may press, and who can be removed from a group.
-    paths.add(HttpPath.get("/api/rights", "").answer(call -> HttpReply.json(Map.of())));
+    paths.add(HttpPath.get("/api/permissions", "").answer(call -> HttpReply.json(Map.of())));
     paths.add(
         HttpPath.get("/api/groups/{group}/members", "")
             .live(call -> CompletableFuture.completedFuture(List.of())));

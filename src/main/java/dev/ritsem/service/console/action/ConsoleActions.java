@@ -67,7 +67,7 @@ public final class ConsoleActions {
     ConsoleActions actions = new ConsoleActions(parts);
     List<HttpPath> paths = new ArrayList<>(ALL.stream().map(actions::path).toList());
     paths.add(
-        HttpPath.get("/api/rights", "Actions that the user may not do, with the reason.")
+        HttpPath.get("/api/permissions", "Actions that the user may not do, with the reason.")
             .option("topic", "The topic that they are about.")
             .option("group", "The group that they are about.")
             .answer(call -> HttpReply.json(missingPermissions(call))));

@@ -60,14 +60,14 @@ final class UserActions {
         action(
             "allow",
             HttpMethod.POST,
-            USER + "/rights",
+            USER + "/acls",
             "Allows or denies a user something.",
             ALTER,
             UserActions::allow),
         action(
-            "remove-right",
+            "remove-acl",
             HttpMethod.DELETE,
-            USER + "/rights",
+            USER + "/acls",
             "Removes what was allowed or denied.",
             ALTER,
             UserActions::removePermission),
@@ -144,7 +144,7 @@ final class UserActions {
     AclPermissionType permission =
         body.json().path("deny").asBoolean() ? AclPermissionType.DENY : AclPermissionType.ALLOW;
     String host = body.optionalText("host").orElse(ANYWHERE);
-    String kind = body.text("right");
+    String kind = body.text("kind");
     List<AclBinding> acls =
         kind.equals("cluster")
             ? List.of(

@@ -127,15 +127,14 @@ class ConsoleActionsTest {
     String delayed = "{\"name\":\"%s\",\"settings\":{\"ritsem.delayed.delivery.enable\":\"true\"}}";
     call("root", "POST", "/api/topics", delayed.formatted("__consumer_offsets"), 400);
     call("root", "POST", "/api/topics", delayed.formatted("_schemas"), 400);
-    String permission = "{\"right\":\"%s\",\"name\":\"%s\"}";
+    String permission = "{\"kind\":\"%s\",\"name\":\"%s\"}";
     for (String operation : List.of("create", "alter")) {
-      call(
-          "root", "POST", "/api/users/ada/rights", permission.formatted(operation, "payouts"), 200);
+      call("root", "POST", "/api/users/ada/acls", permission.formatted(operation, "payouts"), 200);
     }
     call(
         "root",
         "POST",
-        "/api/users/ada/rights",
+        "/api/users/ada/acls",
         permission.formatted("write", "payouts.delayed"),
         200);
     call("root", "POST", "/api/topics", "{\"name\":\"payouts.delayed\"}", 200);
@@ -287,7 +286,7 @@ class ConsoleActionsTest {
     call("root", "POST", "/api/users", "{\"name\":\"bob\",\"password\":\"other\"}", 400);
     assertThat(call("bob", "GET", "/api/me", "", 200).path("user").asText()).isEqualTo("bob");
 
-    call("root", "POST", "/api/users/bob/rights", "{\"right\":\"read\",\"name\":\"ada*\"}", 200);
+    call("root", "POST", "/api/users/bob/acls", "{\"kind\":\"read\",\"name\":\"ada*\"}", 200);
     call(
         "root",
         "PUT",
@@ -301,7 +300,7 @@ class ConsoleActionsTest {
         .isEqualTo(
             "{\"permission\":\"allow\",\"operation\":\"read\",\"type\":\"topic\",\"name\":\"ada*\",\"host\":\"*\"}");
 
-    call("root", "DELETE", "/api/users/bob/rights", permission.toString(), 200);
+    call("root", "DELETE", "/api/users/bob/acls", permission.toString(), 200);
     call("root", "PUT", "/api/users/bob/quotas", "{\"quotas\":{\"producer_byte_rate\":null}}", 200);
     call("root", "DELETE", "/api/users/bob", "", 200);
     assertThat(call("root", "GET", "/api/users/bob", "", 200).toString())
@@ -341,7 +340,7 @@ class ConsoleActionsTest {
   @Test
   void aUserCannotReplaceTheHistoryByRepeatingAnAction() throws Exception {
     call("root", "POST", "/api/users", "{\"name\":\"eve\",\"password\":\"secret\"}", 200);
-    call("root", "POST", "/api/users/eve/rights", "{\"right\":\"write\",\"name\":\"eve\"}", 200);
+    call("root", "POST", "/api/users/eve/acls", "{\"kind\":\"write\",\"name\":\"eve\"}", 200);
     for (int i = 0; i < 3 * ListedActions.PER_HOUR_MAX; i++) {
       call("eve", "POST", "/api/schemas/eve-value", "{\"schema\":\"\\\"int\\\"\"}", 200);
     }
@@ -431,12 +430,12 @@ class ConsoleActionsTest {
 
   @Test
   void aPageCanKnowBeforeWhatTheUserMayNotDo() throws Exception {
-    JsonNode ofSalaries = call("ada", "GET", "/api/rights?topic=salaries", "", 200);
+    JsonNode ofSalaries = call("ada", "GET", "/api/permissions?topic=salaries", "", 200);
     assertThat(ofSalaries.path("delete-topic").asText()).startsWith("ada may not do this");
-    assertThat(call("ada", "GET", "/api/rights", "", 200).has("create-topic")).isFalse();
-    assertThat(call("ada", "GET", "/api/rights?topic=ada.x", "", 200).has("delete-topic"))
+    assertThat(call("ada", "GET", "/api/permissions", "", 200).has("create-topic")).isFalse();
+    assertThat(call("ada", "GET", "/api/permissions?topic=ada.x", "", 200).has("delete-topic"))
         .isFalse();
-    assertThat(call("root", "GET", "/api/rights?topic=salaries", "", 200)).isEmpty();
+    assertThat(call("root", "GET", "/api/permissions?topic=salaries", "", 200)).isEmpty();
   }
 
   @Test

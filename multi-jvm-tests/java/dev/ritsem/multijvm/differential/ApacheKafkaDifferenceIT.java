@@ -80,7 +80,7 @@ class ApacheKafkaDifferenceIT {
   /** Other than the first digits of all other scenarios. */
   private static final int FIRST_USER = 900;
 
-  private static final String SCENARIOS = "ritsem.differential.stories";
+  private static final String SCENARIOS = "ritsem.differential.scenarios";
 
   @RegisterExtension static final RealNodes NODES = new RealNodes();
   @TempDir static Path directory;

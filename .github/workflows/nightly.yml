@@ -29,7 +29,7 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: /root/.m2/repository
-          key: maven-${{ hashFiles('**/pom.xml', 'multi-jvm-tests/judges/*.xml') }}
+          key: maven-${{ hashFiles('**/pom.xml', 'multi-jvm-tests/external/*.xml') }}
           restore-keys: maven-
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/nightly ${{ matrix.part }}

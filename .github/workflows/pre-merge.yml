@@ -22,7 +22,7 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: /root/.m2/repository
-          key: maven-${{ hashFiles('**/pom.xml', 'multi-jvm-tests/judges/*.xml') }}
+          key: maven-${{ hashFiles('**/pom.xml', 'multi-jvm-tests/external/*.xml') }}
           restore-keys: maven-
       - run: .ci/run
       - if: failure()

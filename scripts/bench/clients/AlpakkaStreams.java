@@ -23,7 +23,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Streams of Alpakka Kafka with its default settings, for {@code scripts/bench/streams}. Compiled
- * at run time against the jars of multi-jvm-tests/judges/alpakka-kafka-4.0.2.xml.
+ * at run time against the jars of multi-jvm-tests/external/alpakka-kafka-4.0.2.xml.
  */
 final class AlpakkaStreams implements StreamsClient {
   private final ActorSystem system = ActorSystem.create("streams");

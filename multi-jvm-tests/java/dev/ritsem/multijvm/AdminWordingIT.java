@@ -29,9 +29,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Judge: what administrators read when something is refused. Scripts look for these texts and
- * people search for them, so they are Kafka's to the letter; run it with Apache Kafka as the
- * subject to see that they are.
+ * Compatibility with Kafka in what administrators read when something is refused. Scripts look for
+ * these texts and people search for them, so they are Kafka's to the letter; run it with Apache
+ * Kafka as the subject to see that they are.
  */
 @Tag("pre-merge")
 class AdminWordingIT {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs Alpakka Kafka, another streams API for Kafka, against a node. The program is {@code
- * multi-jvm-tests/judges/AlpakkaKafka.java}; it prints a line for each passed check.
+ * multi-jvm-tests/external/AlpakkaKafka.java}; it prints a line for each passed check.
  */
 @Tag("pre-merge")
 class AlpakkaKafkaIT {
@@ -25,7 +25,7 @@ class AlpakkaKafkaIT {
     Verdict verdict =
         ExternalProgram.of("alpakka-kafka-4.0.2")
             .runSource(
-                Checkout.root().resolve("multi-jvm-tests/judges/AlpakkaKafka.java"),
+                Checkout.root().resolve("multi-jvm-tests/external/AlpakkaKafka.java"),
                 node.bootstrap())
             .mustSucceed();
 

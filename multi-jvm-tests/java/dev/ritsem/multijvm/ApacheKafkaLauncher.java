@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Starts Apache Kafka (KRaft nodes that are brokers and controllers) from the judges' jars. */
+/**
+ * Starts Apache Kafka (KRaft nodes that are brokers and controllers) from the external programs'
+ * jars.
+ */
 final class ApacheKafkaLauncher implements NodeLauncher {
   private static final String CLUSTER_ID = "cml0c2VtLWp1ZGdlLTAwMQ";
 

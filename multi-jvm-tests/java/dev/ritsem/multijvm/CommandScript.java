@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Commands with their expected output, as a text that people read too: the head of {@code
- * judges/kafka-tools.txt} describes the format.
+ * external/kafka-tools.txt} describes the format.
  */
 final class CommandScript {
   /** A part of the expected output that may be any text within its line. */

@@ -28,13 +28,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs Confluent's client of the schema registry against the one in the nodes. The program is
- * {@code multi-jvm-tests/judges/ConfluentRegistryClient.java}.
+ * {@code multi-jvm-tests/external/ConfluentRegistryClient.java}.
  */
 @Tag("pre-merge")
 class ConfluentRegistryClientIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Path PROGRAM =
-      Checkout.root().resolve("multi-jvm-tests/judges/ConfluentRegistryClient.java");
+      Checkout.root().resolve("multi-jvm-tests/external/ConfluentRegistryClient.java");
   private static final int PORTS_TRIED = 20;
 
   /** Other servers may take the request and say nothing. */

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 record ExpectedFailures(Map<String, String> reasons) {
   static final Path FILE =
-      Checkout.root().resolve("multi-jvm-tests/judges/upstream/expected-failures.txt");
+      Checkout.root().resolve("multi-jvm-tests/external/upstream/expected-failures.txt");
   static final String INTERNALS = "uses broker internals";
   static final String PASS = "PASS";
 

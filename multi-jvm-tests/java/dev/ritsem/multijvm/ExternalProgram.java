@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs other projects' software against a node, in separate processes with their own class path, so
  * that their jars and ours never mix. The jars are defined by {@code
- * multi-jvm-tests/judges/NAME.xml}, a small Maven project. They are resolved once; {@code
- * target/judges} has the result until that file changes.
+ * multi-jvm-tests/external/NAME.xml}, a small Maven project. They are resolved once; {@code
+ * target/external} has the result until that file changes.
  */
 public final class ExternalProgram {
   private static final Duration RUN_LIMIT = Duration.ofMinutes(2);
@@ -39,14 +39,14 @@ public final class ExternalProgram {
     this.jvmOptions = List.copyOf(jvmOptions);
   }
 
-  /** The judge of that name, its jars resolved. */
+  /** The program of that name, its jars resolved. */
   public static ExternalProgram of(String name) {
-    return of(Checkout.root().resolve("multi-jvm-tests/judges/" + name + ".xml"), name);
+    return of(Checkout.root().resolve("multi-jvm-tests/external/" + name + ".xml"), name);
   }
 
-  /** The judge with the jars of that Maven project. */
+  /** The program with the jars of that Maven project. */
   static synchronized ExternalProgram of(Path pom, String name) {
-    Path resolved = Checkout.root().resolve("target/judges/" + name + ".classpath");
+    Path resolved = Checkout.root().resolve("target/external/" + name + ".classpath");
     try {
       if (!isCurrent(pom, resolved)) {
         resolve(pom, resolved);
@@ -57,7 +57,7 @@ public final class ExternalProgram {
     }
   }
 
-  /** The same judge with compiled classes of the test, and further options for its JVMs. */
+  /** The same program with compiled classes of the test, and further options for its JVMs. */
   ExternalProgram with(Path classes, List<String> moreJvmOptions) {
     List<String> options = new ArrayList<>(jvmOptions);
     options.addAll(moreJvmOptions);
@@ -84,9 +84,9 @@ public final class ExternalProgram {
     Path out = null;
     Path err = null;
     try {
-      in = Files.writeString(Files.createTempFile("judge", ".in"), input);
-      out = Files.createTempFile("judge", ".out");
-      err = Files.createTempFile("judge", ".err");
+      in = Files.writeString(Files.createTempFile("external", ".in"), input);
+      out = Files.createTempFile("external", ".out");
+      err = Files.createTempFile("external", ".err");
       List<String> request =
           new ArrayList<>(List.of(in.toString(), out.toString(), err.toString()));
       request.addAll(command);
@@ -108,7 +108,7 @@ public final class ExternalProgram {
   }
 
   private ToolProcess toolProcess() throws IOException {
-    Path source = Checkout.root().resolve("multi-jvm-tests/judges/ToolRunner.java");
+    Path source = Checkout.root().resolve("multi-jvm-tests/external/ToolRunner.java");
     List<String> command = java(source.toString());
     synchronized (TOOL_PROCESSES) {
       ToolProcess running = TOOL_PROCESSES.get(command);
@@ -135,8 +135,8 @@ public final class ExternalProgram {
   }
 
   /**
-   * Runs one source file (see the JDK's source launcher) which is compiled against the judge's own
-   * jars: for clients so old that a class compiled against ours would not link.
+   * Runs one source file (see the JDK's source launcher) which is compiled against the program's
+   * own jars: for clients so old that a class compiled against ours would not link.
    */
   public Verdict runSource(Path source, String... arguments) {
     return execute(java(source.toString(), arguments), "", RUN_LIMIT);
@@ -147,12 +147,12 @@ public final class ExternalProgram {
     return RunningProgram.start(java(source.toString(), arguments));
   }
 
-  /** Runs any command to its end, for judges that are no Java programs. */
+  /** Runs any command to its end, for programs not written in Java. */
   public static Verdict command(String input, String... command) {
     return execute(List.of(command), input, RUN_LIMIT);
   }
 
-  /** Starts a program from the judge's jars, and returns at once. */
+  /** Starts a main class from the program's jars, and returns at once. */
   RunningProgram startProgram(String mainClass, String... arguments) {
     return RunningProgram.start(java(mainClass, arguments));
   }
@@ -178,8 +178,8 @@ public final class ExternalProgram {
     Path out = null;
     Path err = null;
     try {
-      out = Files.createTempFile("judge", ".out");
-      err = Files.createTempFile("judge", ".err");
+      out = Files.createTempFile("external", ".out");
+      err = Files.createTempFile("external", ".err");
       Process process =
           ChildGuard.start(
               new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile()));

@@ -74,7 +74,7 @@ class FromKafkaGuideIT {
   }
 
   /** A script that starts a program of Kafka in the background. */
-  private void program(String name, String judge, String mainClass) throws IOException {
+  private void program(String name, String project, String mainClass) throws IOException {
     script(
         name,
         """
@@ -84,7 +84,7 @@ class FromKafkaGuideIT {
         """
             .formatted(
                 System.getProperty("java.home"),
-                ExternalProgram.of(judge).classPath(),
+                ExternalProgram.of(project).classPath(),
                 mainClass,
                 name));
   }

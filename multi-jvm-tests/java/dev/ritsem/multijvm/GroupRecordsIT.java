@@ -22,7 +22,7 @@ class GroupRecordsIT {
   void kafkasClassesWriteTheExpectedFile() throws IOException {
     Verdict verdict =
         ExternalProgram.of("kafka-tools-4.4.0")
-            .runSource(Checkout.root().resolve("multi-jvm-tests/judges/GroupRecords.java"))
+            .runSource(Checkout.root().resolve("multi-jvm-tests/external/GroupRecords.java"))
             .mustSucceed();
 
     assertThat(verdict.out()).isEqualTo(Files.readString(Checkout.root().resolve(FILE)));

@@ -24,7 +24,7 @@ final class GuideProgram {
       """
       <project xmlns="http://maven.apache.org/POM/4.0.0">
         <modelVersion>4.0.0</modelVersion>
-        <groupId>dev.ritsem.judges</groupId>
+        <groupId>dev.ritsem.external</groupId>
         <artifactId>%s</artifactId>
         <version>1</version>
         <packaging>pom</packaging>
@@ -157,7 +157,7 @@ final class GuideProgram {
                 .toList());
     assertThat(dependencies).as("jars of %s", title).isNotEmpty();
     String text = POM.formatted(name(), dependencies);
-    Path pom = Checkout.root().resolve("target/judges/" + name() + ".xml");
+    Path pom = Checkout.root().resolve("target/external/" + name() + ".xml");
     if (!Files.exists(pom) || !Files.readString(pom).equals(text)) {
       Files.createDirectories(pom.getParent());
       Files.writeString(pom, text);

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Judge: the admin client of the kafka-clients that this project builds with. */
+/** Compatibility with the admin client of the kafka-clients that this project builds with. */
 @Tag("pre-merge")
 class KafkaAdminIT {
   /** Young enough for retention to leave it alone. */

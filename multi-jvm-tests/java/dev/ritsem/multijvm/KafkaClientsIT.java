@@ -32,7 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Judge: the producer and the consumer of the kafka-clients that this project builds with. */
+/**
+ * Compatibility with the producer and the consumer of the kafka-clients that this project builds
+ * with.
+ */
 class KafkaClientsIT {
   /**
    * Timestamp of the first record of {@link #filled}; each record is one second younger. Young

@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Judge: Apache Kafka's segment dump tool. It parses every file of a partition directory with
- * Kafka's own storage classes, checks the CRC of each batch and compares the indexes with the log.
+ * Compatibility with Apache Kafka's segment dump tool. It parses every file of a partition
+ * directory with Kafka's own storage classes, checks the CRC of each batch and compares the indexes
+ * with the log.
  */
 public final class KafkaSegmentDump {
   private static final String MAIN_CLASS = "org.apache.kafka.tools.DumpLogSegments";

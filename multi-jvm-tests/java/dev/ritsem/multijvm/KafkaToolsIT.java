@@ -15,8 +15,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Judge: every command-line tool of Apache Kafka with its usual options, and its output. {@code
- * judges/kafka-tools.txt} is the script.
+ * Compatibility with every command-line tool of Apache Kafka with its usual options, and its
+ * output. {@code external/kafka-tools.txt} is the script.
  */
 @Tag("pre-merge")
 class KafkaToolsIT {
@@ -70,7 +70,7 @@ class KafkaToolsIT {
                     "authorizer.class.name",
                     "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
                 .with("super.users", "User:ANONYMOUS"));
-    Path script = Checkout.root().resolve("multi-jvm-tests/judges/kafka-tools.txt");
+    Path script = Checkout.root().resolve("multi-jvm-tests/external/kafka-tools.txt");
     return CommandScript.parse(Files.readString(script)).stream()
         .map(step -> DynamicTest.dynamicTest(step.command(), () -> perform(step, node)));
   }

@@ -17,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Judge: kcat, and through it librdkafka, on which most clients outside the JVM are built. Runs
- * where {@code kcat} is installed and is skipped elsewhere, so that the build needs nothing but a
- * JDK and Maven.
+ * Compatibility with kcat, and through it librdkafka, on which most clients outside the JVM are
+ * built. Runs where {@code kcat} is installed and is skipped elsewhere, so that the build needs
+ * nothing but a JDK and Maven.
  */
 @Tag("pre-merge")
 class KcatIT {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs kafka-clients 2.8, whose requests have the versions of 2021, against a node. The program is
- * {@code multi-jvm-tests/judges/OldKafkaClient.java}; it prints a line for each passed check.
+ * {@code multi-jvm-tests/external/OldKafkaClient.java}; it prints a line for each passed check.
  */
 @Tag("pre-merge")
 class OldKafkaClientIT {
@@ -23,7 +23,7 @@ class OldKafkaClientIT {
     Verdict verdict =
         ExternalProgram.of("kafka-clients-2.8")
             .runSource(
-                Checkout.root().resolve("multi-jvm-tests/judges/OldKafkaClient.java"),
+                Checkout.root().resolve("multi-jvm-tests/external/OldKafkaClient.java"),
                 node.bootstrap())
             .mustSucceed();
 

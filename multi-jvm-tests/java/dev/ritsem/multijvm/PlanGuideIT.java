@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every command of docs/plan-and-apply.md does its work, in the order of the document, with a node
- * and with one of Apache Kafka. Kafka's tools judge the result.
+ * and with one of Apache Kafka. Kafka's tools verify the result.
  */
 @Tag("nightly")
 @Timeout(600)
@@ -47,7 +47,7 @@ class PlanGuideIT {
       node.start();
       tool(node.bootstrap(), "TopicCommand", "--create", "--topic", "orders");
       follow(kafka ? guide.substring(0, guide.indexOf(OWNERS)) : guide, node);
-      judge(
+      verifyWithKafkaTools(
           node.bootstrap(), kafka ? Set.of("orders", "rides") : Set.of("orders", "rides", "seats"));
       node.stop();
     }
@@ -83,7 +83,7 @@ class PlanGuideIT {
     assertThat(commands).isGreaterThanOrEqualTo(8);
   }
 
-  private static void judge(String servers, Set<String> topics) {
+  private static void verifyWithKafkaTools(String servers, Set<String> topics) {
     assertThat(tool(servers, "TopicCommand", "--list").out().lines())
         .filteredOn(name -> !name.startsWith("_"))
         .containsExactlyInAnyOrderElementsOf(topics);

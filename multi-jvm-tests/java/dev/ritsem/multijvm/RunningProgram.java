@@ -29,7 +29,7 @@ public final class RunningProgram {
 
   static RunningProgram start(List<String> command) {
     try {
-      Path out = Files.createTempFile("judge", ".out");
+      Path out = Files.createTempFile("external", ".out");
       ProcessBuilder builder = new ProcessBuilder(command);
       builder.redirectErrorStream(true).redirectOutput(out.toFile());
       return new RunningProgram(command, out, ChildGuard.start(builder));

@@ -15,7 +15,7 @@ import java.util.Locale;
 
 /**
  * Unchanged clients of the schema registry in other languages. Their packages are installed once,
- * in {@code target/judges/schema-clients}; tests are skipped where that is not possible.
+ * in {@code target/external/schema-clients}; tests are skipped where that is not possible.
  */
 enum SchemaClient {
   /** Confluent's client for Python. */
@@ -30,8 +30,8 @@ enum SchemaClient {
   private static final Duration INSTALL_LIMIT = Duration.ofMinutes(10);
   private static final Duration RUN_LIMIT = Duration.ofMinutes(3);
   private static final Path SOURCES =
-      Checkout.root().resolve("multi-jvm-tests/judges/schema-clients");
-  private static final Path INSTALLED = Checkout.root().resolve("target/judges/schema-clients");
+      Checkout.root().resolve("multi-jvm-tests/external/schema-clients");
+  private static final Path INSTALLED = Checkout.root().resolve("target/external/schema-clients");
   private static final Path OWN_PYTHON = INSTALLED.resolve("python/bin/python");
 
   /** What the serialisers of the Python client import. */

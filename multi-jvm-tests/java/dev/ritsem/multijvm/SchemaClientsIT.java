@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Judges: the clients of the schema registry for Python and Node.js. Each reads what the others
- * have written, in all formats, while the node reads the records, too, to validate them.
+ * Compatibility with the clients of the schema registry for Python and Node.js. Each reads what the
+ * others have written, in all formats, while the node reads the records, too, to validate them.
  */
 @Tag("nightly")
 @Timeout(900)

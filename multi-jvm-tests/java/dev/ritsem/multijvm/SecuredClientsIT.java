@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Judges: librdkafka over SASL_SSL, through kcat and through confluent's Python client;
+ * Compatibility with librdkafka over SASL_SSL, through kcat and through confluent's Python client;
  * kafka-clients 2.8; and Kafka's tool for delegation tokens.
  */
 @Tag("pre-merge")
@@ -89,7 +89,7 @@ class SecuredClientsIT {
     Verdict verdict =
         ExternalProgram.of("kafka-clients-2.8")
             .runSource(
-                Checkout.root().resolve("multi-jvm-tests/judges/OldKafkaSecured.java"),
+                Checkout.root().resolve("multi-jvm-tests/external/OldKafkaSecured.java"),
                 servers(),
                 directory.toString(),
                 "PLAIN=" + MODULES + "plain.PlainLoginModule" + password,

@@ -30,7 +30,7 @@ record SecuredLibrdkafka(
   void pythonWritesAndReads(String topic) {
     assumeInstalled(PYTHON, "-c", "import confluent_kafka");
     String program =
-        Checkout.root().resolve("multi-jvm-tests/judges/confluent_secured.py").toString();
+        Checkout.root().resolve("multi-jvm-tests/external/confluent_secured.py").toString();
 
     assertThat(run("", Stream.of(PYTHON, program, servers, topic), settings()).out())
         .isEqualTo("from python\n");

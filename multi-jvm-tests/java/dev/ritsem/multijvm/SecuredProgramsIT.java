@@ -37,9 +37,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Judges: Kafka Streams, Kafka Connect and MirrorMaker 2 as clients of clusters with SASL_SSL and
- * access control, as {@code ritsem secure init} makes them. Streams and Connect log in as a user
- * with the permissions that Kafka's documentation asks for, and no more.
+ * Compatibility with Kafka Streams, Kafka Connect and MirrorMaker 2 as clients of clusters with
+ * SASL_SSL and access control, as {@code ritsem secure init} makes them. Streams and Connect log in
+ * as a user with the permissions that Kafka's documentation asks for, and no more.
  */
 @Tag("nightly")
 class SecuredProgramsIT {
@@ -94,7 +94,7 @@ class SecuredProgramsIT {
     RunningProgram streams =
         ExternalProgram.of("kafka-streams-4.3.1")
             .startSource(
-                Checkout.root().resolve("multi-jvm-tests/judges/StreamsExactlyOnce.java"),
+                Checkout.root().resolve("multi-jvm-tests/external/StreamsExactlyOnce.java"),
                 cluster.bootstrap(),
                 Files.createTempDirectory(directory, "state").toString(),
                 "classic",

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Judge: Apache Kafka's command-line tools for share groups. */
+/** Compatibility with Apache Kafka's command-line tools for share groups. */
 @Tag("pre-merge")
 class ShareToolsIT {
   private static final String TOPIC = "jobs";
@@ -142,7 +142,7 @@ class ShareToolsIT {
             .resolve("share-state-records-kafka-4.4.0.txt");
     Verdict verdict =
         tools
-            .runSource(Checkout.root().resolve("multi-jvm-tests/judges/ShareStateRecords.java"))
+            .runSource(Checkout.root().resolve("multi-jvm-tests/external/ShareStateRecords.java"))
             .mustSucceed();
     assertThat(verdict.out()).isEqualTo(Files.readString(expected));
   }

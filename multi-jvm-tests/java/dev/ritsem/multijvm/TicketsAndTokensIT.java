@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Judges: librdkafka and kafka-clients 2.8 over SASL_SSL without a password: with Kerberos tickets,
- * and with the unsecured tokens that librdkafka makes itself. For its tickets librdkafka needs
- * {@code kinit} and the GSSAPI module of libsasl2 (Debian's packages krb5-user and
+ * Compatibility with librdkafka and kafka-clients 2.8 over SASL_SSL without a password: with
+ * Kerberos tickets, and with the unsecured tokens that librdkafka makes itself. For its tickets
+ * librdkafka needs {@code kinit} and the GSSAPI module of libsasl2 (Debian's packages krb5-user and
  * libsasl2-modules-gssapi-mit).
  */
 @Tag("nightly")
@@ -91,7 +91,7 @@ class TicketsAndTokensIT {
     Verdict verdict =
         ExternalProgram.of("kafka-clients-2.8")
             .runSource(
-                Checkout.root().resolve("multi-jvm-tests/judges/OldKafkaSecured.java"),
+                Checkout.root().resolve("multi-jvm-tests/external/OldKafkaSecured.java"),
                 servers(),
                 directory.toString(),
                 "GSSAPI=" + center.login("alice"));

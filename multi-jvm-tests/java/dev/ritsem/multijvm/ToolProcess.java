@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * A process that runs command line tools one after the other: the counterpart of {@code
- * judges/ToolRunner.java}. It lives as long as this JVM.
+ * external/ToolRunner.java}. It lives as long as this JVM.
  */
 final class ToolProcess {
   private final Process process;

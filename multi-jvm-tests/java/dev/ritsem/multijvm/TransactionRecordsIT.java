@@ -23,7 +23,7 @@ class TransactionRecordsIT {
   void kafkasClassesWriteTheExpectedFile() throws IOException {
     Verdict verdict =
         ExternalProgram.of("kafka-tools-4.4.0")
-            .runSource(Checkout.root().resolve("multi-jvm-tests/judges/TransactionRecords.java"))
+            .runSource(Checkout.root().resolve("multi-jvm-tests/external/TransactionRecords.java"))
             .mustSucceed();
 
     assertThat(verdict.out()).isEqualTo(Files.readString(Checkout.root().resolve(FILE)));

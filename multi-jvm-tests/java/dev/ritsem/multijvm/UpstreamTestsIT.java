@@ -24,13 +24,13 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs Apache Kafka's own integration tests with Ritsem nodes in place of its brokers; {@code
- * multi-jvm-tests/judges/upstream} has the harness. Exactly the tests in {@link ExpectedFailures}
+ * multi-jvm-tests/external/upstream} has the harness. Exactly the tests in {@link ExpectedFailures}
  * must fail. {@code -Dritsem.upstream.classes=REGEX} chooses classes by their simple names.
  */
 @Tag("nightly")
 @Tag("alone")
 class UpstreamTestsIT {
-  private static final Path HARNESS = Checkout.root().resolve("multi-jvm-tests/judges/upstream");
+  private static final Path HARNESS = Checkout.root().resolve("multi-jvm-tests/external/upstream");
   private static final String CLASSES = System.getProperty("ritsem.upstream.classes", ".*");
   private static final Duration LIMIT = Duration.ofHours(2);
 

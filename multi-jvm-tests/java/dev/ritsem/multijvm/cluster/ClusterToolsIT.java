@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Judge: Apache Kafka's command line tools for the operators of a cluster. */
+/** Compatibility with Apache Kafka's command line tools for the operators of a cluster. */
 @Tag("pre-merge")
 @Timeout(600)
 class ClusterToolsIT {

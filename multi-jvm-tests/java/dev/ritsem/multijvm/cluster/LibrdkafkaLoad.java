@@ -54,7 +54,7 @@ final class LibrdkafkaLoad implements AutoCloseable {
         new ArrayList<>(
             List.of(
                 PYTHON,
-                Checkout.root().resolve("multi-jvm-tests/judges/confluent_load.py").toString(),
+                Checkout.root().resolve("multi-jvm-tests/external/confluent_load.py").toString(),
                 cluster.bootstrap(),
                 Integer.toString(PARTITIONS),
                 Integer.toString(PER_SECOND)));

@@ -24,7 +24,7 @@ final class LibrdkafkaMixedLoad implements AutoCloseable {
             ExternalProgram.start(
                 LibrdkafkaLoad.PYTHON,
                 Checkout.root()
-                    .resolve("multi-jvm-tests/judges/confluent_mixed_load.py")
+                    .resolve("multi-jvm-tests/external/confluent_mixed_load.py")
                     .toString(),
                 cluster.bootstrap(),
                 Integer.toString(LibrdkafkaLoad.PARTITIONS),

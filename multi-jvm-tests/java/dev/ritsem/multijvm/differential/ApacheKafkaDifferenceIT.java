@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Judge: Apache Kafka 4.4.0, which gets every request that Ritsem gets. What the two answer is the
- * same, field by field, but for what docs/compatibility.md lists.
+ * Compatibility with Apache Kafka 4.4.0, which gets every request that Ritsem gets. What the two
+ * answer is the same, field by field, but for what docs/compatibility.md lists.
  */
 @Tag("pre-merge")
 class ApacheKafkaDifferenceIT {

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Judge: Apache Kafka 4.4.0 with tiered storage. Clients see the same offsets, records and errors
- * of a topic in the remote storage. Both store segments with Ritsem's storage, as a plugin.
+ * Compatibility with Apache Kafka 4.4.0 with tiered storage. Clients see the same offsets, records
+ * and errors of a topic in the remote storage. Both store segments with Ritsem's storage, as a
+ * plugin.
  */
 @Tag("nightly")
 class TieredTopicDifferenceIT {

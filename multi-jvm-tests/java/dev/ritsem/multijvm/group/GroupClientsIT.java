@@ -43,7 +43,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/** Judge: the consumer of kafka-clients, in the classic and in the consumer protocol. */
+/**
+ * Compatibility with the consumer of kafka-clients, in the classic and in the consumer protocol.
+ */
 @Tag("pre-merge")
 @Timeout(600)
 class GroupClientsIT {

@@ -37,7 +37,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Judge: Apache Kafka's command line tools for groups, each in a process as a user runs it. */
+/**
+ * Compatibility with Apache Kafka's command line tools for groups, each in a process as a user runs
+ * it.
+ */
 @Tag("pre-merge")
 @Timeout(600)
 class GroupToolsIT {
@@ -170,7 +173,7 @@ class GroupToolsIT {
     RunningProgram program =
         ExternalProgram.of("kafka-streams-4.3.1")
             .startSource(
-                Checkout.root().resolve("multi-jvm-tests/judges/StreamsExactlyOnce.java"),
+                Checkout.root().resolve("multi-jvm-tests/external/StreamsExactlyOnce.java"),
                 node.bootstrap(),
                 state.toString(),
                 "streams",

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Judges: librdkafka, through kcat and through confluent's Python client, each where it is
- * installed (Debian: {@code kcat}, {@code python3-confluent-kafka}) and skipped elsewhere.
+ * Compatibility with librdkafka, through kcat and through confluent's Python client, each where it
+ * is installed (Debian: {@code kcat}, {@code python3-confluent-kafka}) and skipped elsewhere.
  */
 @Tag("pre-merge")
 class LibrdkafkaGroupIT {
@@ -86,7 +86,9 @@ class LibrdkafkaGroupIT {
             ExternalProgram.command(
                     "",
                     PYTHON,
-                    Checkout.root().resolve("multi-jvm-tests/judges/confluent_group.py").toString(),
+                    Checkout.root()
+                        .resolve("multi-jvm-tests/external/confluent_group.py")
+                        .toString(),
                     node.bootstrap(),
                     topic,
                     "4",

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the consumer of kafka-clients 2.8 against a node. The program is {@code
- * multi-jvm-tests/judges/OldKafkaGroup.java}; it prints a line for each passed check.
+ * multi-jvm-tests/external/OldKafkaGroup.java}; it prints a line for each passed check.
  */
 @Tag("pre-merge")
 class OldKafkaGroupIT {
@@ -28,7 +28,7 @@ class OldKafkaGroupIT {
     Verdict verdict =
         ExternalProgram.of("kafka-clients-2.8")
             .runSource(
-                Checkout.root().resolve("multi-jvm-tests/judges/OldKafkaGroup.java"),
+                Checkout.root().resolve("multi-jvm-tests/external/OldKafkaGroup.java"),
                 node.bootstrap())
             .mustSucceed();
 

@@ -39,8 +39,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Judge: Kafka Streams 4.3.1 and 4.4.0 in streams groups, while instances, topics, topologies and
- * protocols change. The program is {@code multi-jvm-tests/judges/StreamsApplication.java}.
+ * Compatibility with Kafka Streams 4.3.1 and 4.4.0 in streams groups, while instances, topics,
+ * topologies and protocols change. The program is {@code
+ * multi-jvm-tests/external/StreamsApplication.java}.
  */
 @Tag("nightly")
 @Timeout(600)
@@ -285,7 +286,7 @@ class StreamsApplicationsIT {
     arguments.addAll(List.of(options));
     RunningProgram program =
         streams.startSource(
-            Checkout.root().resolve("multi-jvm-tests/judges/StreamsApplication.java"),
+            Checkout.root().resolve("multi-jvm-tests/external/StreamsApplication.java"),
             arguments.toArray(String[]::new));
     programs.add(program);
     return program;

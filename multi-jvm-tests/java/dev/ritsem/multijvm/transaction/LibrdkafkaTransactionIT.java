@@ -15,8 +15,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Judge: librdkafka through confluent's Python client, where it is installed (Debian: {@code
- * python3-confluent-kafka}); skipped elsewhere.
+ * Compatibility with librdkafka through confluent's Python client, where it is installed (Debian:
+ * {@code python3-confluent-kafka}); skipped elsewhere.
  */
 @Tag("pre-merge")
 class LibrdkafkaTransactionIT {
@@ -37,7 +37,7 @@ class LibrdkafkaTransactionIT {
                     "",
                     PYTHON,
                     Checkout.root()
-                        .resolve("multi-jvm-tests/judges/confluent_transactions.py")
+                        .resolve("multi-jvm-tests/external/confluent_transactions.py")
                         .toString(),
                     node.bootstrap(),
                     "python-input",

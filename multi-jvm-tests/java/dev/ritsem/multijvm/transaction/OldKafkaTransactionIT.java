@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the transactional producer of kafka-clients 2.8, with the protocol before KIP-890, against a
- * node. The program is {@code multi-jvm-tests/judges/OldKafkaTransactions.java}; it prints a line
+ * node. The program is {@code multi-jvm-tests/external/OldKafkaTransactions.java}; it prints a line
  * for each passed check.
  */
 @Tag("pre-merge")
@@ -29,7 +29,7 @@ class OldKafkaTransactionIT {
     Verdict verdict =
         ExternalProgram.of("kafka-clients-2.8")
             .runSource(
-                Checkout.root().resolve("multi-jvm-tests/judges/OldKafkaTransactions.java"),
+                Checkout.root().resolve("multi-jvm-tests/external/OldKafkaTransactions.java"),
                 node.bootstrap())
             .mustSucceed();
 

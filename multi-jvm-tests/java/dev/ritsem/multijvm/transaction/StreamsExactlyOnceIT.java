@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The instances form a group of the classic protocol, or a streams group.
  *
- * <p>The program is {@code multi-jvm-tests/judges/StreamsExactlyOnce.java}.
+ * <p>The program is {@code multi-jvm-tests/external/StreamsExactlyOnce.java}.
  */
 @Tag("nightly")
 @Timeout(900)
@@ -110,7 +110,7 @@ class StreamsExactlyOnceIT {
   private RunningProgram program(Path directory, String instance, String protocol) {
     return ExternalProgram.of("kafka-streams-4.3.1")
         .startSource(
-            Checkout.root().resolve("multi-jvm-tests/judges/StreamsExactlyOnce.java"),
+            Checkout.root().resolve("multi-jvm-tests/external/StreamsExactlyOnce.java"),
             cluster.bootstrap(),
             directory.resolve("streams-" + instance).toString(),
             protocol,

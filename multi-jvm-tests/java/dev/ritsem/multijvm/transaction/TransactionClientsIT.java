@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Judge: the transactional producer of Kafka's Java client, by the newest protocol. */
+/** Compatibility with the transactional producer of Kafka's Java client, by the newest protocol. */
 @Tag("pre-merge")
 @Timeout(600)
 class TransactionClientsIT {

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Judges: Apache Kafka's {@code kafka-transactions}, and its dump tool with the transaction
- * decoder.
+ * Compatibility with Apache Kafka's {@code kafka-transactions}, and its dump tool with the
+ * transaction decoder.
  */
 @Tag("pre-merge")
 @Timeout(600)

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The records of {@code __share_group_state}. {@code multi-jvm-tests/judges/ShareStateRecords.java}
- * wrote the file; ShareToolsIT verifies it.
+ * The records of {@code __share_group_state}. {@code
+ * multi-jvm-tests/external/ShareStateRecords.java} wrote the file; ShareToolsIT verifies it.
  */
 class ShareStateFormatTest extends EventFormatContract<ShareStateEvent> {
   private static final long TIME_MS = 1_700_000_000_000L;

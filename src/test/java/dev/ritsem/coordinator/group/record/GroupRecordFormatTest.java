@@ -38,8 +38,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * The records of {@code __consumer_offsets}. {@code multi-jvm-tests/judges/GroupRecords.java} wrote
- * the file; GroupRecordsIT verifies it.
+ * The records of {@code __consumer_offsets}. {@code multi-jvm-tests/external/GroupRecords.java}
+ * wrote the file; GroupRecordsIT verifies it.
  */
 class GroupRecordFormatTest extends EventFormatContract<GroupEvent> {
   private static final TopicId TOPIC = new TopicId(0x0102030405060708L, 0x1112131415161718L);

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The records of {@code __transaction_state}. {@code
- * multi-jvm-tests/judges/TransactionRecords.java} wrote the file; TransactionRecordsIT verifies it.
+ * multi-jvm-tests/external/TransactionRecords.java} wrote the file; TransactionRecordsIT verifies
+ * it.
  */
 class TransactionRecordFormatTest extends EventFormatContract<TransactionEvent> {
   private static final long PRODUCER_ID = 4_000_000_000L;

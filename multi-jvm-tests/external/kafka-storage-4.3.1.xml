@@ -1,26 +1,22 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The oldest broker whose disks can be taken over. -->
+<!-- Apache Kafka's own storage for tests, LocalTieredStorage. Version 4.4.0 does not publish it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.ritsem.judges</groupId>
-  <artifactId>kafka-broker-3.7.2</artifactId>
+  <groupId>dev.ritsem.external</groupId>
+  <artifactId>kafka-storage-4.3.1</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka_2.13</artifactId>
-      <version>3.7.2</version>
+      <artifactId>kafka-storage</artifactId>
+      <version>4.3.1</version>
+      <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-server</artifactId>
-      <version>3.7.2</version>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
-      <version>1.7.36</version>
+      <artifactId>kafka-storage</artifactId>
+      <version>4.3.1</version>
     </dependency>
   </dependencies>
   <build>

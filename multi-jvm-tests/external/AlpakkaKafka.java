@@ -90,19 +90,19 @@ final class AlpakkaKafka {
   public static void main(String[] args) throws Exception {
     ActorSystem system =
         ActorSystem.create(
-            "judge",
+            "external",
             ConfigFactory.parseString("akka { loglevel = OFF, stdout-loglevel = OFF }")
                 .withFallback(ConfigFactory.load()));
     say("Akka " + ActorSystem.Version() + ", client " + AppInfoParser.getVersion());
     try {
-      AlpakkaKafka judge = new AlpakkaKafka(system, args[0]);
-      judge.produce();
+      AlpakkaKafka program = new AlpakkaKafka(system, args[0]);
+      program.produce();
       say("produced, each result with its offset");
-      judge.shareAGroup();
+      program.shareAGroup();
       say("a group shared by two streams, committed to the end");
-      judge.readByPartition();
+      program.readByPartition();
       say("a source for each partition, each in order");
-      judge.copyInTransactions();
+      program.copyInTransactions();
       say("copied once, though the copier failed in the middle");
     } finally {
       system.terminate();

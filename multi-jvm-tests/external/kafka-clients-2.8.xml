@@ -1,24 +1,16 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!--
-  Alpakka Kafka, on the Akka that Ritsem has too (first, so that its versions win) and the kafka-clients that it comes with.
-  Also what scripts/bench/streams measures Ritsem's streams beside.
--->
+<!-- The oldest client that is still met in the wild: what it may see of a node is what it saw of Kafka 2.8. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.ritsem.judges</groupId>
-  <artifactId>alpakka-kafka-4.0.2</artifactId>
+  <groupId>dev.ritsem.external</groupId>
+  <artifactId>kafka-clients-2.8</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
   <dependencies>
     <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-stream_2.13</artifactId>
-      <version>2.8.5</version>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-stream-kafka_2.13</artifactId>
-      <version>4.0.2</version>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <version>2.8.2</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -1,22 +1,31 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Apache Kafka's own storage for tests, LocalTieredStorage. Version 4.4.0 does not publish it. -->
+<!-- The broker of the version before, to which the disks can also go back. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.ritsem.judges</groupId>
-  <artifactId>kafka-storage-4.3.1</artifactId>
+  <groupId>dev.ritsem.external</groupId>
+  <artifactId>kafka-tools-4.3.1</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-storage</artifactId>
+      <artifactId>kafka-tools</artifactId>
       <version>4.3.1</version>
-      <classifier>test</classifier>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-storage</artifactId>
+      <artifactId>kafka_2.13</artifactId>
       <version>4.3.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-server</artifactId>
+      <version>4.3.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>1.7.36</version>
     </dependency>
   </dependencies>
   <build>

@@ -1,25 +1,15 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The broker of the version before, to which the disks can also go back. -->
+<!-- Kafka Streams, whose exactly-once processing stands on transactions. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.ritsem.judges</groupId>
-  <artifactId>kafka-tools-4.3.1</artifactId>
+  <groupId>dev.ritsem.external</groupId>
+  <artifactId>kafka-streams-4.3.1</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-tools</artifactId>
-      <version>4.3.1</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka_2.13</artifactId>
-      <version>4.3.1</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-server</artifactId>
+      <artifactId>kafka-streams</artifactId>
       <version>4.3.1</version>
     </dependency>
     <dependency>

@@ -20,7 +20,7 @@ producer.produce(topic, "from python")
 if producer.flush(30):
     sys.exit("the record was not delivered")
 
-consumer = Consumer({**config, "group.id": "judge"})
+consumer = Consumer({**config, "group.id": "external"})
 consumer.poll(1)  # calls oauth_cb
 partition = TopicPartition(topic, 0, OFFSET_BEGINNING)
 _, end = consumer.get_watermark_offsets(partition, timeout=30)

@@ -1,16 +1,21 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The oldest client that is still met in the wild: what it may see of a node is what it saw of Kafka 2.8. -->
+<!-- The oldest broker whose disks can be taken over. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.ritsem.judges</groupId>
-  <artifactId>kafka-clients-2.8</artifactId>
+  <groupId>dev.ritsem.external</groupId>
+  <artifactId>kafka-broker-3.7.2</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-clients</artifactId>
-      <version>2.8.2</version>
+      <artifactId>kafka_2.13</artifactId>
+      <version>3.7.2</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-server</artifactId>
+      <version>3.7.2</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

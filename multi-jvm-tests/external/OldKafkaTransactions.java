@@ -39,16 +39,16 @@ final class OldKafkaTransactions {
 
   public static void main(String[] args) throws Exception {
     say("client " + AppInfoParser.getVersion());
-    OldKafkaTransactions judge = new OldKafkaTransactions(args[0]);
-    judge.commitAndAbort();
+    OldKafkaTransactions program = new OldKafkaTransactions(args[0]);
+    program.commitAndAbort();
     say("committed and aborted");
-    judge.holdBack();
+    program.holdBack();
     say("an open transaction holds readers back");
-    judge.processOnce();
+    program.processOnce();
     say("offsets are committed with the transaction");
-    judge.fence();
+    program.fence();
     say("a zombie is fenced");
-    judge.takeTooLong();
+    program.takeTooLong();
     say("who takes too long is aborted");
   }
 

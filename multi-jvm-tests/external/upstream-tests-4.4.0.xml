@@ -2,7 +2,7 @@
 <!-- Apache Kafka's published tests and what they need. The integration tests of clients and Streams are those of 4.3.1: 4.4.0 has no such jars. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.ritsem.judges</groupId>
+  <groupId>dev.ritsem.external</groupId>
   <artifactId>upstream-tests-4.4.0</artifactId>
   <version>1</version>
   <packaging>pom</packaging>

@@ -1,26 +1,24 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Apache Kafka's own command line tools, its segment dump tool, and its broker (to try the tests themselves on). -->
+<!--
+  Alpakka Kafka, on the Akka that Ritsem has too (first, so that its versions win) and the kafka-clients that it comes with.
+  Also what scripts/bench/streams measures Ritsem's streams beside.
+-->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.ritsem.judges</groupId>
-  <artifactId>kafka-tools-4.4.0</artifactId>
+  <groupId>dev.ritsem.external</groupId>
+  <artifactId>alpakka-kafka-4.0.2</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
   <dependencies>
     <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-tools</artifactId>
-      <version>4.4.0</version>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-stream_2.13</artifactId>
+      <version>2.8.5</version>
     </dependency>
     <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka_2.13</artifactId>
-      <version>4.4.0</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-server</artifactId>
-      <version>4.4.0</version>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-stream-kafka_2.13</artifactId>
+      <version>4.0.2</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -1,27 +1,31 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A storage for Kafka's tiered storage; with one of its places for objects, the file system. It needs
-     classes that kafka-clients has no longer in version 4.4. -->
+<!-- Kafka Connect with its file connectors, and MirrorMaker 2. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.ritsem.judges</groupId>
-  <artifactId>aiven-tiered-storage-1.0.0</artifactId>
+  <groupId>dev.ritsem.external</groupId>
+  <artifactId>kafka-connect-4.3.1</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
   <dependencies>
     <dependency>
-      <groupId>io.aiven</groupId>
-      <artifactId>tiered-storage-for-apache-kafka-core</artifactId>
-      <version>1.0.0</version>
-    </dependency>
-    <dependency>
-      <groupId>io.aiven</groupId>
-      <artifactId>tiered-storage-for-apache-kafka-storage-filesystem</artifactId>
-      <version>1.0.0</version>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-runtime</artifactId>
+      <version>4.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-clients</artifactId>
+      <artifactId>connect-file</artifactId>
       <version>4.3.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-mirror</artifactId>
+      <version>4.3.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>1.7.36</version>
     </dependency>
   </dependencies>
   <build>

@@ -13,7 +13,7 @@ scrape_configs:
     static_configs:
       - targets: [node-1:8080, node-2:8080, node-3:8080]
 
-  # One node tells about the whole cluster. Not more than one: the usual boards add up what they find.
+  # One node tells about the whole cluster. Not more than one: the usual dashboards add up what they find.
   - job_name: ritsem-cluster
     metrics_path: /metrics/cluster
     static_configs:

@@ -3,7 +3,7 @@ package dev.ritsem.multijvm;
 import java.nio.ByteBuffer;
 import java.util.Random;
 
-/** Numbers with which parsers have trouble. */
+/** Numbers that often break parsers. */
 final class Hostile {
   private static final long[] NUMBERS = {
     -1,

@@ -249,16 +249,16 @@ final class FieldValues {
   private JsonNode memberId(Scope scope) {
     String group = scope.text("groupId");
     if (group.equals(shareGroup())) {
-      return chance.text(List.of(names.prefix() + "s"), List.of("", "stranger"));
+      return chance.text(List.of(names.prefix() + "s"), List.of("", "unknown"));
     }
     if (group.equals(streamsGroup())) {
-      return chance.text(List.of(names.prefix() + "t"), List.of("", "stranger"));
+      return chance.text(List.of(names.prefix() + "t"), List.of("", "unknown"));
     }
     boolean isConsumer = group.equals(names.consumerGroup());
     return chance.orOdd(
         Reference.to("memberId", group, new TextNode(isConsumer ? names.prefix() + "m" : "")),
         new TextNode(""),
-        new TextNode("stranger"));
+        new TextNode("unknown"));
   }
 
   private JsonNode resourceName(Scope scope) {

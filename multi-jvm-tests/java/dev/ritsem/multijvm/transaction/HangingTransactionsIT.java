@@ -50,12 +50,12 @@ class HangingTransactionsIT {
   private static final int OF_A_KNOWN_PRODUCER = 0;
 
   /** A producer that no coordinator knows. */
-  private static final int OF_A_STRANGER = 1;
+  private static final int OF_AN_UNKNOWN_PRODUCER = 1;
 
   /** This one is open and will be ended by its coordinator, so it does not hang. */
   private static final int IN_ORDER = 2;
 
-  private static final long STRANGER = 4_711;
+  private static final long UNKNOWN_PRODUCER = 4_711;
   private static final short LAST_VERSION_WITHOUT_ADDING = 11;
   private static final int TIMEOUT_MS = 10_000;
   private static final long AGE_MS = TimeUnit.HOURS.toMillis(1);
@@ -103,18 +103,18 @@ class HangingTransactionsIT {
       Clients.produce(known, List.of(topic.record(IN_ORDER, "committed")));
       long knownId = producerId("known");
       hang(OF_A_KNOWN_PRODUCER, "known", knownId);
-      hang(OF_A_STRANGER, "stranger", STRANGER);
+      hang(OF_AN_UNKNOWN_PRODUCER, "unknown", UNKNOWN_PRODUCER);
       topic.sendToAll(plain, "after");
       assertThat(topic.values(OF_A_KNOWN_PRODUCER, READ_COMMITTED)).isEmpty();
-      assertThat(topic.values(OF_A_STRANGER, READ_COMMITTED)).isEmpty();
+      assertThat(topic.values(OF_AN_UNKNOWN_PRODUCER, READ_COMMITTED)).isEmpty();
 
       List<String> found = tool.run("find-hanging", "--topic", TOPIC);
       assertThat(found)
           .satisfiesExactlyInAnyOrder(
               row -> assertThat(row).matches(hanging(OF_A_KNOWN_PRODUCER, knownId)),
-              row -> assertThat(row).matches(hanging(OF_A_STRANGER, STRANGER)));
+              row -> assertThat(row).matches(hanging(OF_AN_UNKNOWN_PRODUCER, UNKNOWN_PRODUCER)));
 
-      for (int partition : new int[] {OF_A_KNOWN_PRODUCER, OF_A_STRANGER}) {
+      for (int partition : new int[] {OF_A_KNOWN_PRODUCER, OF_AN_UNKNOWN_PRODUCER}) {
         tool.run("abort", "--topic", TOPIC, "--partition", "" + partition, "--start-offset", "0");
         assertThat(topic.values(partition, READ_COMMITTED)).containsExactly("after");
         assertThat(topic.values(partition, READ_UNCOMMITTED)).containsExactly("hangs", "after");

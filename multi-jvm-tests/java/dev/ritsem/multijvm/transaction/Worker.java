@@ -241,6 +241,6 @@ final class Worker implements AutoCloseable {
             committed.get(),
             aborted.get(),
             restarts.get(),
-            injected == null ? "" : ", last trouble " + injected);
+            injected == null ? "" : ", last fault " + injected);
   }
 }

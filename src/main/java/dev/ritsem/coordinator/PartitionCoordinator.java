@@ -133,14 +133,14 @@ final class PartitionCoordinator<
   /**
    * Work on many entities, some in each turn.
    *
-   * @param rest those that had no turn yet
+   * @param rest the entities that are not processed yet
    * @param end runs after the last one
    * @param ifStopped runs instead, on any thread, if this actor stops before
    */
   private record Round<T>(Iterator<T> rest, Consumer<T> work, Runnable end, Runnable ifStopped)
       implements Command, Undeliverable {
-    /** Returns whether the last one had its turn. */
-    boolean takeTurn() {
+    /** Returns whether all entities are processed. */
+    boolean runBatch() {
       for (int i = 0; i < ENTITIES_PER_BATCH && rest.hasNext(); i++) {
         work.accept(rest.next());
       }
@@ -313,7 +313,7 @@ final class PartitionCoordinator<
   }
 
   private Behavior<Command> onRound(Round<?> round) {
-    boolean isOver = round.takeTurn();
+    boolean isOver = round.runBatch();
     if (machines.failure() != null) {
       round.undelivered();
     } else if (isOver) {

@@ -68,7 +68,7 @@ public final class ClusterChecks {
   private ClusterChecks() {}
 
   /**
-   * Judges a cluster.
+   * Checks a cluster.
    *
    * @param clockMs how far the clock of the controller is ahead of the one here; null if not known
    */

@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
-/** Collects from all nodes what {@link ClusterChecks} judges. */
+/** Collects from all nodes what {@link ClusterChecks} checks. */
 final class ClusterInspection {
   private final ClusterReader reader;
   private final Clock clock;

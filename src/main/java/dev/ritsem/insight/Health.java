@@ -93,7 +93,7 @@ public record Health(
       RestartCheck restart) {}
 
   /**
-   * Judges a state.
+   * Checks a state.
    *
    * @param groups those that the reader of the result may see
    */

@@ -103,7 +103,7 @@ public record PartitionReport(
     return !one.partition().hasLeader() ? 0 : one.isUnderMinIsr() ? 1 : 2;
   }
 
-  /** Judges a partition by what its brokers have on disk. */
+  /** Checks a partition by what its brokers have on disk. */
   static PartitionReport of(
       ClusterState state,
       Topic topic,

@@ -4,7 +4,7 @@
  * {@code Admin} and {@code ClusterMonitor}.
  *
  * <p>Everything goes through Kafka's protocol and Ritsem's own calls, so it works from inside a
- * node and from outside. Classes that judge have neither threads nor I/O.
+ * node and from outside. Classes that check have neither threads nor I/O.
  *
  * <p>May use: {@code routing}, {@code calls} and {@code placement}. Start reading at {@link
  * dev.ritsem.insight.ClusterMonitor} and {@link dev.ritsem.insight.Health}.

@@ -37,7 +37,7 @@ final class VoterReplacement {
                   + " cluster's metadata in its place. 0: forever. The same on all nodes.")
           .build();
 
-  /** How often the status of the quorum is judged. */
+  /** How often the status of the quorum is checked. */
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
   /**
@@ -82,7 +82,7 @@ final class VoterReplacement {
   }
 
   /**
-   * Judges the quorum; called every {@link #CHECK_INTERVAL}.
+   * Checks the quorum; called every {@link #CHECK_INTERVAL}.
    *
    * @param status as the writer knows it
    * @param nowMs since the epoch

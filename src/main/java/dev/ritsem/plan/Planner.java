@@ -50,7 +50,7 @@ public final class Planner {
     return options;
   }
 
-  /** Judges a change by what it deletes. */
+  /** Checks a change by what it deletes. */
   Verdict verdict(Set<Deletion> deletes) {
     Set<Deletion> missing = new TreeSet<>(deletes);
     missing.removeAll(options.allowed());

@@ -45,7 +45,7 @@ class ConnectionFailuresTest {
   void start() throws IOException {
     system =
         ActorSystem.create(
-            "trouble",
+            "failures",
             ConfigFactory.parseString("akka.loglevel = OFF, akka.stdout-loglevel = OFF")
                 .withFallback(ConfigFactory.load()));
     broker = new FakeBroker();

@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
 
-/** The admin client over blocking sockets, with brokers that trouble it. */
+/** The admin client over blocking sockets, with failing brokers. */
 class ShortLivedAdminTest {
   private static final long WAIT_SECONDS = 60;
 

@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Brokers, network and time in one thread, all from a seed: requests travel for a random time in
  * order per connection, may be lost on the way there or on the rollback, may meet a broker that is
- * not the leader any more or has a passing trouble. Each partition has one true log, because what
+ * not the leader any more or has a transient failure. Each partition has one true log, because what
  * is simulated is what a client sees and not replication.
  */
 final class SimulatedCluster {

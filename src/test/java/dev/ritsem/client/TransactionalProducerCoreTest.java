@@ -210,7 +210,7 @@ class TransactionalProducerCoreTest {
 
   /** Advances the clock to the core's next deadline. */
   private void run(ScriptedTransactions script, java.util.function.BooleanSupplier until) {
-    for (int turn = 0; turn < 200 && !until.getAsBoolean(); turn++) {
+    for (int step = 0; step < 200 && !until.getAsBoolean(); step++) {
       script.talk(nowMs);
       nowMs = Math.max(nowMs + 1, Math.min(core.wakeAtMs(), nowMs + LATER_MS));
     }

@@ -53,7 +53,7 @@ class HttpLoginTest {
   private static final String SLOW = "slow";
 
   /** Begins the names of users that do not exist. */
-  private static final String STRANGER = "stranger";
+  private static final String UNKNOWN_USER = "unknown";
 
   private static TestCertificate certificate;
   private static ScramCredential credential;
@@ -61,7 +61,7 @@ class HttpLoginTest {
   private final CountDownLatch begun = new CountDownLatch(1);
   private final CountDownLatch end = new CountDownLatch(1);
   private final ManualClock clock = new ManualClock(0);
-  private final AtomicInteger strangersChecked = new AtomicInteger();
+  private final AtomicInteger unknownUsersChecked = new AtomicInteger();
   private volatile boolean samExists = true;
   private HttpServer server;
   private URI url;
@@ -104,8 +104,8 @@ class HttpLoginTest {
                     begun.countDown();
                     await(end);
                   }
-                  if (user.startsWith(STRANGER)) {
-                    strangersChecked.incrementAndGet();
+                  if (user.startsWith(UNKNOWN_USER)) {
+                    unknownUsersChecked.incrementAndGet();
                   }
                   return user.equals("sam") && samExists && mechanism.equals("SCRAM-SHA-256")
                       ? credential
@@ -269,7 +269,7 @@ class HttpLoginTest {
   }
 
   @Test
-  void strangersCloseNoConnectionOfAUser() throws Exception {
+  void unauthenticatedClientsCloseNoConnectionOfAUser() throws Exception {
     String request =
         "GET /who HTTP/1.1\r\nHost: localhost\r\nAuthorization: Basic %s\r\n\r\n"
             .formatted(
@@ -294,7 +294,7 @@ class HttpLoginTest {
   }
 
   @Test
-  void passwordsOfStrangersWhoHaveGoneAreNotChecked() throws Exception {
+  void passwordsOfClientsThatHaveGoneAreNotChecked() throws Exception {
     var unused =
         client.sendAsync(
             request("/who", SLOW, "secret").build(), HttpResponse.BodyHandlers.ofString());
@@ -302,7 +302,7 @@ class HttpLoginTest {
     for (int i = 0; i < 400; i++) {
       String login =
           Base64.getEncoder()
-              .encodeToString((STRANGER + i + ":guess").getBytes(StandardCharsets.UTF_8));
+              .encodeToString((UNKNOWN_USER + i + ":guess").getBytes(StandardCharsets.UTF_8));
       try (Socket anonymous =
           trusting.getSocketFactory().createSocket("localhost", url.getPort())) {
         anonymous
@@ -316,7 +316,7 @@ class HttpLoginTest {
     end.countDown();
 
     assertThat(get("/who", "sam", "ß secret").statusCode()).isEqualTo(200);
-    assertThat(strangersChecked).as("only those that stay").hasValueLessThan(200);
+    assertThat(unknownUsersChecked).as("only those that stay").hasValueLessThan(200);
   }
 
   /** Sends a request, and returns its response up to the end of the short body. */

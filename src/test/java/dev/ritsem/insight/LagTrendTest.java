@@ -19,11 +19,11 @@ class LagTrendTest {
 
   @Test
   void aGroupThatCommitsEveryFewSecondsIsNeverLate() {
-    List<Long> judgements = new ArrayList<>();
+    List<Long> estimates = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      judgements.add(after(2, 1_000 + i % 3 * 2_000L, 5));
+      estimates.add(after(2, 1_000 + i % 3 * 2_000L, 5));
     }
-    assertThat(judgements).doesNotContain(GroupLag.NEVER);
+    assertThat(estimates).doesNotContain(GroupLag.NEVER);
   }
 
   @Test

@@ -192,7 +192,7 @@ class LeaseAndWatchTest {
       }
     }
 
-    /** Trouble and quiet take turns. */
+    /** Phases with and without faults alternate. */
     private void injected() {
       switch (random.nextInt(4)) {
         case 0 -> toOthers = false;
@@ -203,17 +203,18 @@ class LeaseAndWatchTest {
         }
         default -> standing = true;
       }
-      turn(0, 3 * timings.session().toNanos(), this::quiet);
+      schedulePhase(0, 3 * timings.session().toNanos(), this::quiet);
     }
 
     private void quiet() {
       toOthers = true;
       fromOthers = true;
       standing = false;
-      turn(4 * timings.heartbeat().toNanos(), 3 * timings.session().toNanos(), this::injected);
+      schedulePhase(
+          4 * timings.heartbeat().toNanos(), 3 * timings.session().toNanos(), this::injected);
     }
 
-    private void turn(long min, long max, Runnable next) {
+    private void schedulePhase(long min, long max, Runnable next) {
       long length = min + (long) (random.nextDouble() * (max - min));
       // A negative order marks events that are dropped at the end of the run.
       events.add(new Event(now + length, -1, false, next));

@@ -38,7 +38,7 @@ class VoterReplacementTest {
   private int writerSince;
   private int minute;
 
-  /** What the wall clock shows too much when the status is judged. */
+  /** What the wall clock shows too much when the status is checked. */
   private Duration clockJump = Duration.ZERO;
 
   private String reason = "";

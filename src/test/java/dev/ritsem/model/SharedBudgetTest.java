@@ -68,12 +68,12 @@ class SharedBudgetTest {
   @Test
   void aClaimThatMovesCountsForItsNewOwner() {
     SharedBudget<String>.Claim known = claim("address", 30, "known");
-    claim("address", 30, "stranger");
+    claim("address", 30, "unknown");
     known.moveTo("user");
     claim("address", 20, "another unauthenticated client");
     claim("address", 25, "a third unauthenticated client");
 
-    assertThat(lost).containsExactly("stranger");
+    assertThat(lost).containsExactly("unknown");
     known.release();
     known.release();
     assertThat(budget.used()).isEqualTo(45);

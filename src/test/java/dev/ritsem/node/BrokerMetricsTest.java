@@ -285,7 +285,7 @@ class BrokerMetricsTest {
   }
 
   @Test
-  void prometheusGetsWhatTheBoardsAndAlertsAskFor() throws Exception {
+  void prometheusGetsWhatTheDashboardsAndAlertsAskFor() throws Exception {
     Set<String> asked = new TreeSet<>();
     try (Stream<Path> files = Files.walk(MONITORING)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {

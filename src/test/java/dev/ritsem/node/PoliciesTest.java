@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The operator's policies judge the requests of Kafka's clients as at Apache Kafka 4.3.1. */
+/** The operator's policies check the requests of Kafka's clients as at Apache Kafka 4.3.1. */
 @RitsemTest(
     settings = {
       "num.partitions=3",
@@ -50,7 +50,7 @@ class PoliciesTest {
   private static final Queue<AlterConfigPolicy.RequestMetadata> NEW_CONFIGS =
       new ConcurrentLinkedQueue<>();
   private static final AtomicInteger OPEN = new AtomicInteger();
-  private static final CountDownLatch QUICK_JUDGED = new CountDownLatch(1);
+  private static final CountDownLatch QUICK_CHECKED = new CountDownLatch(1);
 
   /** Allows topics with the configured prefix. */
   public static final class TopicRules implements CreateTopicPolicy {
@@ -69,11 +69,11 @@ class PoliciesTest {
         throw new IllegalStateException("a fault of the policy");
       }
       if (topic.topic().endsWith("quick")) {
-        QUICK_JUDGED.countDown();
+        QUICK_CHECKED.countDown();
       }
       if (topic.topic().endsWith("slow")) {
         try {
-          QUICK_JUDGED.await();
+          QUICK_CHECKED.await();
         } catch (InterruptedException e) {
           throw new IllegalStateException(e);
         }
@@ -118,7 +118,7 @@ class PoliciesTest {
   }
 
   @Test
-  void newTopicsAreJudgedWithTheirDefaultsAndConfigs(@BootstrapServers String servers)
+  void newTopicsAreCheckedWithTheirDefaultsAndConfigs(@BootstrapServers String servers)
       throws Exception {
     try (Admin admin = admin(servers)) {
       NewTopic placed =
@@ -185,7 +185,7 @@ class PoliciesTest {
   }
 
   @Test
-  void newConfigsOfAllResourcesAreJudged(@BootstrapServers String servers) throws Exception {
+  void newConfigsOfAllResourcesAreChecked(@BootstrapServers String servers) throws Exception {
     try (Admin admin = admin(servers)) {
       admin.createTopics(List.of(new NewTopic("team-configs", 1, (short) 1))).all().get();
       ConfigResource brokers = new ConfigResource(ConfigResource.Type.BROKER, "");
@@ -208,7 +208,7 @@ class PoliciesTest {
               changed(brokers, Map.of("max.connections", "1000")),
               changed(group, Map.of("consumer.session.timeout.ms", "50000")),
               changed(metrics, Map.of("interval.ms", "60000")));
-      assertThat(NEW_TOPICS).as("new partitions are not judged").hasSize(1);
+      assertThat(NEW_TOPICS).as("new partitions are not checked").hasSize(1);
     }
   }
 
@@ -221,7 +221,7 @@ class PoliciesTest {
       var slow = admin.createTopics(List.of(new NewTopic("team-slow", 1, (short) 1))).all();
       other.createTopics(List.of(new NewTopic("team-quick", 1, (short) 1))).all().get();
 
-      // Its policy has returned only after the other request was judged.
+      // Its policy has returned only after the other request was checked.
       slow.get();
     }
   }

@@ -16,7 +16,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 
-/** Batches as Kafka's own client library writes and reads them: the judge of ours. */
+/** Batches as Kafka's own client library writes and reads them: the reference for ours. */
 final class KafkaRecords {
   private KafkaRecords() {}
 

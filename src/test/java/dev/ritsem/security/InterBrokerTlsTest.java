@@ -212,7 +212,7 @@ class InterBrokerTlsTest {
   private static void ask(
       Socket socket, DataInputStream in, ApiKeys api, int version, ApiMessage request)
       throws IOException {
-    send(socket, RequestEncoder.encode(api, (short) version, 1, "stranger", request));
+    send(socket, RequestEncoder.encode(api, (short) version, 1, "unknown", request));
     in.readFully(new byte[in.readInt()]);
   }
 

@@ -353,7 +353,7 @@ class SaslListenersTest {
   }
 
   @Test
-  void aStrangerCannotTellWhichUsersExist() throws Exception {
+  void anUnauthenticatedClientCannotTellWhichUsersExist() throws Exception {
     List<String> known = guess("alice", "");
     List<String> unknown = guess("mallory", "");
 
@@ -366,7 +366,7 @@ class SaslListenersTest {
   }
 
   @Test
-  void aStrangerCannotTellWhichTokensExist() throws Exception {
+  void anUnauthenticatedClientCannotTellWhichTokensExist() throws Exception {
     try (Admin admin = Admin.create(client("PLAIN", SecuredBroker.PASSWORD))) {
       String id = admin.createDelegationToken().delegationToken().get().tokenInfo().tokenId();
 

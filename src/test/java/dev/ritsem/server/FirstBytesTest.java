@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class FirstBytesTest {
   @Test
-  void aHelloIsJudgedWhenItIsComplete() throws Exception {
+  void aHelloIsCheckedWhenItIsComplete() throws Exception {
     byte[] node = hello(FirstBytes.NODE_PROTOCOL);
 
     for (int length = 0; length < node.length; length++) {

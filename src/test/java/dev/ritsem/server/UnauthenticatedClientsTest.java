@@ -50,7 +50,7 @@ class UnauthenticatedClientsTest {
   /** Connections of unauthenticated clients fill their part of it without a rest. */
   private static final int MEMORY_BYTES = 8 << 20;
 
-  private static final int STRANGERS_BYTES = MEMORY_BYTES / 8;
+  private static final int UNAUTHENTICATED_BYTES = MEMORY_BYTES / 8;
 
   private final EventLoops loops = EventLoops.of(2);
   private final List<RawClient> clients = new ArrayList<>();
@@ -175,7 +175,7 @@ class UnauthenticatedClientsTest {
     unauthenticated.get(0).awaitClose();
     assertServed(user);
     assertServed(login("bob"));
-    await("little is left of it", () -> server().requestBytes() <= STRANGERS_BYTES);
+    await("little is left of it", () -> server().requestBytes() <= UNAUTHENTICATED_BYTES);
   }
 
   @Test
@@ -208,7 +208,7 @@ class UnauthenticatedClientsTest {
     }
 
     await("most are closed", () -> server().counters().connectionsClosedFaulty() >= 18);
-    await("their bytes are released", () -> server().requestBytes() <= STRANGERS_BYTES);
+    await("their bytes are released", () -> server().requestBytes() <= UNAUTHENTICATED_BYTES);
     assertThat(waiting).as("one check is due").hasSize(1);
   }
 

@@ -82,7 +82,7 @@ final class SegmentScanner {
     ScannedReplica all = new ScannedReplica(new BitSet(), new ArrayList<>(), new ArrayList<>());
     for (Path file : segments(disk)) {
       Scanned scanned = scan(disk, file);
-      scanned.judge();
+      scanned.noteCommitted();
       all.intact().or(scanned.intact);
       all.uncommitted().addAll(scanned.uncommitted);
       all.garbage().addAll(scanned.garbage);
@@ -96,7 +96,7 @@ final class SegmentScanner {
         .filter(
             file -> {
               Scanned scanned = scan(disk, file);
-              scanned.judge();
+              scanned.noteCommitted();
               return !scanned.intact.isEmpty();
             })
         .toList();
@@ -185,7 +185,7 @@ final class SegmentScanner {
 
   private @Nullable StoredBatch findNext(SimulatedDisk disk, Path file) {
     Scanned scanned = scan(disk, file);
-    scanned.judge();
+    scanned.noteCommitted();
     for (StoredBatch batch : scanned.uncommitted) {
       if (batch.baseOffset() == log.endOffset()) {
         return batch;
@@ -257,7 +257,7 @@ final class SegmentScanner {
     }
 
     /** Notes the batches that have been committed since the last call. */
-    void judge() {
+    void noteCommitted() {
       uncommitted.removeIf(
           batch -> {
             boolean committed = log.contains(batch);

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A system through trouble, each run from a seed, with every invariant checked after each event.
+ * A system under injected faults, each run from a seed, with every invariant checked after each
+ * event.
  *
  * <p>{@code -Dritsem.simulation.seeds=10000 -Dritsem.test.timeout=24h} runs many more than a build
  * does, and notes those that fail among the regression seeds.

@@ -49,7 +49,7 @@ final class RemoteCopies {
   }
 
   private static final int SEVERAL = 3;
-  private static final int TURNS_MAX = 5;
+  private static final int ATTEMPTS_MAX = 5;
 
   private final Map<RemoteLogSegmentId, Map<String, byte[]>> objects = new HashMap<>();
   private final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> known = new HashMap<>();
@@ -166,10 +166,10 @@ final class RemoteCopies {
     delay =
         () -> {
           mostAtOnce.accumulateAndGet(reads.incrementAndGet(), Math::max);
-          int turns = 0;
+          int attempts = 0;
           do {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms));
-          } while (mostAtOnce.get() < SEVERAL && ++turns < TURNS_MAX);
+          } while (mostAtOnce.get() < SEVERAL && ++attempts < ATTEMPTS_MAX);
           clock.advanceMs(ms);
           reads.decrementAndGet();
         };

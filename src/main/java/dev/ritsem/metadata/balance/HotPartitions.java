@@ -61,7 +61,7 @@ public final class HotPartitions {
             busyBytes);
   }
 
-  /** The same. A single node is judged as one of two: would a second one help? */
+  /** The same. A single node is checked as one of two: would a second one help? */
   List<Obstacle> next(List<BalancedPartition> partitions, int nodes, long busyBytes) {
     double all = sum(partitions, HotPartitions::ofReplicas);
     SortedMap<TopicPartition, Watched> next = new TreeMap<>();

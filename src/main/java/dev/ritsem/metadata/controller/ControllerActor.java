@@ -90,7 +90,7 @@ public final class ControllerActor
     }
   }
 
-  /** The operator's policies have judged a request. */
+  /** The operator's policies have checked a request. */
   private record PolicyChecked<R>(Ask<R> ask, PolicyVerdicts verdicts) implements Command {}
 
   /**
@@ -402,7 +402,7 @@ public final class ControllerActor
   private ReplyEffect<MetadataEvent, ClusterImage> askPolicies(
       Ask<?> ask, PolicyVerdicts verdicts) {
     ActorRef<Command> self = context.getSelf();
-    verdicts.completed().thenAccept(judged -> self.tell(new PolicyChecked<>(ask, judged)));
+    verdicts.completed().thenAccept(checked -> self.tell(new PolicyChecked<>(ask, checked)));
     return Effect().noReply();
   }
 

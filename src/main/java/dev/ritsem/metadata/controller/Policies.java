@@ -13,7 +13,7 @@ public interface Policies {
   Policies NONE = checks -> CompletableFuture.completedFuture(Map.of());
 
   /**
-   * Judges the changes of one request. Does not block, and responds within a limited time.
+   * Checks the changes of one request. Does not block, and responds within a limited time.
    *
    * @return the refusal of each change; empty if it is allowed. Never fails
    */

@@ -42,7 +42,7 @@ public final class PolicyVerdicts {
   /**
    * Checks the changes of one resource. Called before the decision changes anything, also quotas.
    *
-   * @throws WireException if a policy refuses one, or has not judged all of them yet
+   * @throws WireException if a policy refuses one, or has not checked all of them yet
    */
   public void require(List<PolicyCheck> checks) {
     if (policies == Policies.NONE) {

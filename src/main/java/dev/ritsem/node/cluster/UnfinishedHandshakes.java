@@ -62,7 +62,9 @@ final class UnfinishedHandshakes {
         engine,
         new Handshake(
             places.claim(
-                "strangers", 1, () -> close(engine, connection, "there are too many like it")),
+                "unauthenticated",
+                1,
+                () -> close(engine, connection, "there are too many like it")),
             limit));
   }
 

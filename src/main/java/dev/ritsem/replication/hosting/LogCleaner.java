@@ -61,10 +61,12 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
 
   private record Scanned(List<Found> found, @Nullable Throwable fault) implements Command {}
 
-  private record Ended(Run run, @Nullable LogCompaction done, @Nullable Throwable fault)
+  private record Ended(
+      RunningCompaction run, @Nullable LogCompaction done, @Nullable Throwable fault)
       implements Command {}
 
-  private record Checkpointed(Run run, @Nullable Throwable fault) implements Command {}
+  private record Checkpointed(RunningCompaction run, @Nullable Throwable fault)
+      implements Command {}
 
   /** What the cleaner is built with. */
   record Parts(
@@ -78,7 +80,8 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private record Found(PartitionHandle partition, CleanableLog target) {}
 
   /** One compaction. */
-  private record Run(Found found, long sinceNanos, LogWorkers.Started<LogCompaction> work) {
+  private record RunningCompaction(
+      Found found, long sinceNanos, LogWorkers.Started<LogCompaction> work) {
     TopicPartition name() {
       return found.partition().id().topicPartition();
     }
@@ -92,7 +95,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private Settings settings;
 
   /** Running compactions, by partition name: a deleted topic and its successor share a path. */
-  private final Map<TopicPartition, Run> runs = new HashMap<>();
+  private final Map<TopicPartition, RunningCompaction> runs = new HashMap<>();
 
   /** Logs that had an I/O error, the oldest failure first. They must not keep others waiting. */
   private final Set<TopicPartition> failing = new LinkedHashSet<>();
@@ -225,7 +228,8 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     CompletionStage<Optional<LogCompaction>> begun =
         partition.runOnLog(
             "a compaction", log -> log.cleaning().begin(found.target(), limits, deletionsExpire));
-    Run run = new Run(found, parts.clock().nanoTime(), workers.start(partition, begun));
+    RunningCompaction run =
+        new RunningCompaction(found, parts.clock().nanoTime(), workers.start(partition, begun));
     runs.put(run.name(), run);
     failing.remove(run.name());
     getContext()
@@ -245,7 +249,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   }
 
   private Behavior<Command> onEnded(Ended ended) {
-    Run run = ended.run();
+    RunningCompaction run = ended.run();
     LogCompaction done = ended.done();
     if (done == null) {
       return end(run, ended.fault());
@@ -268,7 +272,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     return end(checkpointed.run(), checkpointed.fault());
   }
 
-  private Behavior<Command> end(Run run, @Nullable Throwable fault) {
+  private Behavior<Command> end(RunningCompaction run, @Nullable Throwable fault) {
     runs.remove(run.name());
     if (fault != null) {
       failed(run, fault);
@@ -276,7 +280,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     return stopIfDone();
   }
 
-  private void tell(Run run, LogCompaction.Result done) {
+  private void tell(RunningCompaction run, LogCompaction.Result done) {
     long tookMs = Duration.ofNanos(parts.clock().nanoTime() - run.sinceNanos()).toMillis();
     logger.debug(
         "{}: compacted offsets {} to {} in {} ms, from {} to {} bytes",
@@ -288,7 +292,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
         done.bytesAfter());
   }
 
-  private void failed(Run run, @Nullable Throwable fault) {
+  private void failed(RunningCompaction run, @Nullable Throwable fault) {
     Throwable cause = CompletionCause.ofNullable(fault);
     if (cause instanceof LogIoException) {
       failing.add(run.name());

@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The operator's classes that judge new topics and configs: Kafka's {@link CreateTopicPolicy}
+ * The operator's classes that check new topics and configs: Kafka's {@link CreateTopicPolicy}
  * (KIP-108) and {@link AlterConfigPolicy} (KIP-133).
  *
  * <p>They see one request at a time, as in Kafka. But a call that takes long delays no other

@@ -131,7 +131,7 @@ final class SchemaEncoder {
           .thenAccept(found -> key = found)
           .thenCompose(found -> lookUp(value, record.value().schema(), "value"))
           .thenAccept(found -> value = found)
-          .thenRunAsync(this::turn, finder.threads())
+          .thenRunAsync(this::runTimeSlice, finder.threads())
           .thenCompose(ended -> next());
     }
 
@@ -171,7 +171,7 @@ final class SchemaEncoder {
       }
     }
 
-    private void turn() {
+    private void runTimeSlice() {
       long begun = clock.nanoTime();
       long nanos = 0;
       while (done.size() < given.size() && nanos <= TIME_SLICE_NANOS) {

@@ -131,7 +131,7 @@ class ShareGroupTest {
         .as("what the member has missed")
         .containsOnlyKeys(TOPIC_ID);
     assertThat(heartbeat("m", epoch + 1).refusal()).isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH);
-    assertThat(heartbeat("stranger", 2).refusal()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
+    assertThat(heartbeat("unknown", 2).refusal()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
   }
 
   @Test

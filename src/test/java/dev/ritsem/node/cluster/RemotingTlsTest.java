@@ -76,7 +76,7 @@ class RemotingTlsTest {
   }
 
   @Test
-  void strangersWithoutACertificateDoNotKeepNodesAway() throws Exception {
+  void clientsWithoutACertificateDoNotKeepNodesAway() throws Exception {
     TestCertificate certificate = TestCertificate.make(directory, "CN=node", "ip:127.0.0.1");
     int port = FreePorts.next();
     EventLoops loops = EventLoops.ofClients(1);

@@ -105,7 +105,7 @@ final class SimulatedReplication {
     return recordFrames;
   }
 
-  /** Trouble of every kind for a while. */
+  /** Faults of every kind for a while. */
   void storm(long ms) {
     long end = loop.nowMs() + ms;
     while (loop.nowMs() < end) {

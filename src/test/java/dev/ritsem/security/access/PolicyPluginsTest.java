@@ -64,11 +64,11 @@ class PolicyPluginsTest {
 
   @Test
   void aSlowCallDelaysNoOtherRequest() throws Exception {
-    CountDownLatch otherJudged = new CountDownLatch(1);
+    CountDownLatch otherChecked = new CountDownLatch(1);
     Rule slow =
         topic -> {
           if (topic.topic().equals("events")) {
-            uninterrupted(otherJudged);
+            uninterrupted(otherChecked);
           }
         };
     try (PolicyPlugins policies = new PolicyPlugins(slow, null, LONG)) {
@@ -77,7 +77,7 @@ class PolicyPluginsTest {
       assertThat(evaluate(policies, OTHER_TOPIC)).isEmpty();
       assertThat(first).isNotDone();
 
-      otherJudged.countDown();
+      otherChecked.countDown();
       assertThat(first.get()).containsEntry(TOPIC, Optional.empty());
     }
   }

@@ -131,7 +131,7 @@ class KeyedResultsTest {
   }
 
   @Test
-  void refusesAStrangersPartitionThatIsNamedOften() {
+  void refusesAnUnauthorizedPartitionThatIsNamedOften() {
     AddPartitionsToTxnRequestData request =
         new AddPartitionsToTxnRequestData().setV3AndBelowTransactionalId("t");
     request

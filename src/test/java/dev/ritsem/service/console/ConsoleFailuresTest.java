@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("pre-merge")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsoleFailuresTest {
-  private static final Path SCREENSHOTS = Path.of("target", "screenshots", "trouble");
+  private static final Path SCREENSHOTS = Path.of("target", "screenshots", "failures");
 
   private static final String HEALTH = "/";
   private static final String TOPICS = "/topics";

@@ -32,7 +32,7 @@ class RestConsumersTest {
   private static final String PLAIN = "application/vnd.kafka.v2+json";
 
   private static RestCluster rest;
-  private static int turn;
+  private static int nextServer;
 
   @BeforeAll
   static void start() {
@@ -227,7 +227,7 @@ class RestConsumersTest {
   }
 
   private static int next() {
-    return turn++ % 3;
+    return nextServer++ % 3;
   }
 
   private static HttpResponse<String> get(String path) throws IOException, InterruptedException {

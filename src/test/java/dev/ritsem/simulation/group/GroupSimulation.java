@@ -67,7 +67,7 @@ final class GroupSimulation {
    * @param acknowledged offsets of single partitions
    * @param generation the last one
    * @param failovers of the coordinator
-   * @param heartbeats from the mending until it was settled, of the busiest member
+   * @param heartbeats from the repair until it was settled, of the busiest member
    */
   record Summary(
       GroupScenario.Course course,

@@ -55,7 +55,7 @@ final class TransactionFaults {
     isRepaired = true;
     environment.injected(FaultRates.NONE);
     producers.forEach(SimulatedTransactionalProducer::stop);
-    environment.trace.note("mended");
+    environment.trace.note("repaired");
   }
 
   private void startProducer(String id) {

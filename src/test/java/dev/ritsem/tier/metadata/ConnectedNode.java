@@ -59,7 +59,7 @@ final class ConnectedNode implements AutoCloseable {
   private final Transport transport;
   private final TopicSegmentMetadata metadata;
   private ClusterImage image = ClusterImage.EMPTY;
-  private int turn;
+  private int nextServer;
 
   ConnectedNode(RitsemCluster cluster, MetadataTopicSettings settings) {
     this(cluster, TcpConnector.plaintext(cluster.bootstrapServers()), settings);
@@ -144,7 +144,7 @@ final class ConnectedNode implements AutoCloseable {
           (MetadataResponseData)
               transport
                   .send(
-                      servers.get(turn % servers.size()),
+                      servers.get(nextServer % servers.size()),
                       ConnectionPurpose.REQUESTS,
                       ApiKeys.METADATA,
                       request)
@@ -160,7 +160,7 @@ final class ConnectedNode implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
-      turn++; // another server answers the next time
+      nextServer++; // another server answers the next time
     }
   }
 

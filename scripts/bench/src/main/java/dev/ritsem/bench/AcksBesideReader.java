@@ -22,7 +22,7 @@ final class AcksBesideReader {
   private static final int RATE = 1000;
   private static final int SIZE = 1024;
   private static final int READER_START_S = 1;
-  private static final int TURN_S = 3;
+  private static final int PHASE_S = 3;
 
   private final Map<TopicPartition, Long> ends;
   private final int readMbPerS;
@@ -49,9 +49,9 @@ final class AcksBesideReader {
       LatencyHistogram quiet = new LatencyHistogram();
       LatencyHistogram beside = new LatencyHistogram();
       // In turns, so that both get the same share of what else happens on the machine.
-      for (int turn = 0; turn < seconds; turn += TURN_S) {
-        produce(producer, topic, TURN_S, quiet);
-        produceBesideReader(producer, topic, TURN_S, beside);
+      for (int elapsed = 0; elapsed < seconds; elapsed += PHASE_S) {
+        produce(producer, topic, PHASE_S, quiet);
+        produceBesideReader(producer, topic, PHASE_S, beside);
       }
       quiet.into(measurement, "quiet_ack_");
       beside.into(measurement, "ack_");

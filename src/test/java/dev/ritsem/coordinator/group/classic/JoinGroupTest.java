@@ -70,10 +70,10 @@ class JoinGroupTest {
   void anUnknownMemberIdIsRejected() {
     group.stableOf(1);
 
-    JoinGroupResult answer = group.tell(join().as("stranger")).response();
+    JoinGroupResult answer = group.tell(join().as("unknown")).response();
 
     assertThat(answer.error()).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
-    assertThat(answer.memberId()).isEqualTo("stranger");
+    assertThat(answer.memberId()).isEqualTo("unknown");
     assertThat(answer.generation()).isEqualTo(-1);
     assertThat(answer.protocolType()).isNull();
   }

@@ -50,7 +50,7 @@ class LeaveGroupTest {
 
     LeaveGroupResult answer =
         group.leave(
-            new Leaver("stranger", null, null),
+            new Leaver("unknown", null, null),
             new Leaver("", "a", "by an administrator"),
             new Leaver("", "nobody", null),
             new Leaver("", null, null),
@@ -59,7 +59,7 @@ class LeaveGroupTest {
 
     assertThat(answer.members())
         .containsExactly(
-            new Left("stranger", null, ErrorCode.UNKNOWN_MEMBER_ID),
+            new Left("unknown", null, ErrorCode.UNKNOWN_MEMBER_ID),
             new Left("", "a", ErrorCode.NONE),
             new Left("", "nobody", ErrorCode.UNKNOWN_MEMBER_ID),
             new Left("", null, ErrorCode.UNKNOWN_MEMBER_ID),

@@ -142,7 +142,7 @@ public final class StandIn {
   /** Makes the nodes forget the remote records that they have downloaded. Kafka keeps none. */
   public static void dropRemoteCaches() throws ReflectiveOperationException {
     for (TestCluster cluster : CLUSTERS.values()) {
-      for (TestNode node : cluster.brokers().filter(TestNode::isRunning).toList()) {
+      for (UpstreamNode node : cluster.brokers().filter(UpstreamNode::isRunning).toList()) {
         for (Partition partition : node.context().replicas().all()) {
           LogView log = partition.view().log();
           if (log != null && log.remote().endOffset() > 0) {

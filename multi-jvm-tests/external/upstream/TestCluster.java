@@ -46,8 +46,8 @@ final class TestCluster {
   final ClusterPorts ports = new ClusterPorts();
 
   private final String id;
-  private final Map<Integer, TestNode> brokers = new ConcurrentSkipListMap<>();
-  private final Map<Integer, TestNode> controllers = new ConcurrentSkipListMap<>();
+  private final Map<Integer, UpstreamNode> brokers = new ConcurrentSkipListMap<>();
+  private final Map<Integer, UpstreamNode> controllers = new ConcurrentSkipListMap<>();
 
   private volatile BootstrapMetadata bootstrap;
 
@@ -66,26 +66,26 @@ final class TestCluster {
     this.id = id;
   }
 
-  TestNode node(Object server) {
+  UpstreamNode node(Object server) {
     if (server instanceof BrokerServer broker) {
       return brokers.computeIfAbsent(
-          broker.config().nodeId(), nodeId -> new TestNode(this, nodeId));
+          broker.config().nodeId(), nodeId -> new UpstreamNode(this, nodeId));
     }
     KafkaConfig config = ((ControllerServer) server).config();
     int offset = config.getList("process.roles").size() > 1 ? COMBINED_CONTROLLER : 0;
     return controllers.computeIfAbsent(
-        config.nodeId() + offset, nodeId -> new TestNode(this, nodeId));
+        config.nodeId() + offset, nodeId -> new UpstreamNode(this, nodeId));
   }
 
-  Stream<TestNode> brokers() {
+  Stream<UpstreamNode> brokers() {
     return brokers.values().stream();
   }
 
-  private Stream<TestNode> nodes() {
+  private Stream<UpstreamNode> nodes() {
     return Stream.concat(brokers(), controllers.values().stream());
   }
 
-  boolean isBroker(TestNode node) {
+  boolean isBroker(UpstreamNode node) {
     return brokers.get(node.id) == node;
   }
 
@@ -112,7 +112,7 @@ final class TestCluster {
 
   /** Its node starts with the first broker, when the size of the cluster is known. */
   void start(ControllerServer controller) {
-    TestNode node = node(controller);
+    UpstreamNode node = node(controller);
     if (node.hasStopped()) {
       throw StandIn.usesInternals("the restart of a controller");
     }
@@ -123,7 +123,7 @@ final class TestCluster {
   }
 
   void start(BrokerServer broker) throws Exception {
-    TestNode node = node(broker);
+    UpstreamNode node = node(broker);
     if (node.isRunning()) {
       return;
     }
@@ -154,15 +154,15 @@ final class TestCluster {
     setLevels(node.context());
   }
 
-  private TestNode controller() {
+  private UpstreamNode controller() {
     return controllers.values().iterator().next();
   }
 
-  private static String listenerOf(TestNode controller) {
+  private static String listenerOf(UpstreamNode controller) {
     return controller.config.controllerListenerNames().get(0);
   }
 
-  private synchronized CompletableFuture<?> form(TestNode first) throws IOException {
+  private synchronized CompletableFuture<?> form(UpstreamNode first) throws IOException {
     if (voters != null) {
       return controllersStarted;
     }
@@ -171,7 +171,7 @@ final class TestCluster {
         && !Runner.currentClass().matches(ASK_CONTROLLERS)) {
       voters = "";
     } else if (!first.config.interBrokerSecurityProtocol().name.equals("PLAINTEXT")) {
-      TestNode lowest = brokers.values().iterator().next();
+      UpstreamNode lowest = brokers.values().iterator().next();
       voters = lowest.id + "@localhost:" + lowest.reserve(CLUSTER_PORT);
     } else {
       hasControllerNodes = true;
@@ -179,7 +179,7 @@ final class TestCluster {
           controllers.values().stream()
               .map(one -> one.id + "@localhost:" + one.reserve(listenerOf(one)))
               .collect(Collectors.joining(","));
-      for (TestNode controller : controllers.values()) {
+      for (UpstreamNode controller : controllers.values()) {
         controllersStarted =
             CompletableFuture.allOf(controllersStarted, launchController(controller));
       }
@@ -187,7 +187,7 @@ final class TestCluster {
     return controllersStarted;
   }
 
-  private CompletableFuture<?> launchController(TestNode node) throws IOException {
+  private CompletableFuture<?> launchController(UpstreamNode node) throws IOException {
     Path directory = Files.createTempDirectory("controller");
 
     Files.writeString(
@@ -243,7 +243,7 @@ final class TestCluster {
   }
 
   void stop(Object server) throws Exception {
-    if (server instanceof ControllerServer && brokers().noneMatch(TestNode::isRunning)) {
+    if (server instanceof ControllerServer && brokers().noneMatch(UpstreamNode::isRunning)) {
       end();
     } else {
       node(server).end(false).get(START_SECONDS, TimeUnit.SECONDS);
@@ -253,10 +253,16 @@ final class TestCluster {
   /** Waits until all running nodes have the metadata that one of them has now. */
   void settle() {
     long newest =
-        nodes().filter(TestNode::isRunning).mapToLong(TestNode::metadataVersion).max().orElse(0);
+        nodes()
+            .filter(UpstreamNode::isRunning)
+            .mapToLong(UpstreamNode::metadataVersion)
+            .max()
+            .orElse(0);
     StandIn.await(
         () ->
-            nodes().filter(TestNode::isRunning).allMatch(node -> node.metadataVersion() >= newest));
+            nodes()
+                .filter(UpstreamNode::isRunning)
+                .allMatch(node -> node.metadataVersion() >= newest));
   }
 
   /** The test is over, so no leadership has to move. */

@@ -48,9 +48,9 @@ import org.apache.kafka.storage.internals.log.UnifiedLog;
  * Ritsem node has.
  */
 final class Views {
-  private final TestNode node;
+  private final UpstreamNode node;
 
-  Views(TestNode node) {
+  Views(UpstreamNode node) {
     this.node = node;
   }
 

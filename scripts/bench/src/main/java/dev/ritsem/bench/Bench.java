@@ -178,9 +178,10 @@ public final class Bench {
     int limit = parameters.number("limit_s", WARM_LIMIT_S);
     int replicas = parameters.replicationFactor();
     Properties producer = parameters.producer();
-    double before = BrokerProcess.cpuSeconds();
+    double before = MeasuredProcess.cpuSeconds();
     long start = System.nanoTime();
-    while (BrokerProcess.cpuSeconds() - before < cpu && (System.nanoTime() - start) / 1e9 < limit) {
+    while (MeasuredProcess.cpuSeconds() - before < cpu
+        && (System.nanoTime() - start) / 1e9 < limit) {
       String topic = Topics.fresh("warm");
       Topics.create(topic, 6, replicas);
       ProduceScenario.drive(producer, topic, 1024, 0, 2, new Measurement());

@@ -35,7 +35,7 @@ final class CommitsScenario {
       scenario.join(groups);
       scenario.commit(groups * rate, warmup);
       scenario.answered = 0;
-      BrokerProcess.Window window = new BrokerProcess.Window();
+      MeasuredProcess.Window window = new MeasuredProcess.Window();
       scenario.commit(groups * rate, duration);
       double wall = window.close(measurement);
       measurement.put("commits_per_s", scenario.answered / wall);

@@ -65,7 +65,7 @@ final class ConsumeScenario {
       long seen = 0;
       long bytes = 0;
       long start = System.nanoTime();
-      BrokerProcess.Window window = null;
+      MeasuredProcess.Window window = null;
       double elapsed = 0;
       while (elapsed < warmup + duration) {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
@@ -78,7 +78,7 @@ final class ConsumeScenario {
         }
         elapsed = (System.nanoTime() - start) / 1e9;
         if (window == null && elapsed >= warmup) {
-          window = new BrokerProcess.Window();
+          window = new MeasuredProcess.Window();
           bytes = 0;
         }
       }
@@ -114,7 +114,7 @@ final class ConsumeScenario {
       }
     }
     Thread.sleep(warmup * 1000L);
-    BrokerProcess.Window window = new BrokerProcess.Window();
+    MeasuredProcess.Window window = new MeasuredProcess.Window();
     long before = bytes.get();
     Thread.sleep(duration * 1000L);
     long read = bytes.get() - before;

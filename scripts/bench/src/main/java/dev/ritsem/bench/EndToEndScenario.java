@@ -115,7 +115,7 @@ final class EndToEndScenario {
       OpenLoop loop = new OpenLoop(rate);
       long start = System.nanoTime();
       long count = 0;
-      BrokerProcess.Window window = null;
+      MeasuredProcess.Window window = null;
       double elapsed = 0;
       while (elapsed < warmup + duration) {
         long due = loop.next();
@@ -131,7 +131,7 @@ final class EndToEndScenario {
         count++;
         elapsed = (due - start) / 1e9;
         if (window == null && elapsed >= warmup) {
-          window = new BrokerProcess.Window();
+          window = new MeasuredProcess.Window();
           isMeasuring.set(true);
           count = 0;
         }

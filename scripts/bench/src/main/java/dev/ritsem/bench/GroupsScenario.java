@@ -35,7 +35,7 @@ final class GroupsScenario {
     }
     try (BenchGroup group = new BenchGroup(topic, topic, partitions, protocol)) {
       GroupsScenario scenario = new GroupsScenario(group, hold, measurement);
-      BrokerProcess.Window window = new BrokerProcess.Window();
+      MeasuredProcess.Window window = new MeasuredProcess.Window();
       group.prepareMortal();
       scenario.measure(
           "form",

@@ -44,7 +44,7 @@ final class HttpProduceScenario {
         clients.add(threads.submit(() -> write(request, begin, end)));
       }
       Thread.sleep(warmup * 1000L);
-      BrokerProcess.Window window = new BrokerProcess.Window();
+      MeasuredProcess.Window window = new MeasuredProcess.Window();
       LatencyHistogram latencies = new LatencyHistogram();
       for (Future<LatencyHistogram> client : clients) {
         latencies.merge(client.get());

@@ -79,7 +79,7 @@ final class ManyTopicsScenario {
     String last = name(scenario.topics - 1);
     if (measure.equals("create")) {
       scenario.remove();
-      BrokerProcess.resources(measurement, "before_");
+      MeasuredProcess.resources(measurement, "before_");
       scenario.create();
       scenario.commit();
       return;
@@ -130,7 +130,7 @@ final class ManyTopicsScenario {
    * is most of the work.
    */
   private void create() throws Exception {
-    double cpu = BrokerProcess.cpuSeconds();
+    double cpu = MeasuredProcess.cpuSeconds();
     long start;
     try (Admin admin = Topics.admin()) {
       admin.describeCluster().nodes().get(30, TimeUnit.SECONDS);
@@ -144,18 +144,18 @@ final class ManyTopicsScenario {
       }
     }
     measurement.put("create_s", (System.nanoTime() - start) / 1e9);
-    measurement.put("create_response_cpu_s", BrokerProcess.cpuSeconds() - cpu);
+    measurement.put("create_response_cpu_s", MeasuredProcess.cpuSeconds() - cpu);
     Writability writable = Writability.await(name(topics - 1), 1, start, CREATION_LIMIT_S);
     measurement.put("create_all_writable_s", writable.allS());
-    measurement.put("create_cpu_s", BrokerProcess.cpuSeconds() - cpu);
+    measurement.put("create_cpu_s", MeasuredProcess.cpuSeconds() - cpu);
   }
 
   /** The files go a moment later, which is part of the work. */
   private void delete(int settle) throws Exception {
-    double cpu = BrokerProcess.cpuSeconds();
+    double cpu = MeasuredProcess.cpuSeconds();
     remove();
     Thread.sleep(settle * 1000L);
-    measurement.put("delete_cpu_s", BrokerProcess.cpuSeconds() - cpu);
+    measurement.put("delete_cpu_s", MeasuredProcess.cpuSeconds() - cpu);
   }
 
   private void remove() throws Exception {
@@ -186,10 +186,10 @@ final class ManyTopicsScenario {
   /** What the topics cost while nothing happens. */
   private void idle(String prefix, int settle, int idle) throws Exception {
     Thread.sleep(settle * 1000L);
-    double before = BrokerProcess.cpuSeconds();
+    double before = MeasuredProcess.cpuSeconds();
     Thread.sleep(idle * 1000L);
-    measurement.put(prefix + "idle_cpu_cores", (BrokerProcess.cpuSeconds() - before) / idle);
-    BrokerProcess.resources(measurement, prefix);
+    measurement.put(prefix + "idle_cpu_cores", (MeasuredProcess.cpuSeconds() - before) / idle);
+    MeasuredProcess.resources(measurement, prefix);
   }
 
   /** Gives the tools for groups something to show. */
@@ -267,15 +267,15 @@ final class ManyTopicsScenario {
     all.addAll(Arrays.asList(arguments));
     all.addAll(List.of("--bootstrap-server", Parameters.bootstrap()));
     double[] seconds = new double[runs];
-    double broker = BrokerProcess.cpuSeconds();
-    double own = BrokerProcess.endedChildrenCpuSeconds();
+    double broker = MeasuredProcess.cpuSeconds();
+    double own = MeasuredProcess.endedChildrenCpuSeconds();
     for (int i = 0; i < runs; i++) {
       seconds[i] = run(all);
     }
     Arrays.sort(seconds);
     measurement.put(name + "_s", seconds[runs / 2]);
-    measurement.put(name + "_cpu_s", (BrokerProcess.endedChildrenCpuSeconds() - own) / runs);
-    measurement.put(name + "_broker_cpu_s", (BrokerProcess.cpuSeconds() - broker) / runs);
+    measurement.put(name + "_cpu_s", (MeasuredProcess.endedChildrenCpuSeconds() - own) / runs);
+    measurement.put(name + "_broker_cpu_s", (MeasuredProcess.cpuSeconds() - broker) / runs);
   }
 
   private static double run(List<String> command) throws IOException, InterruptedException {
@@ -313,7 +313,7 @@ final class ManyTopicsScenario {
 
   private void scrape(String name, String url) throws IOException {
     double least = Double.MAX_VALUE;
-    double cpu = BrokerProcess.cpuSeconds();
+    double cpu = MeasuredProcess.cpuSeconds();
     for (int i = 0; i < SCRAPES; i++) {
       long start = System.nanoTime();
       HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
@@ -329,6 +329,6 @@ final class ManyTopicsScenario {
       least = Math.min(least, seconds);
     }
     measurement.put(name + "_s", least);
-    measurement.put(name + "_cpu_s", (BrokerProcess.cpuSeconds() - cpu) / SCRAPES);
+    measurement.put(name + "_cpu_s", (MeasuredProcess.cpuSeconds() - cpu) / SCRAPES);
   }
 }

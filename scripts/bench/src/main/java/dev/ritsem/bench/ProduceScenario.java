@@ -74,7 +74,7 @@ final class ProduceScenario {
               "sender");
       sender.start();
       Thread.sleep(warmup * 1000L);
-      BrokerProcess.Window window = new BrokerProcess.Window();
+      MeasuredProcess.Window window = new MeasuredProcess.Window();
       long ackedBefore = acked.get();
       double requestsBefore = metric(producer, "request-total");
       isMeasuring.set(true);

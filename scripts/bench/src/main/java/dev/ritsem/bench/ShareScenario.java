@@ -98,7 +98,7 @@ final class ShareScenario {
       Thread.sleep(100);
     }
     Thread.sleep(warmup * 1000L);
-    BrokerProcess.Window window = new BrokerProcess.Window();
+    MeasuredProcess.Window window = new MeasuredProcess.Window();
     long before = seen.get();
     // The end of the log would be counted as waiting.
     for (int tenth = 0; tenth < duration * 10 && seen.get() < total * 0.95; tenth++) {

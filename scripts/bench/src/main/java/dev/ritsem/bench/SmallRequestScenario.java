@@ -109,7 +109,7 @@ final class SmallRequestScenario {
     for (SelectionKey key : selector.keys()) {
       send(key);
     }
-    BrokerProcess.Window window = null;
+    MeasuredProcess.Window window = null;
     double elapsed = 0;
     while (elapsed < warmup + duration) {
       selector.select();
@@ -123,7 +123,7 @@ final class SmallRequestScenario {
       }
       elapsed = (System.nanoTime() - start) / 1e9;
       if (window == null && elapsed >= warmup) {
-        window = new BrokerProcess.Window();
+        window = new MeasuredProcess.Window();
         isMeasuring = true;
         answered = 0;
         errors = 0;

@@ -25,13 +25,13 @@ final class StartupScenario {
     Topics.fill(producer, topic, SIZE, fill);
     restart("clean_", "stop", topic, partitions, measurement);
     Thread.sleep(idle * 1000L);
-    BrokerProcess.memory(measurement, "idle_");
-    double cpu = BrokerProcess.cpuSeconds();
+    MeasuredProcess.memory(measurement, "idle_");
+    double cpu = MeasuredProcess.cpuSeconds();
     Thread.sleep(idle * 1000L);
-    measurement.put("idle_cpu_cores", (BrokerProcess.cpuSeconds() - cpu) / idle);
+    measurement.put("idle_cpu_cores", (MeasuredProcess.cpuSeconds() - cpu) / idle);
     Topics.awaitLeaders(topic, partitions, replicas);
     Topics.fill(producer, topic, SIZE, load);
-    BrokerProcess.memory(measurement, "loaded_");
+    MeasuredProcess.memory(measurement, "loaded_");
     restart("killed_", "kill", topic, partitions, measurement);
     Topics.awaitLeaders(topic, partitions, replicas);
     Topics.delete(topic);
@@ -50,6 +50,6 @@ final class StartupScenario {
     Writability writable = Writability.await(topic, partitions, start, WRITABLE_LIMIT_S);
     measurement.put(prefix + "first_produce_s", writable.firstS());
     measurement.put(prefix + "all_writable_s", writable.allS());
-    measurement.put(prefix + "start_cpu_s", BrokerProcess.cpuSeconds());
+    measurement.put(prefix + "start_cpu_s", MeasuredProcess.cpuSeconds());
   }
 }

@@ -105,7 +105,7 @@ public final class StreamsBench {
   }
 
   private void write(String topic, int records, Measurement measurement) throws Exception {
-    BrokerProcess.Window window = new BrokerProcess.Window();
+    MeasuredProcess.Window window = new MeasuredProcess.Window();
     await(
         Source.range(0, records - 1)
             .map(
@@ -115,7 +115,7 @@ public final class StreamsBench {
   }
 
   private void read(String topic, int records, Measurement measurement) throws Exception {
-    BrokerProcess.Window window = new BrokerProcess.Window();
+    MeasuredProcess.Window window = new MeasuredProcess.Window();
     long bytes =
         await(
             client
@@ -133,7 +133,7 @@ public final class StreamsBench {
   /** Timed from the first record on: how long a group takes to form is another question. */
   private void copy(String from, String to, int records, Measurement measurement) throws Exception {
     firstNanos = 0;
-    BrokerProcess.Window window = new BrokerProcess.Window();
+    MeasuredProcess.Window window = new MeasuredProcess.Window();
     await(
         client.copy(
             from,
@@ -182,12 +182,12 @@ public final class StreamsBench {
             .map(value -> new ProducerRecord<byte[], byte[]>(topic, value))
             .toMat(client.sink(AT_ONCE), Keep.both())
             .run(client.system());
-    BrokerProcess.Window window = null;
+    MeasuredProcess.Window window = null;
     OpenLoop loop = new OpenLoop(rate);
     for (int i = 0; i < records; i++) {
       long due = loop.next();
       if (i == warmup) {
-        window = new BrokerProcess.Window();
+        window = new MeasuredProcess.Window();
         measuredFromNanos = due;
       }
       byte[] value = payloads[i & (Topics.PAYLOADS - 1)].clone();

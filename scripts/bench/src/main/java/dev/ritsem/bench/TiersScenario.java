@@ -199,7 +199,7 @@ final class TiersScenario {
       for (int i = 0; i < laps; i++) {
         long unused = lap(consumer, ends);
       }
-      BrokerProcess.Window window = new BrokerProcess.Window();
+      MeasuredProcess.Window window = new MeasuredProcess.Window();
       long bytes = 0;
       for (int i = 0; i < laps; i++) {
         bytes += lap(consumer, ends);

@@ -82,7 +82,7 @@ final class TransactionsScenario {
       }
       ready.await();
       Thread.sleep(warmup * 1000L);
-      BrokerProcess.Window window = new BrokerProcess.Window();
+      MeasuredProcess.Window window = new MeasuredProcess.Window();
       isMeasuring.set(true);
       Thread.sleep(duration * 1000L);
       isMeasuring.set(false);

@@ -16,23 +16,23 @@ final class WideTopicScenario {
     int idle = parameters.number("idle_s", 10);
     parameters.refuseUnused();
     String topic = Topics.fresh("wide");
-    BrokerProcess.memory(measurement, "before_");
-    double cpu = BrokerProcess.cpuSeconds();
+    MeasuredProcess.memory(measurement, "before_");
+    double cpu = MeasuredProcess.cpuSeconds();
     long start = Topics.begin(topic, partitions, replicas);
     measurement.put("create_answer_s", (System.nanoTime() - start) / 1e9);
     Writability writable = Writability.await(topic, partitions, start, WRITABLE_LIMIT_S);
     measurement.put("create_first_produce_s", writable.firstS());
     measurement.put("create_all_writable_s", writable.allS());
-    measurement.put("create_cpu_s", BrokerProcess.cpuSeconds() - cpu);
+    measurement.put("create_cpu_s", MeasuredProcess.cpuSeconds() - cpu);
     Topics.awaitLeaders(topic, partitions, replicas);
     Thread.sleep(settle * 1000L);
-    BrokerProcess.memory(measurement, "created_");
-    double before = BrokerProcess.cpuSeconds();
+    MeasuredProcess.memory(measurement, "created_");
+    double before = MeasuredProcess.cpuSeconds();
     Thread.sleep(idle * 1000L);
-    measurement.put("idle_cpu_cores", (BrokerProcess.cpuSeconds() - before) / idle);
+    measurement.put("idle_cpu_cores", (MeasuredProcess.cpuSeconds() - before) / idle);
     StartupScenario.restart("restart_", "stop", topic, partitions, measurement);
     Topics.awaitLeaders(topic, partitions, replicas);
-    BrokerProcess.memory(measurement, "restarted_");
+    MeasuredProcess.memory(measurement, "restarted_");
     Topics.delete(topic);
   }
 }

@@ -55,7 +55,7 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
   private final SyncGroupLogic syncs;
   private final RevocationWait revocationWait;
   private final LeaveGroupLogic departures;
-  private final Sessions sessions;
+  private final ClassicSessions sessions;
   private final RebalanceNotice notice;
   private final ClassicCommitValidator validator;
   private final Recovery recovery;
@@ -69,7 +69,7 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
     joins = new JoinGroupLogic(group, rebalances, settings, ids);
     syncs = new SyncGroupLogic(group, pendingSyncs, revocationWait);
     departures = new LeaveGroupLogic(group, rebalances, pendingSyncs);
-    sessions = new Sessions(group, notice);
+    sessions = new ClassicSessions(group, notice);
     validator = new ClassicCommitValidator(group);
     recovery = new Recovery(group, settings, rebalances);
   }
@@ -129,7 +129,7 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
       return;
     }
     switch (name) {
-      case Sessions.HEARTBEAT_TIMER -> sessions.sweep(nowMs, output);
+      case ClassicSessions.HEARTBEAT_TIMER -> sessions.sweep(nowMs, output);
       case Rebalances.JOIN_TIMER -> rebalances.joinTimeReached(nowMs, output);
       case Rebalances.SYNC_TIMER -> rebalances.syncTimeReached(nowMs, output);
       case RebalanceNotice.TIMER -> notice.timeReached(output);

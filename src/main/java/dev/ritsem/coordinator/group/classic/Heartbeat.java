@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * the member has to join again, UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION or FENCED_INSTANCE_ID.
  *
  * @param instanceId of a static member; null for others
- * @param mayWait whether the response NONE may be delayed, see {@link Sessions}. Only for clients
- *     that send heartbeats in the background, and if {@link ReleaseHeartbeat} follows when the
- *     client sends another request on the same connection
+ * @param mayWait whether the response NONE may be delayed, see {@link ClassicSessions}. Only for
+ *     clients that send heartbeats in the background, and if {@link ReleaseHeartbeat} follows when
+ *     the client sends another request on the same connection
  */
 public record Heartbeat(
     String groupId,

@@ -90,7 +90,7 @@ final class JoinGroupLogic {
   private void refuseForSize(JoinGroup request, long nowMs, StateMachineOutput<GroupEvent> output) {
     ClassicMember member = groupMembers.find(request.memberId());
     if (member != null) {
-      Sessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);
+      ClassicSessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);
       groupMembers.remove(member);
       group.endSession(member.memberId(), output);
     } else if (groupMembers.forgetPending(request.memberId())) {
@@ -185,7 +185,7 @@ final class JoinGroupLogic {
   private void rejoin(
       ClassicMember member, JoinGroup request, long nowMs, StateMachineOutput<GroupEvent> output) {
     // The member is joining, so a held heartbeat has nothing more to announce.
-    Sessions.answerHeartbeat(member, ErrorCode.NONE, output);
+    ClassicSessions.answerHeartbeat(member, ErrorCode.NONE, output);
     boolean same = member.matches(request.protocols());
     boolean leads = groupMembers.isLeader(member.memberId());
     switch (group.state()) {

@@ -97,7 +97,7 @@ final class LeaveGroupLogic {
     if (sync != null) {
       output.answerNow(sync, SyncGroupResult.refusal(ErrorCode.UNKNOWN_MEMBER_ID));
     }
-    Sessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);
+    ClassicSessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);
     groupMembers.remove(member);
     group.endSession(member.memberId(), output);
     pendingSyncs.remove(member.memberId(), output);

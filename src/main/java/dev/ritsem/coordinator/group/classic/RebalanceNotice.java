@@ -59,7 +59,7 @@ final class RebalanceNotice {
 
   private void send(StateMachineOutput<GroupEvent> output) {
     for (ClassicMember member : group.groupMembers().members()) {
-      Sessions.answerHeartbeat(member, ErrorCode.REBALANCE_IN_PROGRESS, output);
+      ClassicSessions.answerHeartbeat(member, ErrorCode.REBALANCE_IN_PROGRESS, output);
     }
   }
 }

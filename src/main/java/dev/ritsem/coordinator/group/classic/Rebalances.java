@@ -175,7 +175,7 @@ final class Rebalances {
           "Group {}: member {} removed, because it did not join again in time",
           group.groupId(),
           member);
-      Sessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);
+      ClassicSessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);
       groupMembers.remove(member);
       group.endSession(member.memberId(), output);
     }
@@ -237,7 +237,7 @@ final class Rebalances {
       if (reply != null) {
         output.answerNow(reply, JoinGroupResult.refusal(member.memberId(), error));
       }
-      Sessions.answerHeartbeat(member, error, output);
+      ClassicSessions.answerHeartbeat(member, error, output);
     }
     refuseSyncs(error, output);
   }
@@ -261,7 +261,7 @@ final class Rebalances {
             "Group {}: member {} removed, because it did not send SyncGroup in time",
             group.groupId(),
             member);
-        Sessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);
+        ClassicSessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);
         groupMembers.remove(member);
         group.endSession(memberId, output);
         late = true;

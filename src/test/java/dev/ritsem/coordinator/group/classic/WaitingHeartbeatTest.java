@@ -30,9 +30,9 @@ class WaitingHeartbeatTest {
   void withoutAChangeTheResponseIsSentAfterAWhile() {
     List<String> members = group.stable(join().sessionMs(45_000));
     var waiting = group.patientHeartbeat(members.get(0), null, 1);
-    group.advanceMs(Sessions.WAIT_MS_MAX - Sessions.SWEEP_MS);
+    group.advanceMs(ClassicSessions.WAIT_MS_MAX - ClassicSessions.SWEEP_MS);
     assertThat(waiting.isOpen()).isTrue();
-    group.advanceMs(Sessions.SWEEP_MS);
+    group.advanceMs(ClassicSessions.SWEEP_MS);
 
     assertThat(waiting.response()).isEqualTo(ErrorCode.NONE);
   }
@@ -61,11 +61,11 @@ class WaitingHeartbeatTest {
   void theLastAnswerEndsTheLooking() {
     List<String> members = group.stable(join().sessionMs(1_800_000));
     group.patientHeartbeat(members.get(0), null, 1);
-    group.advanceMs(2 * Sessions.WAIT_MS_MAX);
+    group.advanceMs(2 * ClassicSessions.WAIT_MS_MAX);
 
-    assertThat(group.driver.nextTimerInMs()).isGreaterThan(Sessions.SWEEP_MS);
+    assertThat(group.driver.nextTimerInMs()).isGreaterThan(ClassicSessions.SWEEP_MS);
     var again = group.patientHeartbeat(members.get(0), null, 1);
-    group.advanceMs(2 * Sessions.WAIT_MS_MAX);
+    group.advanceMs(2 * ClassicSessions.WAIT_MS_MAX);
     assertThat(again.response()).isEqualTo(ErrorCode.NONE);
   }
 

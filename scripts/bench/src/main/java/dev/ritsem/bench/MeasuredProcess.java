@@ -17,11 +17,11 @@ import javax.management.remote.JMXServiceURL;
  * cluster. The process ids are read from {@code BROKER_PID_FILE} (several with commas) at each use,
  * because a scenario may restart the broker.
  */
-final class BrokerProcess {
+final class MeasuredProcess {
   private static final double TICKS_PER_S =
       Double.parseDouble(Parameters.environment("CLK_TCK", "100"));
 
-  private BrokerProcess() {}
+  private MeasuredProcess() {}
 
   /** User and system seconds since the processes began; those that are down count as zero. */
   static double[] cpu() {

@@ -24,7 +24,7 @@ import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBea
 /**
  * One node id of a test's cluster, with the settings of Kafka's server. Its ports survive restarts.
  */
-final class TestNode implements StartObserver, Feature {
+final class UpstreamNode implements StartObserver, Feature {
   final TestCluster cluster;
   final int id;
   volatile KafkaConfig config;
@@ -34,7 +34,7 @@ final class TestNode implements StartObserver, Feature {
   private volatile NodeContext context;
   private volatile boolean hasStopped;
 
-  TestNode(TestCluster cluster, int id) {
+  UpstreamNode(TestCluster cluster, int id) {
     this.cluster = cluster;
     this.id = id;
   }
@@ -58,7 +58,7 @@ final class TestNode implements StartObserver, Feature {
         ? context
         : cluster
             .brokers()
-            .filter(TestNode::isRunning)
+            .filter(UpstreamNode::isRunning)
             .findFirst()
             .map(broker -> broker.context)
             .orElse(context);
@@ -98,7 +98,7 @@ final class TestNode implements StartObserver, Feature {
 
   private static String text(Object value) {
     if (value instanceof Collection<?> list) {
-      return list.stream().map(TestNode::text).collect(Collectors.joining(","));
+      return list.stream().map(UpstreamNode::text).collect(Collectors.joining(","));
     }
     return value instanceof Password password
         ? password.value()

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * sends its next heartbeat or another request, or after about {@link #WAIT_MS_MAX}. The session
  * counts from the arrival of the heartbeat.
  */
-final class Sessions {
+final class ClassicSessions {
   /** Expires regularly while responses are held. */
   static final String HEARTBEAT_TIMER = ClassicGroup.TIMER_PREFIX + "heartbeats";
 
@@ -49,7 +49,7 @@ final class Sessions {
   /** When {@link #HEARTBEAT_TIMER} expires; {@link Long#MAX_VALUE} if no response is held. */
   private long sweepAtMs = Long.MAX_VALUE;
 
-  Sessions(ClassicState group, RebalanceNotice notice) {
+  ClassicSessions(ClassicState group, RebalanceNotice notice) {
     this.group = group;
     this.notice = notice;
   }

@@ -3,9 +3,12 @@ package dev.ritsem.log;
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CheckpointFile;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +19,9 @@ import java.util.List;
  * it, and a node begins to lead thousands of logs at once. For the log's writer.
  */
 final class LeaderEpochFile {
+  /** The death of the process cannot tear a write within one page. */
+  private static final int PAGE_BYTES = 4096;
+
   private final Disk disk;
   private final Path file;
   private final LogFlusher flusher;
@@ -76,7 +82,9 @@ final class LeaderEpochFile {
     boolean differs = !changed.equals(written);
     if (differs) {
       try {
-        AtomicFile.replace(disk, file, text(changed));
+        if (!extendInPlace(changed)) {
+          AtomicFile.replace(disk, file, text(changed));
+        }
       } catch (IOException e) {
         throw new LogIoException("write", file, e);
       }
@@ -85,6 +93,31 @@ final class LeaderEpochFile {
     }
     epochs = changed;
     return differs;
+  }
+
+  /**
+   * Adds epochs with a single write. After each leader change this runs on an event loop for every
+   * partition, and a rename over an existing file waits for the disk on ext4. After a power loss
+   * the content is as unreliable as that of an unflushed replacement, so {@link LogLoader} checks
+   * it against the manifest and the batches.
+   *
+   * @return false if the file must be replaced instead
+   */
+  private boolean extendInPlace(LeaderEpochs changed) throws IOException {
+    int kept = written.entries().size();
+    if (kept == 0
+        || changed.entries().size() <= kept
+        || !changed.entries().subList(0, kept).equals(written.entries())) {
+      return false;
+    }
+    ByteBuffer content = StandardCharsets.UTF_8.encode(text(changed));
+    if (content.remaining() > PAGE_BYTES) {
+      return false;
+    }
+    try (DiskFile target = disk.open(file)) {
+      target.write(content, 0);
+    }
+    return true;
   }
 
   /**

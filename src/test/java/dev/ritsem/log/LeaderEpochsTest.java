@@ -74,6 +74,27 @@ class LeaderEpochsTest {
     assertThatThrownBy(() -> read(text)).isInstanceOf(CorruptFileException.class);
   }
 
+  /** The file grows in place until it is larger than a page, and is replaced when it shrinks. */
+  @Test
+  void theFileHasExactlyTheEpochsThatWereWrittenLast() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk();
+    Path directory = Path.of("/data/rides-0");
+    Path path = directory.resolve("leader-epoch-checkpoint");
+    disk.createDirectories(directory);
+    LeaderEpochs epochs = LeaderEpochs.NONE;
+    LeaderEpochFile file =
+        new LeaderEpochFile(disk, directory, new LogFlusher(disk, 0, 0, 0), epochs);
+
+    for (int epoch = 0; epoch < 500; epoch++) {
+      epochs = epochs.with(epoch, epoch * 1_000L);
+      if (epoch == 50) {
+        epochs = epochs.startingAt(45_000);
+      }
+      file.write(epochs);
+      assertThat(LeaderEpochFile.read(disk, path)).isEqualTo(epochs);
+    }
+  }
+
   private static LeaderEpochs read(String text) throws IOException {
     SimulatedDisk disk = new SimulatedDisk();
     Path file = Path.of("/data/t-0/leader-epoch-checkpoint");

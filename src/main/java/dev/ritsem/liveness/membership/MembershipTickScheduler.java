@@ -13,6 +13,7 @@ import akka.cluster.MemberStatus;
 import dev.ritsem.akkainternal.ClusterInternals;
 import dev.ritsem.akkainternal.VoterMajority;
 import java.time.Duration;
+import java.util.stream.StreamSupport;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
@@ -75,6 +76,19 @@ final class MembershipTickScheduler extends AbstractActorWithTimers {
   private void onMembershipEvent() {
     checksSinceEvent = 0;
     setChanging(true);
+    if (hasNoFailures(cluster.state())) {
+      // A join or a leave takes several rounds of gossip. Each round causes an event, until all
+      // members have seen the same state.
+      internals.runLeaderActions();
+      internals.gossip();
+    }
+  }
+
+  /** A downed member counts leader actions, to give its last gossip time to spread. */
+  private static boolean hasNoFailures(CurrentClusterState state) {
+    return state.getUnreachable().isEmpty()
+        && StreamSupport.stream(state.getMembers().spliterator(), false)
+            .noneMatch(member -> member.status().equals(MemberStatus.down()));
   }
 
   private void check() {

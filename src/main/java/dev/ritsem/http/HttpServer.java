@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +123,14 @@ public final class HttpServer {
   }
 
   /**
+   * Adds paths that are created by the first request below their prefix. Call it before {@link
+   * #start}.
+   */
+  public void mount(String prefix, Supplier<List<HttpPath>> paths) {
+    parts.paths().mount(prefix, paths);
+  }
+
+  /**
    * Binds the address, or the same with the next free port. The node runs on without HTTP if that
    * fails. Blocks for a moment.
    *
@@ -163,8 +172,9 @@ public final class HttpServer {
    * @return the URL
    * @throws BindException if the port cannot be used; says why
    */
-  public String serveAt(int port, List<HttpPath> others) throws BindException {
-    ChannelFuture bound = bind(bootstrap(parts.with(new HttpPaths(others))), port);
+  public String serveAt(int port, Supplier<List<HttpPath>> others) throws BindException {
+    ChannelFuture bound =
+        bind(bootstrap(parts.with(new HttpPaths(List.of()).mount("", others))), port);
     if (!bound.isSuccess()) {
       throw new BindException(BindFaults.explain(address.host(), port, bound.cause()));
     }

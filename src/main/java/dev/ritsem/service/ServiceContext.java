@@ -107,14 +107,20 @@ public interface ServiceContext {
   /** Where browsers find this node; empty until it serves HTTP. */
   String url();
 
-  void serve(List<HttpPath> paths);
+  /**
+   * Serves paths that begin with a prefix.
+   *
+   * @param prefix such as {@code /health}; empty for the requests that no other service gets
+   * @param paths called for the first request, so that an unused service is never loaded
+   */
+  void serve(String prefix, Supplier<List<HttpPath>> paths);
 
   /**
    * Serves paths below a prefix, and without it at a port of their own.
    *
    * @param name for the log
    * @param port the setting of that port; 0 for none
-   * @param paths makes the paths with a prefix
+   * @param paths creates the paths with a prefix, for the first request at each port
    */
   void serve(
       String name, Setting<Integer> port, String prefix, Function<String, List<HttpPath>> paths);

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,13 +85,18 @@ public final class HttpFeature implements Feature {
     paths.add(path);
   }
 
+  /** Serves paths below a prefix; the first request creates them. */
+  void add(String prefix, Supplier<List<HttpPath>> of) {
+    services.add(new Service(prefix, 0, false, prefix, same -> of.get()));
+  }
+
   /**
    * Serves paths below a prefix, and without it at a port of their own, where their clients expect
    * them.
    *
    * @param name for the log
    * @param port the setting of that port; 0 for none
-   * @param of makes the paths with a prefix, when clients are served already
+   * @param of creates the paths with a prefix, for the first request
    */
   void add(
       NodeContext node,
@@ -156,7 +162,6 @@ public final class HttpFeature implements Feature {
             new StoredScramCredentials(
                 node.images(), TokenPasswords.of(node.settings()).orElse(null), node.clock()),
             node.clock());
-    services.forEach(one -> paths.addAll(one.paths().apply(one.prefix())));
     server =
         new HttpServer(
             address,
@@ -167,6 +172,9 @@ public final class HttpFeature implements Feature {
             node.handlers().services().authorizer(),
             node.clock(),
             node.machine().sources().random());
+    for (Service service : services) {
+      server.mount(service.prefix(), () -> service.paths().apply(service.prefix()));
+    }
     url =
         server
             .start()
@@ -185,7 +193,7 @@ public final class HttpFeature implements Feature {
   private synchronized void serveAtOwnPort(Service service) {
     try {
       String own =
-          Objects.requireNonNull(server).serveAt(service.port(), service.paths().apply(""));
+          Objects.requireNonNull(server).serveAt(service.port(), () -> service.paths().apply(""));
       log.info("{}: {}", service.name(), own);
     } catch (BindException e) {
       // Several nodes of one machine have the same default.

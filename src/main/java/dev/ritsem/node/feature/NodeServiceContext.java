@@ -233,8 +233,8 @@ final class NodeServiceContext implements ServiceContext {
   }
 
   @Override
-  public void serve(List<HttpPath> paths) {
-    paths.forEach(http::add);
+  public void serve(String prefix, Supplier<List<HttpPath>> paths) {
+    http.add(prefix, paths);
   }
 
   @Override

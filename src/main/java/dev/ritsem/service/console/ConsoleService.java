@@ -5,6 +5,7 @@ import dev.ritsem.calls.ConsoleReport;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.connectclient.WorkerEndpoints;
+import dev.ritsem.http.HttpPath;
 import dev.ritsem.insight.ClusterMonitor;
 import dev.ritsem.model.IdleThreads;
 import dev.ritsem.registryclient.SchemaSettings;
@@ -12,6 +13,7 @@ import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
 import dev.ritsem.service.console.action.ConsoleActions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,23 +44,29 @@ public final class ConsoleService implements Service {
         (request, caller) ->
             CompletableFuture.completedFuture(
                 new ConsoleReport(node.url(), history.of(request.series()))));
-    node.serve(
-        ConsolePaths.of(
-            node.nodeId(),
-            node::clusterId,
-            node.newMonitor(threads),
-            new RecordBrowser(node.brokers(), node.nodeId(), threads, node.clock()),
-            node::history,
-            node::schemasOf,
-            node.clock(),
-            threads));
+    node.serve("", () -> paths(node, threads));
+  }
+
+  private static List<HttpPath> paths(ServiceContext node, Executor threads) {
+    List<HttpPath> paths =
+        new ArrayList<>(
+            ConsolePaths.of(
+                node.nodeId(),
+                node::clusterId,
+                node.newMonitor(threads),
+                new RecordBrowser(node.brokers(), node.nodeId(), threads, node.clock()),
+                node::history,
+                node::schemasOf,
+                node.clock(),
+                threads));
     ClusterMonitor monitor = node.newMonitor(threads);
-    node.serve(
+    paths.addAll(
         ConsoleActions.of(
             new ConsoleActions.Parts(
                 node,
                 IdleThreads.of("ritsem-console-actions", THREADS, ACTIONS_WAITING_MAX, 0),
                 () -> monitor.state().thenCompose(monitor::connectors),
                 () -> WorkerEndpoints.clients(node.settings()))));
+    return paths;
   }
 }

@@ -25,19 +25,21 @@ public final class HealthService implements Service {
 
   @Override
   public void start(ServiceContext node) {
-    NodeProbes probes = node.probes();
-    node.serve(
-        List.of(
-            HttpPath.get("/health/live", "Whether the node must be restarted: then 503.")
-                .forEveryone()
-                .answerLater(
-                    call ->
-                        probes
-                            .livenessFailures()
-                            .thenApply(reasons -> reply("live", "restart it", reasons))),
-            HttpPath.get("/health/ready", "Whether clients should use the node: else 503.")
-                .forEveryone()
-                .answer(call -> reply("ready", "not ready", probes.readinessFailures()))));
+    node.serve("/health", () -> paths(node.probes()));
+  }
+
+  private static List<HttpPath> paths(NodeProbes probes) {
+    return List.of(
+        HttpPath.get("/health/live", "Whether the node must be restarted: then 503.")
+            .forEveryone()
+            .answerLater(
+                call ->
+                    probes
+                        .livenessFailures()
+                        .thenApply(reasons -> reply("live", "restart it", reasons))),
+        HttpPath.get("/health/ready", "Whether clients should use the node: else 503.")
+            .forEveryone()
+            .answer(call -> reply("ready", "not ready", probes.readinessFailures())));
   }
 
   private static HttpReply reply(String good, String bad, List<String> reasons) {

@@ -53,7 +53,6 @@ final class RestPaths {
                 node.clock(),
                 PatternThread.start(),
                 threads));
-    node.answer(ConsumerCall.CALL, consumers::answer);
     this.consume = new ConsumerPaths(node, consumers, quotas);
     this.producers =
         new ProducerPool(
@@ -75,6 +74,10 @@ final class RestPaths {
 
   private static int partOfHeap(int part) {
     return (int) Math.min(Integer.MAX_VALUE / 2, Runtime.getRuntime().maxMemory() / part);
+  }
+
+  LocalConsumers consumers() {
+    return consumers;
   }
 
   /** Ends what needs other nodes. Completes soon. */

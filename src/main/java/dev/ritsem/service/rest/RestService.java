@@ -1,11 +1,15 @@
 package dev.ritsem.service.rest;
 
+import akka.Done;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.SettingsCatalogue;
 import dev.ritsem.model.IdleThreads;
+import dev.ritsem.model.Lazy;
 import dev.ritsem.service.Service;
 import dev.ritsem.service.ServiceContext;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** Kafka over HTTP, for programs without a client of its protocol. */
 public final class RestService implements Service {
@@ -34,8 +38,21 @@ public final class RestService implements Service {
 
   @Override
   public void start(ServiceContext node) {
-    RestPaths paths = new RestPaths(node, IdleThreads.of("ritsem-rest", THREADS));
-    node.onStop("records over HTTP", paths::close);
-    node.serve("records over HTTP", PORT, PREFIX, paths::below);
+    Executor threads = IdleThreads.of("ritsem-rest", THREADS);
+    Lazy<RestPaths> paths = new Lazy<>(() -> new RestPaths(node, threads));
+    node.serve("records over HTTP", PORT, PREFIX, prefix -> paths.get().below(prefix));
+    // A forwarded call can be the first use, and arrives on an event loop of the broker.
+    node.answer(
+        ConsumerCall.CALL,
+        (call, user) ->
+            CompletableFuture.supplyAsync(paths::get, threads)
+                .thenCompose(rest -> rest.consumers().answer(call, user)));
+    node.onStop(
+        "records over HTTP",
+        () ->
+            paths
+                .ifCreated()
+                .map(RestPaths::close)
+                .orElse(CompletableFuture.completedStage(Done.getInstance())));
   }
 }

@@ -31,15 +31,19 @@ public final class Main {
                     new FileOutputStream(FileDescriptor.out), Boolean.getBoolean(PIPE)),
                 OUTPUT_BUFFER_BYTES));
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+    System.exit(
+        StartRequest.readPlain(arguments)
+            .map(request -> start(request, console, err))
+            .orElseGet(() -> runTool(arguments, console, err)));
+  }
+
+  private static int runTool(String[] arguments, Console console, PrintWriter err) {
     if (arguments.length > 0 && Ritsem.usesBrokers(arguments[0])) {
       Thread loading = new Thread(Main::loadProtocol, "load-protocol");
       loading.setDaemon(true);
       loading.start();
     }
-    System.exit(
-        StartRequest.readPlain(arguments)
-            .map(request -> start(request, console, err))
-            .orElseGet(() -> Ritsem.run(console, err, arguments)));
+    return Ritsem.run(console, err, arguments);
   }
 
   // The settings of clients and the messages of all requests are a fifth of a tool's time: they are

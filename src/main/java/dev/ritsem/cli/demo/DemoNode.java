@@ -10,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -49,22 +48,12 @@ public final class DemoNode implements AutoCloseable {
    * @param partitions default number of partitions
    */
   public static DemoNode start(@Nullable Path wanted, int partitions) throws IOException {
-    return start(wanted, partitions, Map.of());
-  }
-
-  /**
-   * Starts a node with more settings.
-   *
-   * @param more settings, by name
-   */
-  public static DemoNode start(@Nullable Path wanted, int partitions, Map<String, String> more)
-      throws IOException {
     LogOutput.toConsole(Level.WARN);
     long start = System.nanoTime();
     Path data = wanted == null ? Files.createTempDirectory("ritsem-demo-") : wanted;
     RitsemNode node;
     try {
-      node = RitsemNode.start(settings(data, partitions, more)).toCompletableFuture().join();
+      node = RitsemNode.start(settings(data, partitions)).toCompletableFuture().join();
     } catch (RuntimeException failure) {
       if (wanted == null) {
         deleteTree(data);
@@ -75,12 +64,12 @@ public final class DemoNode implements AutoCloseable {
     return new DemoNode(node, data, wanted == null, millis);
   }
 
-  private static Settings settings(Path data, int partitions, Map<String, String> more) {
-    Map<String, String> values = new HashMap<>(more);
-    values.put("listeners", "PLAINTEXT://127.0.0.1:0");
-    values.put("log.dirs", data.toString());
-    values.put("num.partitions", Integer.toString(partitions));
-    return NodeSettings.of(values);
+  private static Settings settings(Path data, int partitions) {
+    return NodeSettings.of(
+        Map.of(
+            "listeners", "PLAINTEXT://127.0.0.1:0",
+            "log.dirs", data.toString(),
+            "num.partitions", Integer.toString(partitions)));
   }
 
   public String bootstrap() {

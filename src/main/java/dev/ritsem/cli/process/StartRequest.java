@@ -43,8 +43,8 @@ public record StartRequest(
   }
 
   /**
-   * Parses a simple command line without picocli, whose many classes cannot be in the class archive
-   * and would delay the start.
+   * Parses a simple command line without picocli, whose many classes would delay the start and add
+   * to the memory of the node.
    *
    * @return empty if picocli must parse it, also for help and errors
    */

@@ -104,9 +104,9 @@ class ArchitectureTest {
               inside("plan"),
               inside("cli"),
               inside("testkit"))
-          // An extension that runs inside the worker of Kafka Connect.
+          // These run inside the worker of Kafka Connect.
           .and()
-          .doNotHaveSimpleName("WorkerAuthentication")
+          .haveNameNotMatching(".*[.]connect[.]Worker(Authentication|Main|RestClient)")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.apache.kafka..");

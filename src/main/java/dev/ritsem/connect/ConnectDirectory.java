@@ -24,6 +24,20 @@ public final class ConnectDirectory {
   /** By name, because only a worker can load it. */
   static final String AUTHENTICATION = "dev.ritsem.connect.WorkerAuthentication";
 
+  /** The main class of a worker. */
+  public static final String WORKER_MAIN = "dev.ritsem.connect.WorkerMain";
+
+  /**
+   * The worker's JVM gets copies of these. They must have no nested classes, and use only constants
+   * from the rest of Ritsem.
+   */
+  static final List<String> WORKER_CLASSES =
+      List.of(
+          WORKER_MAIN,
+          AUTHENTICATION,
+          "dev.ritsem.connect.WorkerRestClient",
+          "dev.ritsem.connect.WorkerSecret");
+
   private static final String LOG4J = "2.26.1";
   private static final String JETTY = "12.0.39";
 
@@ -110,10 +124,12 @@ public final class ConnectDirectory {
   /** Writes what a worker needs besides its libraries. */
   public void prepareWorker() throws IOException {
     Files.createDirectories(secrets());
-    String file = AUTHENTICATION.replace('.', '/') + ".class";
-    try (InputStream bytes =
-        Objects.requireNonNull(ConnectDirectory.class.getResourceAsStream("/" + file))) {
-      write(extension().resolve(file), bytes.readAllBytes());
+    for (String name : WORKER_CLASSES) {
+      String file = name.replace('.', '/') + ".class";
+      try (InputStream bytes =
+          Objects.requireNonNull(ConnectDirectory.class.getResourceAsStream("/" + file))) {
+        write(extension().resolve(file), bytes.readAllBytes());
+      }
     }
     write(
         extension().resolve("META-INF/services/org.apache.kafka.connect.rest.ConnectRestExtension"),

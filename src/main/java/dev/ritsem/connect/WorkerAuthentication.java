@@ -3,20 +3,14 @@ package dev.ritsem.connect;
 import dev.ritsem.connectclient.WorkerCredentials;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerRequestFilter;
-import jakarta.ws.rs.container.ContainerResponseContext;
-import jakarta.ws.rs.container.ContainerResponseFilter;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.rest.ConnectRestExtension;
 import org.apache.kafka.connect.rest.ConnectRestExtensionContext;
 import org.jspecify.annotations.Nullable;
@@ -25,24 +19,10 @@ import org.jspecify.annotations.Nullable;
  * The extension that makes a worker's REST API demand the password of {@link WorkerCredentials}, by
  * HTTP Basic authentication (KIP-285).
  *
- * <p>It runs in the worker's JVM, which gets a copy of this one class. So it must have no nested
- * classes, and use nothing of Ritsem but constants.
+ * <p>Other workers need the password too. Connect's own signatures (KIP-507) are not enough,
+ * because any member of the group can turn them off.
  */
-public final class WorkerAuthentication
-    implements ConnectRestExtension, ContainerRequestFilter, ContainerResponseFilter {
-  /** Workers sign these requests with the key of their cluster (KIP-507). */
-  private static final Pattern BETWEEN_WORKERS =
-      Pattern.compile("POST /connectors/[^/]+/tasks|PUT /connectors/[^/]+/fence");
-
-  /** The worker reads such a request whole before it checks the signature. */
-  private static final long SIGNED_BYTES_MAX = 2_000_000;
-
-  /** Parsing takes ten times a body's size, so few of the larger ones may be read at a time. */
-  private static final long SMALL_BYTES_MAX = 50_000;
-
-  private static final int LARGE_REQUESTS_MAX = 4;
-  private static final String HOLDS_PERMIT = "ritsem.large.request";
-
+public final class WorkerAuthentication implements ConnectRestExtension, ContainerRequestFilter {
   /** Health checks use these. They show no more than the names of the connectors. */
   private static final Pattern PROBES = Pattern.compile("GET /(health|connectors)");
 
@@ -56,26 +36,16 @@ public final class WorkerAuthentication
           + WorkerCredentials.FILE
           + " of its directory\"}";
 
-  private final Semaphore largeRequests = new Semaphore(LARGE_REQUESTS_MAX);
-  private byte[] expected = new byte[0];
+  private @Nullable WorkerSecret secret;
+  private String address = "";
 
   @Override
   public void configure(Map<String, ?> settings) {
-    Object protocol = settings.get("connect.protocol");
-    if (protocol != null && !protocol.toString().strip().equalsIgnoreCase("sessioned")) {
-      throw new ConfigException(
-          "connect.protocol",
-          protocol,
-          "must be sessioned; with other protocols, requests between workers are not signed");
-    }
-    String login =
-        WorkerCredentials.USER
+    secret = new WorkerSecret(settings);
+    address =
+        String.valueOf(settings.get("rest.advertised.host.name")).strip()
             + ":"
-            + Objects.requireNonNull(
-                settings.get(WorkerCredentials.SETTING), WorkerCredentials.SETTING);
-    expected =
-        ("Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)))
-            .getBytes(StandardCharsets.UTF_8);
+            + String.valueOf(settings.get("rest.advertised.port")).strip();
   }
 
   @Override
@@ -86,53 +56,31 @@ public final class WorkerAuthentication
   @Override
   public void filter(ContainerRequestContext request) {
     String authorization = request.getHeaderString(HttpHeaders.AUTHORIZATION);
-    long bodyBytes = bodyBytes(request);
-    if (!allows(
-        request.getMethod(), request.getUriInfo().getRequestUri(), authorization, bodyBytes)) {
+    String challenge = request.getUriInfo().getQueryParameters().getFirst(WorkerSecret.CHALLENGE);
+    if (challenge != null) {
+      request.abortWith(Response.noContent().header(WorkerSecret.PROOF, proof(challenge)).build());
+    } else if (!allows(request.getMethod(), request.getUriInfo().getRequestUri(), authorization)) {
       request.abortWith(
           Response.status(Response.Status.UNAUTHORIZED)
               .type(MediaType.APPLICATION_JSON)
               .entity(REFUSAL.getBytes(StandardCharsets.UTF_8))
               .build());
-    } else if (bodyBytes > SMALL_BYTES_MAX && !hasPassword(authorization)) {
-      if (largeRequests.tryAcquire()) {
-        request.setProperty(HOLDS_PERMIT, true);
-      } else {
-        request.abortWith(Response.status(Response.Status.SERVICE_UNAVAILABLE).build());
-      }
     }
   }
 
-  @Override
-  public void filter(ContainerRequestContext request, ContainerResponseContext response) {
-    if (request.getProperty(HOLDS_PERMIT) != null) {
-      request.removeProperty(HOLDS_PERMIT);
-      largeRequests.release();
-    }
+  /** Uses the configured address, never the request's Host header, which the caller chooses. */
+  String proof(String challenge) {
+    return Objects.requireNonNull(secret).proof(address, challenge);
   }
 
-  private static long bodyBytes(ContainerRequestContext request) {
-    String length = request.getHeaderString(HttpHeaders.CONTENT_LENGTH);
-    if (request.getHeaderString("Transfer-Encoding") != null) {
-      return Long.MAX_VALUE;
-    }
-    return length == null ? 0 : Long.parseLong(length);
-  }
-
-  boolean allows(String method, URI uri, @Nullable String authorization, long bodyBytes) {
+  boolean allows(String method, URI uri, @Nullable String authorization) {
     String call = method + " " + uri.getRawPath();
     boolean isProbe =
         PROBES.matcher(call).matches()
             && uri.getRawQuery() == null
             && ADDRESS.matcher(String.valueOf(uri.getHost())).matches();
     return isProbe
-        || (BETWEEN_WORKERS.matcher(call).matches() && bodyBytes <= SIGNED_BYTES_MAX)
-        || hasPassword(authorization);
-  }
-
-  private boolean hasPassword(@Nullable String authorization) {
-    return authorization != null
-        && MessageDigest.isEqual(expected, authorization.getBytes(StandardCharsets.UTF_8));
+        || WorkerSecret.matches(Objects.requireNonNull(secret).authorization(), authorization);
   }
 
   @Override

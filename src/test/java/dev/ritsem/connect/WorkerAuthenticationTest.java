@@ -1,11 +1,11 @@
 package dev.ritsem.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.connectclient.WorkerCredentials;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +23,8 @@ class WorkerAuthenticationTest {
   @ParameterizedTest
   @CsvSource({
     "POST, http://127.0.0.1/connectors",
+    "POST, http://worker-2/connectors/shop/tasks",
+    "PUT, http://worker-2/connectors/shop/fence",
     "GET, http://127.0.0.1/connectors?expand=info",
     "GET, http://127.0.0.1/connectors/shop/config",
     "GET, http://127.0.0.1/connectors/shop/tasks",
@@ -32,42 +34,28 @@ class WorkerAuthenticationTest {
     "POST, http://127.0.0.1/connectors/shop/restart;/tasks"
   })
   void requestsNeedThePassword(String method, URI uri) {
-    assertThat(worker.allows(method, uri, null, 0)).isFalse();
-    assertThat(worker.allows(method, uri, authorization("guess"), 0)).isFalse();
-    assertThat(worker.allows(method, uri, authorization("secret"), 0)).isTrue();
-  }
-
-  @Test
-  void largeRequestsOfWorkersNeedThePassword() {
-    assertThat(
-            worker.allows(
-                "POST", URI.create("http://127.0.0.1/connectors/x/tasks"), null, 100_000_000))
-        .isFalse();
+    assertThat(worker.allows(method, uri, null)).isFalse();
+    assertThat(worker.allows(method, uri, authorization("guess"))).isFalse();
+    assertThat(worker.allows(method, uri, authorization("secret"))).isTrue();
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "GET, http://127.0.0.1/health",
-    "GET, http://localhost/connectors",
-    "POST, http://worker-2/connectors/shop/tasks"
-  })
-  void probesAndSignedRequestsOfOtherWorkersNeedNone(String method, URI uri) {
-    assertThat(worker.allows(method, uri, null, 0)).isTrue();
+  @CsvSource({"GET, http://127.0.0.1/health", "GET, http://localhost/connectors"})
+  void probesNeedNone(String method, URI uri) {
+    assertThat(worker.allows(method, uri, null)).isTrue();
   }
 
   @Test
-  void aProtocolWithoutSignaturesStopsTheStart() {
-    assertThatThrownBy(
-            () ->
-                worker.configure(
-                    Map.of(WorkerCredentials.SETTING, "secret", "connect.protocol", "compatible")))
-        .hasMessageContaining("must be sessioned");
-  }
+  void theWorkerGetsItsClasses() {
+    List<Class<?>> classes =
+        List.of(
+            WorkerAuthentication.class,
+            WorkerMain.class,
+            WorkerRestClient.class,
+            WorkerSecret.class);
 
-  @Test
-  void theWorkerGetsThisClass() {
-    assertThat(WorkerAuthentication.class.getName()).isEqualTo(ConnectDirectory.AUTHENTICATION);
-    assertThat(WorkerAuthentication.class.getDeclaredClasses()).isEmpty();
+    assertThat(classes).map(Class::getName).hasSameElementsAs(ConnectDirectory.WORKER_CLASSES);
+    assertThat(classes).allSatisfy(type -> assertThat(type.getNestMembers()).hasSize(1));
   }
 
   private static String authorization(String password) {

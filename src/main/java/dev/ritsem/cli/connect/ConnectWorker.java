@@ -26,7 +26,6 @@ final class ConnectWorker {
   /** Of the files in the directory. */
   static final String NAME = "worker";
 
-  private static final String MAIN_CLASS = "org.apache.kafka.connect.cli.ConnectDistributed";
   private static final Duration READING_INTERVAL = Duration.ofSeconds(2);
   private static final Duration START_CHECK = Duration.ofMillis(200);
 
@@ -45,7 +44,7 @@ final class ConnectWorker {
     this.directory = directory;
     this.url = url;
     this.out = out;
-    this.program = new KafkaProgram(directory, NAME, MAIN_CLASS, url.toString());
+    this.program = new KafkaProgram(directory, NAME, ConnectDirectory.WORKER_MAIN, url.toString());
     this.rest = WorkerOption.rest(url, directory);
   }
 

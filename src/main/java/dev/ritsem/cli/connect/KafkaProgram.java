@@ -136,7 +136,7 @@ final class KafkaProgram {
                 "-Djava.awt.headless=true",
                 "-Dlog4j2.configurationFile=" + logging,
                 "-Dritsem.log=" + log()));
-    if (mainClass.endsWith(".ConnectDistributed")) {
+    if (mainClass.equals(ConnectDirectory.WORKER_MAIN)) {
       // A connector's clients could declare providers without the worker's restrictions.
       command.add("-Dorg.apache.kafka.automatic.config.providers=none");
     }

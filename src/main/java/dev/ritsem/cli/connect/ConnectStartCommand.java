@@ -117,12 +117,10 @@ final class ConnectStartCommand extends RitsemCommand {
     try (ToolCluster cluster = ToolCluster.open(connection)) {
       WorkerUser user = new WorkerUser(cluster, place, out());
       WorkerCredentials credentials = user.credentials(given);
-      ClientLogin named = ClientLogin.of(settingsWith.apply(given));
       Map<String, String> settings =
           settingsWith.apply(
-              ClientLogin.of(own).hasCredentials()
-                  ? named
-                  : user.login(given, credentials, settingsWith.apply(given)));
+              given.overriddenBy(
+                  own, () -> user.login(given, credentials, settingsWith.apply(given))));
       WorkerSettings.requirePassword(settings, credentials);
       return settings;
     }

@@ -8,6 +8,7 @@ import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.SystemTopics;
+import dev.ritsem.protocol.AbortedTransactions;
 import dev.ritsem.record.BatchIterator;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
@@ -27,8 +28,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records again: to another topic, or dead letters to where they come from. Thread-safe;
- * does not block.
+ * Writes committed records again: to another topic, or dead letters to where they come from.
+ * Thread-safe; does not block.
  */
 public final class RecordResender {
   /** The batch with the record comes whole all the same. */
@@ -183,14 +184,21 @@ public final class RecordResender {
         .at(
             leader,
             ApiKeys.FETCH,
-            RecordFetch.request(
-                source, place.offset(), FETCH_BYTES, IsolationLevel.READ_UNCOMMITTED),
+            RecordFetch.request(source, place.offset(), FETCH_BYTES, IsolationLevel.READ_COMMITTED),
             FetchResponseData.class)
         .thenApply(RecordFetch::copy);
   }
 
   private static LogRecord find(Fetched fetched, RecordPlace place) {
+    // Uncommitted records are not reported as missing, or a letter's copy would replace them.
+    if (place.offset() >= fetched.lastStableOffset() && place.offset() < fetched.highWatermark()) {
+      throw new InvalidRequestException(
+          "The record at %s is in or after an open transaction. Try again when that has ended."
+              .formatted(place));
+    }
+    AbortedTransactions aborted = new AbortedTransactions(fetched.aborted());
     for (RecordBatch batch : BatchIterator.over(fetched.records().buffer())) {
+      boolean isAborted = aborted.leaveOut(batch);
       if (batch.isControl()) {
         continue;
       }
@@ -198,6 +206,10 @@ public final class RecordResender {
         while (all.hasNext()) {
           LogRecord record = all.next();
           if (record.offset() == place.offset()) {
+            if (isAborted) {
+              throw new InvalidRequestException(
+                  "The record at %s belongs to an aborted transaction.".formatted(place));
+            }
             if (all.isCut()) {
               throw new InvalidRequestException(
                   "The record at %s is too large to be written again.".formatted(place));

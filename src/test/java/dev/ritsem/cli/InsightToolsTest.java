@@ -244,6 +244,48 @@ class InsightToolsTest {
         .contains("There is no record at partition 0 of jobs, offset 9");
   }
 
+  @Test
+  void onlyCommittedRecordsAreResent() throws Exception {
+    for (String topic : List.of("payments", "dlq.payments")) {
+      client("topics", "--create", "--topic", topic);
+    }
+    try (KafkaProducer<String, String> payer =
+            new KafkaProducer<>(
+                Map.of("bootstrap.servers", servers, "transactional.id", "payer"),
+                new StringSerializer(),
+                new StringSerializer());
+        KafkaProducer<String, String> forger =
+            new KafkaProducer<>(
+                Map.of("bootstrap.servers", servers),
+                new StringSerializer(),
+                new StringSerializer())) {
+      for (String offset : List.of("0", "2")) {
+        ProducerRecord<String, String> letter = new ProducerRecord<>("dlq.payments", "copy");
+        Map.of("topic", "payments", "partition", "0", "offset", offset)
+            .forEach(
+                (name, value) ->
+                    letter.headers().add("__dlq.errors." + name, value.getBytes(UTF_8)));
+        forger.send(letter).get();
+      }
+      payer.initTransactions();
+      payer.beginTransaction();
+      payer.send(new ProducerRecord<>("payments", "aborted", "1")).get();
+      payer.abortTransaction();
+      payer.beginTransaction();
+      payer.send(new ProducerRecord<>("payments", "open", "2")).get();
+
+      assertThat(resendPayment("0:0").err()).contains("belongs to an aborted transaction");
+      assertThat(resendPayment("0:1").err()).contains("open transaction");
+
+      payer.commitTransaction();
+      Patience.await(() -> resendPayment("0:1").out().contains("payments, offset 4"));
+    }
+  }
+
+  private static ToolRun resendPayment(String letter) {
+    return client("resend", "dlq.payments", "--records", letter, "--origin", "payments");
+  }
+
   private static List<String> keys(String topic) {
     return client(
             "consume",

@@ -94,6 +94,15 @@ public final class DeadLetterTopics {
     if (topic.startsWith("__") || !topic.startsWith(now.get(PREFIX))) {
       return "the name of topic %s does not begin with %s".formatted(topic, now.get(PREFIX));
     }
+    String ofTarget =
+        DelayedDelivery.targetOf(topic)
+            .map(this::find)
+            .filter(DelayedDelivery::isOn)
+            .map(target -> problem(target.name()))
+            .orElse(null);
+    if (ofTarget != null) {
+      return "%s is a delay topic, and %s".formatted(topic, ofTarget);
+    }
     if (image == null) {
       return now.get(AUTO_CREATE) ? null : "topic %s does not exist".formatted(topic);
     }

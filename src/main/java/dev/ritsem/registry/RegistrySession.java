@@ -19,13 +19,15 @@ record RegistrySession(
     RegistryState state,
     RegistryWriter writer,
     Executor workers,
-    long sizeMax) {
+    long sizeMax,
+    CallDeadline deadline) {
   /** The same with the state of now. */
   CompletionStage<RegistrySession> again() {
     return writer
         .decide(Decision::of)
         .thenApplyAsync(
-            now -> new RegistrySession(call, permissions, now, writer, workers, sizeMax), workers);
+            now -> new RegistrySession(call, permissions, now, writer, workers, sizeMax, deadline),
+            workers);
   }
 
   /** Changes the state, and makes the response on a worker. */

@@ -195,10 +195,11 @@ public final class SchemaRegistry {
   private CompletionStage<RegistryReply> ask(Open open) {
     if (!open.operation().changes()
         && TopicsImage.of(parts.images().current()).find(TOPIC) == null) {
-      return CompletableFuture.supplyAsync(
-              () -> session(open.call(), open.operation(), open.user(), RegistryState.EMPTY),
-              workers(open.user()))
-          .thenCompose(open.operation().answer());
+      return answerOnWorker(
+          CompletableFuture.completedFuture(RegistryState.EMPTY),
+          open.call(),
+          open.operation(),
+          open.user());
     }
     return parts
         .locator()
@@ -272,9 +273,17 @@ public final class SchemaRegistry {
 
   private CompletionStage<RegistryReply> answerHere(
       RegistryCall call, RegistryOperation operation, RequestAccess user) {
-    return decide(Decision::of, true)
-        .thenApplyAsync(state -> session(call, operation, user, state), workers(user))
-        .thenCompose(operation.answer());
+    return answerOnWorker(decide(Decision::of, true), call, operation, user);
+  }
+
+  private CompletionStage<RegistryReply> answerOnWorker(
+      CompletionStage<RegistryState> state,
+      RegistryCall call,
+      RegistryOperation operation,
+      RequestAccess user) {
+    // One stage: a second would run on the calling event loop if the first had already completed.
+    return state.thenComposeAsync(
+        loaded -> operation.answer().apply(session(call, operation, user, loaded)), workers(user));
   }
 
   private RegistrySession session(
@@ -290,7 +299,8 @@ public final class SchemaRegistry {
           }
         },
         workers(user),
-        parts.sizeMax());
+        parts.sizeMax(),
+        new CallDeadline(parts.clock()));
   }
 
   /** Users take turns, so that one with large schemas does not delay the others. */

@@ -133,7 +133,7 @@ final class SchemaWrites {
     Comparison comparison = rules.comparison(content.metadata());
     if (!imports && proposal.id() == 0) {
       Optional<SchemaVersion> known =
-          new VersionSearch(session.state(), proposal, parsed, normalize).find(false);
+          new VersionSearch(session, proposal, parsed, normalize).find(false);
       if (known.isPresent()) {
         return CompletableFuture.completedFuture(registered(known.get()));
       }
@@ -216,7 +216,7 @@ final class SchemaWrites {
     }
     boolean normalize =
         session.call().isSet(NORMALIZE) || session.rules(proposal.subject()).normalizes();
-    return new VersionSearch(session.state(), proposal, proposal.read(session.state()), normalize)
+    return new VersionSearch(session, proposal, proposal.read(session.state()), normalize)
         .find(withDeleted)
         .map(version -> RegistryReply.json(SchemaReads.view(session, version)))
         .orElseThrow(
@@ -268,7 +268,14 @@ final class SchemaWrites {
       RegistrySession session, ParsedSchema parsed, Comparison comparison) {
     SchemaReader reader = new SchemaReader(session.state());
     NavigableMap<Integer, Supplier<ParsedSchema>> versions = new TreeMap<>();
-    comparison.versions().forEach(one -> versions.put(one.version(), () -> reader.read(one)));
+    for (SchemaVersion one : comparison.versions()) {
+      versions.put(
+          one.version(),
+          () -> {
+            session.deadline().check();
+            return reader.read(one);
+          });
+    }
     return comparison.level().problems(parsed, versions, comparison.policy());
   }
 }

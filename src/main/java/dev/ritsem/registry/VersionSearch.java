@@ -18,12 +18,13 @@ import java.util.stream.Stream;
  * @param normalize whether differences without a meaning are ignored
  */
 record VersionSearch(
-    RegistryState state, SchemaProposal proposal, ParsedSchema parsed, boolean normalize) {
+    RegistrySession session, SchemaProposal proposal, ParsedSchema parsed, boolean normalize) {
   /** Versions that are parsed to find one with another text. */
   private static final int PARSED_MAX = 100;
 
   /** The newest version with the given metadata and rules, or else with those that it would get. */
   Optional<SchemaVersion> find(boolean withDeleted) {
+    RegistryState state = session.state();
     Subject subject = state.subject(proposal.subject());
     if (subject == null) {
       return Optional.empty();
@@ -54,8 +55,10 @@ record VersionSearch(
         || !(sameReferences || wanted.references().isEmpty())) {
       return false;
     }
+    session.deadline().check();
     try {
-      return parsed.standsFor(new SchemaReader(state).read(version), normalize, sameReferences);
+      return parsed.standsFor(
+          new SchemaReader(session.state()).read(version), normalize, sameReferences);
     } catch (RegistryException e) {
       // A text that cannot be read is another one.
       return false;

@@ -1,12 +1,14 @@
 package dev.ritsem.registry;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.SystemClock;
 import dev.ritsem.registryclient.RegistryException;
 import dev.ritsem.registryclient.RegistryReply;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.security.access.SomeRequest;
+import dev.ritsem.testing.ManualClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,6 +40,7 @@ final class RegistryInMemory implements RegistryWriter {
 
   private RegistryState state = RegistryState.EMPTY;
   private long sizeMax = Long.MAX_VALUE;
+  private Clock clock = new ManualClock(0);
 
   /** What happens between the comparison of a schema and its registration. */
   private Runnable beforeDecision = () -> {};
@@ -54,6 +57,10 @@ final class RegistryInMemory implements RegistryWriter {
 
   void authorize(Authorizer by) {
     authorizer = by;
+  }
+
+  void useClock(Clock other) {
+    clock = other;
   }
 
   void limit(long bytes) {
@@ -203,7 +210,8 @@ final class RegistryInMemory implements RegistryWriter {
             state,
             this,
             Runnable::run,
-            sizeMax);
+            sizeMax,
+            new CallDeadline(clock));
     RegistryReply reply;
     try {
       reply = operation.answer().apply(session).toCompletableFuture().join();

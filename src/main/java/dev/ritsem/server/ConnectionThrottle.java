@@ -43,6 +43,18 @@ final class ConnectionThrottle {
     return end != null;
   }
 
+  /** Takes the response of a request, and charges the time for creating a lazy one. */
+  @Nullable ApiMessage takeResponse(PendingRequest request) {
+    boolean measured = quota.beginWork();
+    try {
+      return request.takeResponse();
+    } finally {
+      if (measured) {
+        quota.endWork(request.clientId());
+      }
+    }
+  }
+
   /**
    * Charges a request and sets the throttle time of its response, which is sent next.
    *

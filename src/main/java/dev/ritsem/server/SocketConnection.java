@@ -487,7 +487,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     }
     ApiMessage response = null;
     try {
-      response = answered.takeResponse();
+      response = throttle == null ? answered.takeResponse() : throttle.takeResponse(answered);
       if (throttle != null) {
         throttle.charge(answered, response);
       }

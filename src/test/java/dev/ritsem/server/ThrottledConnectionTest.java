@@ -27,11 +27,7 @@ class ThrottledConnectionTest {
   void theResponseIsSentImmediatelyAndTheNextRequestIsHandledAfterTheThrottleTime()
       throws Exception {
     ManualClock clock = new ManualClock(1_000_000);
-    ClientQuotas quotas = new ClientQuotas(new QuotaSettings(11, 1), new Metrics(), clock, null);
-    ClientQuotasChanged onePercent =
-        new ClientQuotasChanged(
-            new QuotaEntity("ANONYMOUS", null, null), Map.of("request_percentage", 1.0), List.of());
-    quotas.update(ClientQuotasImage.of(ClusterImage.EMPTY.apply(onePercent)));
+    ClientQuotas quotas = onePercentOfTime(clock);
     ConcurrentLinkedQueue<Long> handledNanos = new ConcurrentLinkedQueue<>();
     HeldHandler<MetadataRequestData> handler =
         HeldHandler.answering(
@@ -57,6 +53,45 @@ class ThrottledConnectionTest {
       assertThat(TimeUnit.NANOSECONDS.toMillis(handledNanos.remove() - first))
           .isGreaterThanOrEqualTo(300);
     }
+  }
+
+  @Test
+  void aResponseThatIsCreatedAfterAnEarlierOneCountsTowardsTheQuota() throws Exception {
+    ManualClock clock = new ManualClock(1_000_000);
+    HeldHandler<MetadataRequestData> handler = new HeldHandler<>(ApiKeys.METADATA);
+    try (ServerFixture fixture = ServerFixture.starting();
+        RawClient client = fixture.connect()) {
+      fixture.server.serve(
+          new RequestDispatcher(
+              Map.of(handler.api(), handler), RequestServices.NONE.with(onePercentOfTime(clock))));
+      client.send(ApiKeys.METADATA, VERSION, new MetadataRequestData());
+      client.send(ApiKeys.METADATA, VERSION, new MetadataRequestData());
+      Reply first = handler.next().reply();
+      Reply second = handler.next().reply();
+
+      second.sendLazily(
+          () -> {
+            clock.advanceMs(103);
+            return new MetadataResponseData();
+          });
+      first.send(new MetadataResponseData());
+
+      // At 1%, 103 ms of work need 10,300 ms. The window has grown to 10,103 ms meanwhile.
+      for (int expectedMs : List.of(0, 197)) {
+        MetadataResponseData response =
+            (MetadataResponseData) client.receive(ApiKeys.METADATA, VERSION).body();
+        assertThat(response.throttleTimeMs()).isEqualTo(expectedMs);
+      }
+    }
+  }
+
+  private static ClientQuotas onePercentOfTime(ManualClock clock) {
+    ClientQuotas quotas = new ClientQuotas(new QuotaSettings(11, 1), new Metrics(), clock, null);
+    ClientQuotasChanged onePercent =
+        new ClientQuotasChanged(
+            new QuotaEntity("ANONYMOUS", null, null), Map.of("request_percentage", 1.0), List.of());
+    quotas.update(ClientQuotasImage.of(ClusterImage.EMPTY.apply(onePercent)));
+    return quotas;
   }
 
   private static ClientQuotas ofConnections(QuotaSettings settings, double perSecond) {

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import kafka.server.BrokerServer;
 import kafka.server.ControllerServer;
@@ -26,7 +27,8 @@ import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 /**
  * The nodes that stand in for the servers of one test. A single broker stands alone. Several get
  * nodes that are only controllers, so that the test can stop any broker. Brokers that use TLS or
- * SASL between them vote at the first one instead, because the tests' controllers do not.
+ * SASL between them cannot talk to the tests' controllers, which use neither. Their only voter is
+ * the first broker, except in {@link #STOP_ANY_SECURED_BROKER}.
  */
 final class TestCluster {
   private static final long START_SECONDS = 120;
@@ -39,6 +41,9 @@ final class TestCluster {
   /** The classes whose clients connect to controllers, which a broker that stands alone has not. */
   private static final String ASK_CONTROLLERS =
       ".*\\.(AclCommand|FeatureCommand|ConfigCommandIntegration|CordonedLogDirsIntegration|ControllerMutationQuota|DeleteTopicsRequestWithDeletionDisabled|BootstrapControllersIntegration|MetadataQuorumCommand|DescribeQuorumRequest|EndToEndClusterId)Test";
+
+  /** The classes that stop an arbitrary broker of a secured cluster, so all brokers are voters. */
+  private static final String STOP_ANY_SECURED_BROKER = ".*\\.(Sasl|Ssl)\\w*ConsumerTest";
 
   /** Added to the id of a server that is broker and controller, for the latter. */
   private static final int COMBINED_CONTROLLER = 3_000;
@@ -60,7 +65,7 @@ final class TestCluster {
   private volatile boolean hasControllerNodes;
   private volatile boolean hasEnded;
   private boolean hasLevels;
-  private CompletableFuture<?> controllersStarted = CompletableFuture.completedFuture(null);
+  private volatile CompletableFuture<?> votersStarted = CompletableFuture.completedFuture(null);
 
   TestCluster(String id) {
     this.id = id;
@@ -68,8 +73,7 @@ final class TestCluster {
 
   UpstreamNode node(Object server) {
     if (server instanceof BrokerServer broker) {
-      return brokers.computeIfAbsent(
-          broker.config().nodeId(), nodeId -> new UpstreamNode(this, nodeId));
+      return broker(broker.config().nodeId());
     }
     KafkaConfig config = ((ControllerServer) server).config();
     int offset = config.getList("process.roles").size() > 1 ? COMBINED_CONTROLLER : 0;
@@ -150,8 +154,22 @@ final class TestCluster {
       // The test decides who votes.
       settings.put("ritsem.cluster.min.voters", "1");
     }
-    CompletableFuture.allOf(node.launch(settings), quorum).get(START_SECONDS, TimeUnit.SECONDS);
+    CompletableFuture<?> started = CompletableFuture.allOf(node.launch(settings), quorum);
+    if (allBrokersVote() && brokers().anyMatch(voter -> voter.config == null)) {
+      // The Scala harness creates the next voter only after this call. The last one waits for all.
+      votersStarted = started;
+      return;
+    }
+    started.get(START_SECONDS, TimeUnit.SECONDS);
     setLevels(node.context());
+  }
+
+  private static boolean allBrokersVote() {
+    return Runner.currentClass().matches(STOP_ANY_SECURED_BROKER);
+  }
+
+  private UpstreamNode broker(int nodeId) {
+    return brokers.computeIfAbsent(nodeId, key -> new UpstreamNode(this, key));
   }
 
   private UpstreamNode controller() {
@@ -164,15 +182,18 @@ final class TestCluster {
 
   private synchronized CompletableFuture<?> form(UpstreamNode first) throws IOException {
     if (voters != null) {
-      return controllersStarted;
+      return votersStarted;
     }
-    if (Math.max(brokers.size(), expectedBrokers) == 1
-        && controllers.size() == 1
-        && !Runner.currentClass().matches(ASK_CONTROLLERS)) {
+    int size = Math.max(brokers.size(), expectedBrokers);
+    if (size == 1 && controllers.size() == 1 && !Runner.currentClass().matches(ASK_CONTROLLERS)) {
       voters = "";
     } else if (!first.config.interBrokerSecurityProtocol().name.equals("PLAINTEXT")) {
-      UpstreamNode lowest = brokers.values().iterator().next();
-      voters = lowest.id + "@localhost:" + lowest.reserve(CLUSTER_PORT);
+      Stream<UpstreamNode> voting =
+          allBrokersVote() ? IntStream.range(0, size).mapToObj(this::broker) : brokers().limit(1);
+      voters =
+          voting
+              .map(one -> one.id + "@localhost:" + one.reserve(CLUSTER_PORT))
+              .collect(Collectors.joining(","));
     } else {
       hasControllerNodes = true;
       voters =
@@ -180,11 +201,10 @@ final class TestCluster {
               .map(one -> one.id + "@localhost:" + one.reserve(listenerOf(one)))
               .collect(Collectors.joining(","));
       for (UpstreamNode controller : controllers.values()) {
-        controllersStarted =
-            CompletableFuture.allOf(controllersStarted, launchController(controller));
+        votersStarted = CompletableFuture.allOf(votersStarted, launchController(controller));
       }
     }
-    return controllersStarted;
+    return votersStarted;
   }
 
   private CompletableFuture<?> launchController(UpstreamNode node) throws IOException {

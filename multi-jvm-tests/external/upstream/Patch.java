@@ -156,6 +156,14 @@ public final class Patch {
             "org.apache.kafka.server.UncleanLeaderElectionTest")) {
       each(test, "disableEligibleLeaderReplicas", method -> method.setBody("{}"));
     }
+    // The test switches off controlled shutdown, which Ritsem always does. A waiting fetch would
+    // learn of the new leader, and close() skips a position that no poll has validated since.
+    each(
+        "org.apache.kafka.clients.consumer.ConsumerBounceTest",
+        "createConsumerAndReceive",
+        method ->
+            method.insertBefore(
+                "{ $4 = new java.util.HashMap($4); $4.put(\"fetch.max.wait.ms\", \"0\"); }"));
     // It reads the metric objects of Kafka's broker at the end of each test.
     each(
         "kafka.api.EndToEndAuthorizationTest",

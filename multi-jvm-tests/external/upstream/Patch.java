@@ -185,7 +185,16 @@ public final class Patch {
         .replaceClassName(
             "org.apache.kafka.common.utils.LogContext",
             "org.apache.kafka.common.utils.internals.LogContext");
-    // To save time: one kind of cluster, and no keys for clusters without TLS.
+    // To save time: fewer new keys, one kind of cluster, and no keys for clusters without TLS.
+    each(
+        "org.apache.kafka.test.TestSslUtils",
+        "generateKeyPair",
+        method -> {
+          method.insertAfter(STAND_IN + "generatedKeys($1, $_);");
+          method.insertBefore(
+              "{ java.security.KeyPair keys = %sreusableKeys($1); if (keys != null) return keys; }"
+                  .formatted(STAND_IN));
+        });
     each(
         KIT + "api.ClusterConfig",
         "clusterTypes",

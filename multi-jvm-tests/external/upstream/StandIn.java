@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ public final class StandIn {
 
   private static final Map<String, TestCluster> CLUSTERS = new ConcurrentHashMap<>();
   private static final Map<Integer, Object> STORAGES = new ConcurrentHashMap<>();
+  private static final Map<String, KeyPair> KEYS = new ConcurrentHashMap<>();
 
   /** The first internal part of a broker that the running test has asked for; null if none. */
   private static volatile String internal;
@@ -86,6 +88,18 @@ public final class StandIn {
         : types.stream()
             .filter(type -> type.toString().equals("KRAFT"))
             .collect(Collectors.toSet());
+  }
+
+  /**
+   * The key pair to use instead of a new one, or null. Two tests create 50 producers each, and
+   * generating RSA keys for all of them takes minutes on a busy machine.
+   */
+  public static KeyPair reusableKeys(String algorithm) {
+    return Runner.currentClass().endsWith(".SslProducerSendTest") ? KEYS.get(algorithm) : null;
+  }
+
+  public static void generatedKeys(String algorithm, KeyPair keys) {
+    KEYS.put(algorithm, keys);
   }
 
   public static void expectBrokers(Object controller, int count) {

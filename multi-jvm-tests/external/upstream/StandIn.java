@@ -66,10 +66,10 @@ public final class StandIn {
     CLUSTERS.values().removeIf(TestCluster::hasEnded);
   }
 
-  /** Called between classes. */
+  /** Called between classes. One class can initialize the static cluster of a later one. */
   static void endAll() {
-    CLUSTERS.values().forEach(TestCluster::end);
-    CLUSTERS.clear();
+    CLUSTERS.values().stream().filter(TestCluster::hasStarted).forEach(TestCluster::end);
+    CLUSTERS.values().removeIf(TestCluster::hasEnded);
     STORAGES.clear();
   }
 

@@ -97,6 +97,10 @@ final class TestCluster {
     return hasControllerNodes;
   }
 
+  boolean hasStarted() {
+    return voters != null;
+  }
+
   boolean hasEnded() {
     return hasEnded;
   }

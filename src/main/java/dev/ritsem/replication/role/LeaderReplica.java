@@ -459,6 +459,10 @@ public final class LeaderReplica implements ReplicaRole {
         afterChange();
       }
       case NEW_LEADER_ELECTED -> owner.replaced();
+      // Routine after a restart, for each partition whose idle leader had a proposal in flight.
+      case INVALID_UPDATE_VERSION ->
+          logger.debug(
+              "{}: the proposed ISR {} is outdated", log.id().topicPartition(), proposal.isr());
       default ->
           logger.info(
               "{}: the controller answered {} to the proposed ISR {}; waiting for its newer"

@@ -180,7 +180,8 @@ class InsightToolsTest {
   @Test
   void topShowsTopicsGroupsAndClients() {
     assertThat(client("top", "--count", "1").out())
-        .contains("orders 0", "billing")
+        .containsPattern("orders +0")
+        .contains("billing")
         .contains(" 15 ")
         .containsPattern("ritsem-tool +User:ANONYMOUS +1 ")
         .doesNotContain("Without clients");

@@ -57,7 +57,9 @@ public final class WorkerAuthentication implements ConnectRestExtension, Contain
   public void filter(ContainerRequestContext request) {
     String authorization = request.getHeaderString(HttpHeaders.AUTHORIZATION);
     String challenge = request.getUriInfo().getQueryParameters().getFirst(WorkerSecret.CHALLENGE);
-    if (challenge != null) {
+    // A group member can add a challenge to the URL that it advertises. A change that is forwarded
+    // there must not get the proof's status, which means success.
+    if (challenge != null && request.getMethod().equals("GET")) {
       request.abortWith(Response.noContent().header(WorkerSecret.PROOF, proof(challenge)).build());
     } else if (!allows(request.getMethod(), request.getUriInfo().getRequestUri(), authorization)) {
       request.abortWith(

@@ -1,12 +1,18 @@
 package dev.ritsem.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.ritsem.connectclient.WorkerCredentials;
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.core.MultivaluedHashMap;
+import jakarta.ws.rs.core.UriInfo;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +49,46 @@ class WorkerAuthenticationTest {
   @CsvSource({"GET, http://127.0.0.1/health", "GET, http://localhost/connectors"})
   void probesNeedNone(String method, URI uri) {
     assertThat(worker.allows(method, uri, null)).isTrue();
+  }
+
+  /** A group member can advertise a real worker's URL with a query, which Connect keeps. */
+  @ParameterizedTest
+  @CsvSource({
+    "DELETE, /connectors/shop",
+    "POST, /connectors/shop/tasks",
+    "PUT, /connectors/shop/fence"
+  })
+  void aChangeWithAChallengeIsNotIntercepted(String method, String path) {
+    UriInfo uri =
+        fake(
+            UriInfo.class,
+            Map.of(
+                "getRequestUri",
+                URI.create("http://worker-2" + path + "?" + WorkerSecret.CHALLENGE + "=1"),
+                "getQueryParameters",
+                new MultivaluedHashMap<>(Map.of(WorkerSecret.CHALLENGE, "1"))));
+    ContainerRequestContext cannotBeAborted =
+        fake(
+            ContainerRequestContext.class,
+            Map.of(
+                "getMethod",
+                method,
+                "getUriInfo",
+                uri,
+                "getHeaderString",
+                authorization("secret")));
+
+    assertThatCode(() -> worker.filter(cannotBeAborted)).doesNotThrowAnyException();
+  }
+
+  /** Methods without a result throw. */
+  private static <T> T fake(Class<T> type, Map<String, Object> results) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) ->
+                Objects.requireNonNull(results.get(method.getName()), method.getName())));
   }
 
   @Test

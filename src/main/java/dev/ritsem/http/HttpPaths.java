@@ -46,10 +46,20 @@ final class HttpPaths {
    * @throws IllegalArgumentException if the prefix is taken
    */
   HttpPaths mount(String prefix, Supplier<List<HttpPath>> paths) {
-    if (mounted.put(prefix + "/", new Lazy<>(() -> new Table(paths.get()))) != null) {
+    if (mounted.put(prefix + "/", new Lazy<>(() -> load(paths))) != null) {
       throw new IllegalArgumentException("two features serve " + prefix + "/");
     }
     return this;
+  }
+
+  // Any other exception would close the connection without a response or a warning.
+  @SuppressWarnings("IllegalCatch")
+  private static Table load(Supplier<List<HttpPath>> paths) {
+    try {
+      return new Table(paths.get());
+    } catch (RuntimeException e) {
+      throw HttpException.logged(e);
+    }
   }
 
   private HttpReply describe(List<HttpPath> served) {

@@ -94,6 +94,10 @@ class HttpServerTest {
   }
 
   private int start(Settings settings, HttpAddress address, HttpPath... paths) {
+    return URI.create(create(settings, address, paths).start().orElseThrow()).getPort();
+  }
+
+  private HttpServer create(Settings settings, HttpAddress address, HttpPath... paths) {
     HttpServer server =
         new HttpServer(
             address,
@@ -105,12 +109,34 @@ class HttpServerTest {
             SystemClock.INSTANCE,
             new SecureRandom());
     servers.add(server);
-    return URI.create(server.start().orElseThrow()).getPort();
+    return server;
   }
 
   @AfterAll
   void stop() {
     servers.forEach(server -> server.stop().toCompletableFuture().join());
+  }
+
+  @Test
+  void aServiceThatFailsToLoadIsAnInternalErrorAndIsTriedAgain() throws IOException {
+    HttpServer server =
+        create(
+            NodeSettings.of(Map.of("listeners", "PLAINTEXT://localhost:0")),
+            new HttpAddress("localhost", 0));
+    AtomicInteger attempts = new AtomicInteger();
+    server.mount(
+        "/late",
+        () -> {
+          if (attempts.incrementAndGet() == 1) {
+            throw new IllegalStateException("cannot load");
+          }
+          return List.of(HttpPath.get("/late", "A text.").answer(call -> OK));
+        });
+    int own = URI.create(server.start().orElseThrow()).getPort();
+    String request = "GET /late HTTP/1.1\r\nHost: localhost\r\n";
+
+    assertThat(exchange(own, request)).startsWith("HTTP/1.1 500");
+    assertThat(exchange(own, request)).endsWith("ok");
   }
 
   @Test

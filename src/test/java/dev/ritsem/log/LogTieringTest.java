@@ -288,6 +288,35 @@ class LogTieringTest extends LogFixture {
     }
   }
 
+  /** The epoch file grows in place, here beyond one sector, so a power cut can tear it. */
+  @Test
+  void aPowerCutAfterANewEpochKeepsRemoteAndFlushedEpochs() {
+    RemoteStart start = startAfterOneBatch();
+    for (int newest = 5; newest < 125; newest++) {
+      SimulatedDisk otherDisk = new SimulatedDisk();
+      Log replica = Log.open(otherDisk, DIRECTORY, ID, config, clock, OpenState.UNKNOWN);
+      replica.truncateFullyAndStartAt(start);
+      LogManifest manifest = replica.integrity().manifest();
+      for (int epoch = 4; epoch < newest; epoch++) {
+        replica.appendAsLeader(TestBatches.of(clock.nowMs(), "flushed"), epoch);
+      }
+      replica.flush();
+      long flushed = replica.recoveryPoint();
+      replica.appendAsLeader(TestBatches.of(clock.nowMs(), "unflushed"), newest);
+      LeaderEpochs expected = replica.published().epochs();
+      otherDisk.crash(Seeds.random(newest));
+
+      OpenState state = new OpenState(false, flushed, 0, 0).with(manifest, newest);
+      Log reopened = Log.open(otherDisk, DIRECTORY, ID, config, clock, state);
+      long end = reopened.view().logEndOffset();
+      assertThat(end).isGreaterThanOrEqualTo(flushed);
+      assertThat(reopened.published().epochs().startsBefore(end))
+          .as("after epoch %d", newest)
+          .isEqualTo(expected.startsBefore(end));
+      reopened.abandon();
+    }
+  }
+
   @Test
   void aDamagedStartRemovesNothing() {
     RemoteStart start = startAfterOneBatch();

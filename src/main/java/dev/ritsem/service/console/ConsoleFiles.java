@@ -2,6 +2,7 @@ package dev.ritsem.service.console;
 
 import dev.ritsem.http.ContentPolicy;
 import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpReply;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,11 +12,26 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The pages, styles and scripts of the console. They are resources of this program. */
 final class ConsoleFiles {
   private static final String PAGE = "index.html";
+
+  /** The first path segment of each view in console.js. */
+  private static final Set<String> VIEWS =
+      Set.of(
+          "",
+          "balance",
+          "changes",
+          "clients",
+          "connectors",
+          "groups",
+          "partitions",
+          "schemas",
+          "topics",
+          "users");
 
   private record File(String resource, String type) {}
 
@@ -56,9 +72,10 @@ final class ConsoleFiles {
 
   private ConsoleFiles() {}
 
-  /** A file; every other path is a view, for which the page itself is responsible. */
+  /** Serves a file, or the page if the path belongs to one of its views. */
   static HttpReply serve(HttpCall call) {
-    if (call.part("file").startsWith("kafkacruisecontrol")) {
+    String path = call.part("file");
+    if (path.startsWith("kafkacruisecontrol")) {
       return new HttpReply.Document(
           404,
           "text/plain",
@@ -66,7 +83,10 @@ final class ConsoleFiles {
               "Cruise Control's API is not served. Use 'ritsem balance'.\n"),
           Map.of());
     }
-    File file = FILES.getOrDefault(call.part("file"), new File(PAGE, "text/html; charset=utf-8"));
+    if (!FILES.containsKey(path) && !VIEWS.contains(path.split("/", 2)[0])) {
+      throw HttpException.notFound("/" + path);
+    }
+    File file = FILES.getOrDefault(path, new File(PAGE, "text/html; charset=utf-8"));
     return new HttpReply.Document(
         200, file.type(), read(file.resource()), Map.of("Cache-Control", "no-cache"));
   }

@@ -5,14 +5,17 @@ import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
+import dev.ritsem.model.CompletionCause;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Brokers, topics and partitions, as REST Proxy v2 has them. */
 record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader) {
@@ -38,7 +41,7 @@ record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader)
         HttpPath.get(topic, "A topic with its settings and partitions.").answerLater(this::topic),
         HttpPath.get(topic + "/partitions", "The partitions with their replicas.")
             .answerLater(
-                call -> cluster.topic(call).thenApply(found -> HttpReply.json(partitions(found)))),
+                call -> describeTopic(call).thenApply(found -> HttpReply.json(partitions(found)))),
         HttpPath.get(partition, "A partition with its replicas.")
             .answerLater(
                 call -> partition(call).thenApply(found -> HttpReply.json(describe(found)))),
@@ -57,14 +60,24 @@ record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader)
   }
 
   private CompletionStage<HttpReply> topic(HttpCall call) {
-    return cluster
-        .topic(call)
+    return describeTopic(call)
         .thenCombine(
             configs.values(call),
             (topic, values) ->
                 HttpReply.json(
                     Map.of(
                         "name", topic.name(), "configs", values, "partitions", partitions(topic))));
+  }
+
+  private CompletionStage<TopicDescription> describeTopic(HttpCall call) {
+    return cluster
+        .topic(call)
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    CompletionCause.of(failure) instanceof UnknownTopicOrPartitionException
+                        ? UserTopics.notFound(call.part("topic"))
+                        : failure));
   }
 
   private static List<Map<String, Object>> partitions(TopicDescription topic) {
@@ -92,8 +105,7 @@ record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader)
   }
 
   private CompletionStage<TopicPartitionInfo> partition(HttpCall call) {
-    return cluster
-        .topic(call)
+    return describeTopic(call)
         .thenApply(
             topic ->
                 topic.partitions().stream()

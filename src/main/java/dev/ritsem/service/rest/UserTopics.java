@@ -75,12 +75,17 @@ record UserTopics(ServiceContext node) {
   private TopicLeaders existing(String name) {
     TopicLeaders topic = find(name);
     if (topic == null) {
-      throw new HttpException(
-          NOT_FOUND,
-          TOPIC_NOT_FOUND,
-          "Topic %s does not exist. Create it with: ritsem topics --create %s"
-              .formatted(name, ShellWords.option("--topic", name)));
+      throw notFound(name);
     }
     return topic;
+  }
+
+  /** The error for a missing topic, with the code of REST Proxy v2. */
+  static HttpException notFound(String name) {
+    return new HttpException(
+        NOT_FOUND,
+        TOPIC_NOT_FOUND,
+        "Topic %s does not exist. Create it with: ritsem topics --create %s"
+            .formatted(name, ShellWords.option("--topic", name)));
   }
 }

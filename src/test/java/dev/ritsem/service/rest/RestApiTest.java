@@ -136,6 +136,15 @@ class RestApiTest {
   }
 
   @Test
+  void describingAMissingTopicFailsWithTheCodeOfRestProxyV2() throws Exception {
+    for (String path : List.of("", "/partitions", "/partitions/0", "/partitions/0/offsets")) {
+      assertThat(rest.get(0, "/topics/absent" + path).body())
+          .as(path)
+          .contains("\"error_code\":40401", "Topic absent does not exist");
+    }
+  }
+
+  @Test
   void topicsAreManagedAsWithRestProxyV3() throws Exception {
     String cluster =
         JSON.readTree(rest.get(0, "/v3/clusters").body())

@@ -120,6 +120,8 @@ class KafkaReleaseTest {
     Files.writeString(file, "something else");
     assertThatThrownBy(() -> release(data, file)).hasMessageContaining("is not the file");
 
+    // Only the test's own file says that this node has a second voter.
+    Files.delete(data.resolve("a/quorum-voters"));
     start().close();
   }
 

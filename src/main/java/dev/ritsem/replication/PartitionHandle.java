@@ -68,8 +68,8 @@ public final class PartitionHandle implements Partition {
   /** The state of the log while the replica is idle, until its actor starts. */
   private volatile @Nullable ClosedLog closedLog;
 
-  /** The replica moves to another log directory. */
-  private volatile boolean moving;
+  /** The log directory to which the replica moves; null if it stays. */
+  private volatile @Nullable LogHome moveTarget;
 
   /** Of the last role, if that was the leader's, until the replica leads again. */
   private volatile @Nullable IsrHandover isrHandover;
@@ -456,13 +456,17 @@ public final class PartitionHandle implements Partition {
     return status.idle();
   }
 
-  /** The replica is copied to another log directory: its log stays open. */
-  public void moves(boolean begins) {
-    moving = begins;
+  /** The replica is copied to another log directory, so its log stays open; null ends that. */
+  public void movesTo(@Nullable LogHome target) {
+    moveTarget = target;
   }
 
   public boolean isMoving() {
-    return moving;
+    return moveTarget != null;
+  }
+
+  public boolean isMovingTo(LogHome target) {
+    return moveTarget == target;
   }
 
   /** From now on requests are refused on the caller's thread. */

@@ -5,9 +5,13 @@ import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
 import dev.ritsem.testkit.TestTopic;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +55,9 @@ class MovedReplicasTest {
     TopicPartitionReplica replica = new TopicPartitionReplica(topic, 0, 1);
     Map<String, Object> config = Map.of("bootstrap.servers", servers);
     List<Future<RecordMetadata>> sent = new ArrayList<>();
-    try (Admin admin = Admin.create(config);
+    try (CapturedLog log =
+            new CapturedLog("dev.ritsem.replication.hosting.ReplicaMoves", Level.WARN);
+        Admin admin = Admin.create(config);
         KafkaProducer<String, String> producer =
             new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
       String value = "x".repeat(1_000);
@@ -68,12 +74,33 @@ class MovedReplicasTest {
         }
       }
       producer.flush();
+      assertThat(log.lines()).as("repeated requests start no second copy").isEmpty();
     }
     for (int i = 0; i < RECORDS; i++) {
       assertThat(sent.get(i).get().offset()).isEqualTo(i);
     }
     assertThat(keys(config, topic))
         .isEqualTo(IntStream.range(0, RECORDS).mapToObj(Integer::toString).toList());
+  }
+
+  /** Kafka's client keeps one entry for each partition and directory, whichever comes last. */
+  @Test
+  void anAbandonedCopyDoesNotHideTheReplicaBesideIt(
+      @BootstrapServers String servers, @TestTopic String topic) throws Exception {
+    TopicPartitionReplica replica = new TopicPartitionReplica(topic, 0, 1);
+    Map<String, Object> config = Map.of("bootstrap.servers", servers);
+    try (Admin admin = Admin.create(config);
+        KafkaProducer<String, String> producer =
+            new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+      producer.send(new ProducerRecord<>(topic, 0, "key", "value")).get();
+      String directory = directoryOf(admin, replica);
+
+      for (int i = 0; i < 50; i++) {
+        Files.createDirectory(Path.of(directory, "%s-0.%x-future".formatted(topic, i)));
+      }
+
+      assertThat(directoryOf(admin, replica)).isEqualTo(directory);
+    }
   }
 
   @Test

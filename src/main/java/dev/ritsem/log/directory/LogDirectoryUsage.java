@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The disk usage of a log directory. Files are read only of partitions that are not open: with many
@@ -90,6 +92,13 @@ public record LogDirectoryUsage(
                 : ofPartition(disk, partition, entry.path(), isFuture));
       }
     }
+    Set<TopicPartition> current =
+        partitions.stream()
+            .filter(one -> !one.isFuture())
+            .map(OfPartition::partition)
+            .collect(Collectors.toSet());
+    // Such a copy was abandoned and awaits its removal.
+    partitions.removeIf(one -> one.isFuture() && current.contains(one.partition()));
     strays.sort(Comparator.comparing(OfStray::name));
     return new LogDirectoryUsage(directory, partitions, strays, disk.space(directory));
   }

@@ -93,7 +93,11 @@ final class DirectoryChanges {
     if (offline.contains(replica.id())) {
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
-    replica.moves(replica.home() != to);
+    if (replica.isMovingTo(to)) {
+      // Clients repeat the request, also while the finished copy takes the replica's place.
+      return ErrorCode.NONE;
+    }
+    replica.movesTo(replica.home() == to ? null : to);
     moves.tell(
         replica.home() == to
             ? new ReplicaMoves.Cancel(partition)

@@ -160,7 +160,8 @@ final class ReplicaMoves extends AbstractBehavior<ReplicaMoves.Command> {
     Move move = copied.move();
     LogMove files = copied.files();
     if (copied.fault() != null) {
-      move.partition().moves(waiting.containsKey(move.partition().id().topicPartition()));
+      Move later = waiting.get(move.partition().id().topicPartition());
+      move.partition().movesTo(later == null ? null : later.to());
       logger.warn(
           "{}: cannot copy the replica to {}; it stays where it is",
           move.partition().id(),

@@ -66,8 +66,9 @@ class IdleFollowersTest {
       }
 
       for (BrokerId id : ALL) {
-        cluster.fence(id);
+        // A deposed leader that still runs must drop its empty epoch, which needs an open log.
         cluster.stop(id);
+        cluster.fence(id);
         cluster.restart(id);
         awaitFullIsr(cluster);
       }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * gets the record's offset here once the batch {@link #isAcknowledged}.
  */
 public final class PendingProducerBatch {
+  /** The buffer doubles from here on, so a large batch.size costs only what is filled. */
+  private static final int INITIAL_BYTES_MAX = 16_384;
+
   /** The state of a batch. ACKNOWLEDGED and REJECTED are final. */
   enum State {
     /** Takes records. */
@@ -87,7 +90,9 @@ public final class PendingProducerBatch {
     this.compressionRatio = expectedRatio;
     this.transactional = transactional;
     this.createdMs = createdMs;
-    int initialBytes = Math.max(expectedBytes, RecordBatch.HEADER_BYTES) + SLACK_BYTES;
+    int initialBytes =
+        Math.max(Math.min(expectedBytes, INITIAL_BYTES_MAX), RecordBatch.HEADER_BYTES)
+            + SLACK_BYTES;
     this.builder =
         new BatchBuilder(compression, CompressionLevels.DEFAULTS, initialBytes)
             .transactional(transactional);

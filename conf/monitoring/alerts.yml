@@ -153,7 +153,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.consumergroup }} gets no more records: a transaction has been open for {{ $value | humanizeDuration }}"
-          action: "'ritsem why {{ $labels.consumergroup }}' names the transaction, and how to end it if its producer is gone"
+          action: "'ritsem health {{ $labels.consumergroup }}' names the transaction, and how to end it if its producer is gone"
 
       - alert: RitsemGroupBehind
         expr: |

@@ -84,7 +84,7 @@ class LauncherIT {
     assertThat(log.lines().filter(line -> !line.contains(" WARN ")))
         .as("a start is read at a glance")
         .hasSizeLessThanOrEqualTo(10);
-    Run status = ritsem("", "status", "--data", data().toString());
+    Run status = ritsem("", "health", "--local", "--data", data().toString());
     assertThat(status.exitCode()).isZero();
     assertThat(status.out()).contains("Node 1: running");
     assertThat(startInBackground().exitCode()).as("a second node on the same data").isEqualTo(4);
@@ -128,11 +128,12 @@ class LauncherIT {
             "print.key=true");
     assertThat(consumed.out().lines()).containsExactlyInAnyOrder("a\t1", "b\t2");
 
-    assertThat(ritsem("", "status").out()).contains("Node 1: running");
+    assertThat(ritsem("", "health", "--local").out()).contains("Node 1: running");
     Run stopped = ritsem("", "stop");
     assertThat(stopped.exitCode()).isZero();
     assertThat(stopped.out()).contains("Node 1").contains("has stopped");
-    assertThat(ritsem("", "status", "--data", data().toString()).out()).contains("No node");
+    assertThat(ritsem("", "health", "--local", "--data", data().toString()).out())
+        .contains("No node");
     assertThat(data().resolve(".kafka_cleanshutdown")).exists();
     assertThat(data().resolve("ritsem.log"))
         .content()
@@ -158,7 +159,7 @@ class LauncherIT {
 
     assertThat(started.exitCode()).as(started.err()).isZero();
     assertThat(started.out()).contains("waiting for nodes 2, 3");
-    Run status = ritsem("", "status", "--data", data().toString());
+    Run status = ritsem("", "health", "--local", "--data", data().toString());
     assertThat(status.exitCode()).isEqualTo(1);
     assertThat(status.out()).contains("Node 1: waiting for nodes 2, 3");
     assertThat(ritsem("", "stop", "--data", data().toString()).out()).contains("has stopped");
@@ -193,9 +194,9 @@ class LauncherIT {
 
     assertThat(again.exitCode()).as(again.err()).isZero();
     assertThat(again.out()).contains("bootstrap.servers=localhost:" + port);
-    assertThat(ritsem("", "cluster", "status").out())
+    assertThat(ritsem("", "health", "--local").out())
         .as("finds the cluster that was started from here")
-        .contains("Node 1: serving");
+        .contains("Node 1: running");
     assertThat(ritsem("", "cluster", "down").out()).contains("has stopped");
   }
 

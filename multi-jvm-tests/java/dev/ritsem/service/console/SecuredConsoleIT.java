@@ -109,13 +109,11 @@ class SecuredConsoleIT {
         assertThat(browser.evaluate("location.pathname + location.search"))
             .isEqualTo("/topics?search=ord");
 
-        for (String command : new String[] {"status", "cluster status"}) {
-          Verdict paused = ritsem(command);
-          assertThat(paused.exitCode()).isEqualTo(1);
-          assertThat(paused.out())
-              .contains("Node 2: not responding", "kill -CONT " + pid)
-              .doesNotContain("HEALTHY");
-        }
+        Verdict paused = ritsem("health --local");
+        assertThat(paused.exitCode()).isEqualTo(1);
+        assertThat(paused.out())
+            .contains("Node 2: not responding", "kill -CONT " + pid)
+            .doesNotContain("HEALTHY");
       } finally {
         ExternalProgram.command("", "kill", "-CONT", pid).mustSucceed();
       }

@@ -24,7 +24,7 @@ final class CompletionCommand extends RitsemCommand {
         case $before in
           --topic | tail | move | elect | verify) kind="--kind topic" ;;
           --group) kind="--kind group" ;;
-          why) kind=" " ;;
+          health) kind=" " ;;
         esac
         if [ -n "$kind" ] && [[ $word != -* ]]; then
           # Anybody can name a group, also $(reboot): names are quoted, and never expanded as by compgen.

@@ -1,5 +1,6 @@
 package dev.ritsem.cli;
 
+import dev.ritsem.cli.CommandGroup.Member;
 import dev.ritsem.cli.connect.ConnectCommand;
 import dev.ritsem.cli.connect.MirrorCommand;
 import dev.ritsem.cli.demo.BenchCommand;
@@ -9,11 +10,9 @@ import dev.ritsem.cli.insight.BalanceCommand;
 import dev.ritsem.cli.insight.CanRestartCommand;
 import dev.ritsem.cli.insight.DebugCommand;
 import dev.ritsem.cli.insight.DisksCommand;
-import dev.ritsem.cli.insight.DoctorCommand;
 import dev.ritsem.cli.insight.DrainCommand;
 import dev.ritsem.cli.insight.ElectCommand;
 import dev.ritsem.cli.insight.FindCommand;
-import dev.ritsem.cli.insight.HealthCommand;
 import dev.ritsem.cli.insight.LeaveCommand;
 import dev.ritsem.cli.insight.MoveCommand;
 import dev.ritsem.cli.insight.ResendCommand;
@@ -22,7 +21,6 @@ import dev.ritsem.cli.insight.TailCommand;
 import dev.ritsem.cli.insight.TopCommand;
 import dev.ritsem.cli.insight.VerifyCommand;
 import dev.ritsem.cli.insight.VotersCommand;
-import dev.ritsem.cli.insight.WhyCommand;
 import dev.ritsem.cli.plan.ApplyCommand;
 import dev.ritsem.cli.plan.ExportCommand;
 import dev.ritsem.cli.plan.PlanCommand;
@@ -32,7 +30,6 @@ import dev.ritsem.cli.process.LeavingNodes;
 import dev.ritsem.cli.process.NodeProcess;
 import dev.ritsem.cli.process.ReleaseCommand;
 import dev.ritsem.cli.process.StartCommand;
-import dev.ritsem.cli.process.StatusCommand;
 import dev.ritsem.cli.process.StopCommand;
 import dev.ritsem.cli.process.TakeoverCommand;
 import dev.ritsem.cli.secure.AclsCommand;
@@ -62,80 +59,129 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** The root of the command line: finds the command, runs it, and turns failures into exit codes. */
 @Command(
     name = "ritsem",
     description = "A durable commit log that speaks Kafka's wire protocol.",
-    synopsisSubcommandLabel = "COMMAND",
+    customSynopsis = "ritsem COMMAND [OPTIONS]",
     footer = {
       "",
-      "Begin with:",
-      "  ritsem demo              stream real files through a node of its own",
-      "  ritsem start --daemon    one node on localhost:9092, data under ./data",
-      "  ritsem cluster up        three nodes on localhost:9092 to 9094",
-      "  ritsem help COMMAND      what a command can do, with examples",
-      "",
-      "Exit codes: 0 done; 1 tried and failed; 2 wrong usage; 3 a setting is unknown or not",
-      "allowed; 4 a node could not start; 5 no broker answered; 6 a plan has changes."
+      "Try 'ritsem demo' or 'ritsem start --daemon'. 'ritsem help COMMAND' shows options and examples.",
+      "Exit codes: 0 success; 1 failure; 2 invalid usage; 3 invalid setting; 4 a node failed to start;",
+      "5 no broker responded; 6 a plan has changes."
     })
 final class Ritsem extends RitsemCommand {
-  // In the order of the help. Only the command that is called is made: reading the annotations of
-  // all of them would be a noticeable part of a node's start.
+  static final List<CommandGroup> GROUPS =
+      List.of(
+          new CommandGroup(
+              "Run nodes",
+              List.of(
+                  new Member("start", "Start a node.", console -> new StartCommand()),
+                  new Member("stop", "Stop local nodes.", console -> new StopCommand()),
+                  new Member(
+                      "cluster", "Run a cluster on this machine.", console -> new ClusterCommand()),
+                  new Member(
+                      "settings", "List all node settings.", console -> new SettingsCommand()),
+                  new Member("join", "Add a node to a cluster.", console -> new JoinCommand()),
+                  new Member(
+                      "leave",
+                      "Decommission a node.",
+                      console -> new LeaveCommand(new LeavingNodes())))),
+          new CommandGroup(
+              "Topics and records",
+              List.of(
+                  new Member("topics", "Manage topics.", console -> new TopicsCommand()),
+                  new Member("configs", "Manage dynamic configs.", console -> new ConfigsCommand()),
+                  new Member("produce", "Write records to a topic.", ProduceCommand::new),
+                  new Member("consume", "Read records from a topic.", ConsumeCommand::new),
+                  new Member("tail", "Follow and filter records.", console -> new TailCommand()),
+                  new Member(
+                      "resend", "Resend a dead-letter record.", console -> new ResendCommand()),
+                  new Member("groups", "Manage consumer groups.", console -> new GroupsCommand()),
+                  new Member(
+                      "transactions",
+                      "Inspect and abort transactions.",
+                      console -> new TransactionsCommand()),
+                  new Member("schemas", "Manage schemas.", console -> new SchemasCommand()),
+                  new Member("connect", "Run Kafka Connect.", console -> new ConnectCommand()))),
+          new CommandGroup(
+              "Monitor and troubleshoot",
+              List.of(
+                  new Member("health", "Diagnose problems.", console -> new HealthCommand()),
+                  new Member("top", "Watch throughput and lag.", console -> new TopCommand()),
+                  new Member("find", "Search the cluster by name.", console -> new FindCommand()),
+                  new Member(
+                      "verify", "Check replicas for corruption.", console -> new VerifyCommand()),
+                  new Member("log", "Inspect segment files.", console -> new LogCommand()),
+                  new Member("debug", "Collect a support bundle.", console -> new DebugCommand()))),
+          new CommandGroup(
+              "Maintain a cluster",
+              List.of(
+                  new Member(
+                      "can-restart",
+                      "Check if a restart is safe.",
+                      console -> new CanRestartCommand()),
+                  new Member("drain", "Move leadership off a node.", console -> new DrainCommand()),
+                  new Member("move", "Reassign partitions.", console -> new MoveCommand()),
+                  new Member(
+                      "balance",
+                      "Control the partition balancer.",
+                      console -> new BalanceCommand()),
+                  new Member("elect", "Elect partition leaders.", console -> new ElectCommand()),
+                  new Member("disks", "Manage log directories.", console -> new DisksCommand()),
+                  new Member(
+                      "voters", "Manage the controller quorum.", console -> new VotersCommand()))),
+          new CommandGroup(
+              "Security",
+              List.of(
+                  new Member(
+                      "secure", "Set up TLS and authentication.", console -> new SecureCommand()),
+                  new Member("users", "Manage SCRAM users.", UsersCommand::new),
+                  new Member("acls", "Manage ACLs.", console -> new AclsCommand()),
+                  new Member("quotas", "Manage client quotas.", console -> new QuotasCommand()),
+                  new Member(
+                      "tokens", "Manage delegation tokens.", console -> new TokensCommand()))),
+          new CommandGroup(
+              "Migration and declarative configuration",
+              List.of(
+                  new Member(
+                      "takeover", "Take over Kafka's data.", console -> new TakeoverCommand()),
+                  new Member(
+                      "export", "Export configuration as YAML.", console -> new ExportCommand()),
+                  new Member(
+                      "release-to-kafka",
+                      "Hand the data back to Kafka.",
+                      console -> new ReleaseCommand()),
+                  new Member("plan", "Preview configuration changes.", PlanCommand::new),
+                  new Member("mirror", "Mirror another cluster.", console -> new MirrorCommand()),
+                  new Member("apply", "Apply configuration files.", ApplyCommand::new))),
+          new CommandGroup(
+              "Other",
+              List.of(
+                  new Member("demo", "Run a self-contained demo.", console -> new DemoCommand()),
+                  new Member(
+                      "bench", "Measure throughput and latency.", console -> new BenchCommand()),
+                  new Member(
+                      "completion", "Set up shell completion.", console -> new CompletionCommand()),
+                  new Member("version", "Show the version.", console -> new VersionCommand()))));
+
+  // Only the command that is called is instantiated: reading the annotations of all commands
+  // would noticeably delay the start of a node.
   private static final Map<String, Function<Console, RitsemCommand>> COMMANDS =
       new LinkedHashMap<>();
 
   static {
-    COMMANDS.put("start", console -> new StartCommand());
-    COMMANDS.put("stop", console -> new StopCommand());
-    COMMANDS.put("status", console -> new StatusCommand());
-    COMMANDS.put("takeover", console -> new TakeoverCommand());
-    COMMANDS.put("release-to-kafka", console -> new ReleaseCommand());
-    COMMANDS.put("join", console -> new JoinCommand());
-    COMMANDS.put("leave", console -> new LeaveCommand(new LeavingNodes()));
-    COMMANDS.put("cluster", console -> new ClusterCommand());
-    COMMANDS.put("secure", console -> new SecureCommand());
-    COMMANDS.put("health", console -> new HealthCommand());
-    COMMANDS.put("why", console -> new WhyCommand());
-    COMMANDS.put("top", console -> new TopCommand());
-    COMMANDS.put("tail", console -> new TailCommand());
-    COMMANDS.put("find", console -> new FindCommand());
-    COMMANDS.put("can-restart", console -> new CanRestartCommand());
-    COMMANDS.put("drain", console -> new DrainCommand());
-    COMMANDS.put("move", console -> new MoveCommand());
-    COMMANDS.put("balance", console -> new BalanceCommand());
-    COMMANDS.put("elect", console -> new ElectCommand());
-    COMMANDS.put("disks", console -> new DisksCommand());
-    COMMANDS.put("verify", console -> new VerifyCommand());
-    COMMANDS.put("voters", console -> new VotersCommand());
-    COMMANDS.put("doctor", console -> new DoctorCommand());
-    COMMANDS.put("debug", console -> new DebugCommand());
-    COMMANDS.put("topics", console -> new TopicsCommand());
-    COMMANDS.put("produce", ProduceCommand::new);
-    COMMANDS.put("consume", ConsumeCommand::new);
-    COMMANDS.put("resend", console -> new ResendCommand());
-    COMMANDS.put("schemas", console -> new SchemasCommand());
-    COMMANDS.put("groups", console -> new GroupsCommand());
-    COMMANDS.put("transactions", console -> new TransactionsCommand());
-    COMMANDS.put("configs", console -> new ConfigsCommand());
-    COMMANDS.put("users", UsersCommand::new);
-    COMMANDS.put("acls", console -> new AclsCommand());
-    COMMANDS.put("quotas", console -> new QuotasCommand());
-    COMMANDS.put("tokens", console -> new TokensCommand());
-    COMMANDS.put("connect", console -> new ConnectCommand());
-    COMMANDS.put("mirror", console -> new MirrorCommand());
-    COMMANDS.put("export", console -> new ExportCommand());
-    COMMANDS.put("plan", PlanCommand::new);
-    COMMANDS.put("apply", ApplyCommand::new);
-    COMMANDS.put("log", console -> new LogCommand());
-    COMMANDS.put("demo", console -> new DemoCommand());
-    COMMANDS.put("bench", console -> new BenchCommand());
-    COMMANDS.put("settings", console -> new SettingsCommand());
-    COMMANDS.put(CompletionCommand.NAME, console -> new CompletionCommand());
-    COMMANDS.put("version", console -> new VersionCommand());
+    for (CommandGroup group : GROUPS) {
+      for (Member member : group.members()) {
+        COMMANDS.put(member.name(), member.factory());
+      }
+    }
     COMMANDS.put(WarmUpCommand.NAME, console -> new WarmUpCommand());
   }
 
@@ -147,7 +193,6 @@ final class Ritsem extends RitsemCommand {
   private static final Set<String> USING_BROKERS =
       Set.of(
           "health",
-          "why",
           "top",
           "tail",
           "find",
@@ -159,7 +204,6 @@ final class Ritsem extends RitsemCommand {
           "verify",
           "voters",
           "leave",
-          "doctor",
           "debug",
           "topics",
           "produce",
@@ -198,7 +242,7 @@ final class Ritsem extends RitsemCommand {
                 && COMMANDS.containsKey(arguments[0])
                 && !arguments[0].equals(CompletionCommand.NAME)
             ? commandLine(console, List.of(arguments[0]))
-            : commandLine(console, List.copyOf(COMMANDS.keySet()));
+            : allCommands(console);
     commandLine.setOut(out).setErr(err);
     int exitCode = ExitCode.OK;
     try {
@@ -225,6 +269,19 @@ final class Ritsem extends RitsemCommand {
     String[] same = Arrays.copyOfRange(arguments, 1, arguments.length + 1);
     same[same.length - 1] = "--help";
     return same;
+  }
+
+  /** The model of the whole command line. */
+  static CommandLine allCommands(Console console) {
+    CommandLine root = commandLine(console, List.copyOf(COMMANDS.keySet()));
+    root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST);
+    root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+    root.getHelpSectionMap()
+        .put(
+            UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+            help ->
+                GROUPS.stream().map(CommandGroup::help).collect(Collectors.joining("", "\n", "")));
+    return root;
   }
 
   private static CommandLine commandLine(Console console, List<String> names) {
@@ -263,7 +320,7 @@ final class Ritsem extends RitsemCommand {
             OptionSpec.builder("--version")
                 .type(boolean.class)
                 .versionHelp(true)
-                .description("Show the version and leave.")
+                .description("Show the version and exit.")
                 .build());
     // A command with another name is there twice.
     command.getSubcommands().values().stream().distinct().forEach(Ritsem::addHelp);

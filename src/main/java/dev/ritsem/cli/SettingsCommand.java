@@ -1,9 +1,8 @@
 package dev.ritsem.cli;
 
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.FormatOption;
 import dev.ritsem.cli.tool.JsonObject;
-import dev.ritsem.cli.tool.JsonOutput;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.SettingsCatalogue;
@@ -22,20 +21,19 @@ import picocli.CommandLine.Mixin;
       "",
       "Examples:",
       "  ritsem settings | less",
-      "  ritsem settings --format json"
+      "  ritsem settings --output json"
     })
 final class SettingsCommand extends RitsemCommand {
-  @Mixin private FormatOption format = new FormatOption();
+  @Mixin private OutputOption output = new OutputOption();
 
   @Override
   public Integer call() {
     SettingsCatalogue catalogue = NodeSettings.catalogue();
-    if (!format.json()) {
+    if (output.isTable()) {
       out().print(SettingsReference.render(catalogue));
       return ExitCode.OK;
     }
-    JsonOutput.print(
-        out(),
+    output.print(
         catalogue.sections().stream()
             .flatMap(section -> section.settings().stream().map(setting -> json(section, setting)))
             .toList());

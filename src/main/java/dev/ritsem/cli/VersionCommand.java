@@ -1,15 +1,21 @@
 package dev.ritsem.cli;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.RitsemCommand;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 @Command(name = "version", description = "Show the version of Ritsem and of Java.")
 final class VersionCommand extends RitsemCommand {
+  @Mixin private OutputOption output = new OutputOption();
+
   @Override
   public Integer call() {
-    out().println(text());
+    output.report(
+        text(), new JsonObject().with("version", version()).with("java", Runtime.version()));
     return ExitCode.OK;
   }
 

@@ -53,7 +53,7 @@ final class WarmUpCommand extends RitsemCommand {
           "transactions list --timeout 1",
           "health --timeout 1",
           "find --timeout 1 " + TOPIC,
-          "why --timeout 1 " + TOPIC);
+          "health --timeout 1 " + TOPIC);
 
   private static final List<String> CLIENT =
       List.of(
@@ -102,7 +102,7 @@ final class WarmUpCommand extends RitsemCommand {
         runTool(commandLine + " --bootstrap-server " + broker.address());
       }
     }
-    runTool("status");
+    runTool("health --local");
     useSecuredTool(users);
   }
 

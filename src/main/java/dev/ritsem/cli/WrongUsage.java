@@ -4,6 +4,7 @@ import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.config.NearestName;
 import java.io.PrintWriter;
 import java.util.Collection;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -15,6 +16,18 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * open all jars to find it.
  */
 final class WrongUsage implements CommandLine.IParameterExceptionHandler {
+  /** Commands that people know from other tools, and their equivalents. */
+  private static final Map<String, String> EQUIVALENTS =
+      Map.of(
+          "ritsem status",
+          "ritsem health --local",
+          "ritsem cluster status",
+          "ritsem health --local",
+          "ritsem doctor",
+          "ritsem health --checks",
+          "ritsem why",
+          "ritsem health NAME");
+
   @Override
   public int handleParseException(ParameterException failure, String[] arguments) {
     CommandLine at = failure.getCommandLine();
@@ -35,6 +48,10 @@ final class WrongUsage implements CommandLine.IParameterExceptionHandler {
     boolean option = slip.startsWith("-");
     if (!option && at.getSubcommands().isEmpty()) {
       return "'%s' belongs to no option".formatted(slip);
+    }
+    String equivalent = EQUIVALENTS.get(command + " " + slip);
+    if (equivalent != null) {
+      return "there is no command '%s'; use: %s".formatted(slip, equivalent);
     }
     int equals = slip.indexOf('=');
     String name = option && equals > 0 ? slip.substring(0, equals) : slip;

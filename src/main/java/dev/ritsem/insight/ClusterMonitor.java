@@ -49,7 +49,8 @@ public final class ClusterMonitor {
   }
 
   /**
-   * Checks the settings, disks, clocks and versions of all nodes, as {@code ritsem doctor} does.
+   * Checks the settings, disks, clocks and versions of all nodes, as {@code ritsem health --checks}
+   * does.
    */
   public CompletionStage<List<Finding>> inspect() {
     return new ClusterInspection(reader, clock).run();

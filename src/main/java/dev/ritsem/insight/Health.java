@@ -34,7 +34,7 @@ public record Health(
     int topics,
     int partitions,
     int controller) {
-  /** Partitions that a problem names; the console and {@code why} have all. */
+  /** Partitions that a problem names; the console and {@code health NAME} have all. */
   private static final int EXAMPLES = 10;
 
   /** Groups whose oldest unread record is older than this are a problem. */
@@ -228,7 +228,7 @@ public record Health(
   private static String missing(ClusterState state) {
     List<String> down = down(state);
     return down.isEmpty()
-        ? "'ritsem why PARTITION' names the replica that is behind, and the cause"
+        ? "'ritsem health PARTITION' names the replica that is behind, and the cause"
         : "They recover by themselves once %s up again".formatted(nodes(down, "is", "are"));
   }
 
@@ -399,7 +399,7 @@ public record Health(
                       count(behind.size(), "group is", "groups are"),
                       Quantities.duration(BEHIND_S)),
               behind,
-              "'ritsem why GROUP' names the cause. Delete groups that nobody needs"));
+              "'ritsem health GROUP' names the cause. Delete groups that nobody needs"));
     }
   }
 

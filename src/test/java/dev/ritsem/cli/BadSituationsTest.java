@@ -82,19 +82,16 @@ class BadSituationsTest {
             List.of(
                 new Row("health", "Node 1 is down"),
                 new Row(
-                    "status",
+                    "health --local",
                     "Node 1: not running (it was killed)",
                     "start it again",
-                    "is DEGRADED: Node 1 is down"),
-                new Row(
-                    "cluster status",
-                    "Node 1: not running (it was killed)",
+                    "is DEGRADED: Node 1 is down",
                     "Node 1 is down. Start it again"),
-                new Row("why TOPIC-0", "node 1 is down"),
+                new Row("health TOPIC-0", "node 1 is down"),
                 new Row("can-restart 2", "no: "),
                 new Row("voters", " down "),
                 new Row(
-                    "doctor",
+                    "health --checks",
                     "node 1 does not respond",
                     "versions  those of nodes [1] are not known"),
                 new Row("top --count 1", "Without clients of node 1"),
@@ -107,9 +104,8 @@ class BadSituationsTest {
             cluster -> cluster.disk(2).fill(),
             List.of(
                 new Row("health", "2 disks are nearly full"),
-                new Row("status", "2 disks are nearly full"),
-                new Row("cluster status", "2 disks are nearly full"),
-                new Row("doctor", "0 B free"),
+                new Row("health --local", "2 disks are nearly full"),
+                new Row("health --checks", "0 B free"),
                 new Row("disks", "nearly full"),
                 new Row("top --count 1", "2 disks are nearly full"))),
         // The first one of the bootstrap servers: the commands go on with another.
@@ -118,10 +114,9 @@ class BadSituationsTest {
             cluster -> cluster.link(1, Link.Kind.CLIENTS).cut(),
             List.of(
                 new Row("health", "the disks of node 1: it does not respond"),
-                new Row("status", "Node 1: not responding", "'kill -CONT "),
-                new Row("cluster status", "Node 1: not responding"),
-                new Row("why TOPIC-0", "node 1  has not said what it has: it does not respond"),
-                new Row("doctor", "node 1 does not respond"),
+                new Row("health --local", "Node 1: not responding", "'kill -CONT "),
+                new Row("health TOPIC-0", "node 1  has not said what it has: it does not respond"),
+                new Row("health --checks", "node 1 does not respond"),
                 new Row("disks", "Node 1: it does not respond"),
                 new Row("find silent", "topic silent-node", "Without groups of node 1"),
                 new Row("topics --list", "silent-node"),
@@ -137,9 +132,8 @@ class BadSituationsTest {
             },
             List.of(
                 new Row("health", "1 log directory cannot be used"),
-                new Row("status", "1 log directory cannot be used"),
-                new Row("cluster status", "1 log directory cannot be used"),
-                new Row("doctor", "b of node 2 has failed"))));
+                new Row("health --local", "1 log directory cannot be used"),
+                new Row("health --checks", "b of node 2 has failed"))));
   }
 
   private static void writeToAllPartitions(RitsemCluster cluster, String topic) {
@@ -187,7 +181,7 @@ class BadSituationsTest {
 
   private ToolRun run(String servers, String line) {
     List<String> words = new ArrayList<>(List.of(line.split(" ")));
-    if (line.endsWith("status")) {
+    if (line.endsWith("--local")) {
       words.addAll(List.of("--data", data.toString()));
       return ToolRun.of(words.toArray(String[]::new));
     }

@@ -24,7 +24,7 @@ class CommandLineTest {
     ToolRun run = ToolRun.of("--help");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
-    assertThat(run.out()).contains("stop", "status", "settings", "completion", "Exit codes:");
+    assertThat(run.out()).contains("stop", "health", "settings", "completion", "Exit codes:");
   }
 
   @Test
@@ -38,7 +38,7 @@ class CommandLineTest {
       strings = {
         "start",
         "stop",
-        "status",
+        "health",
         "topics",
         "produce",
         "consume",
@@ -60,10 +60,10 @@ class CommandLineTest {
 
   @Test
   void aMistypedCommandIsAUsageErrorWithASuggestion() {
-    ToolRun run = ToolRun.of("statu");
+    ToolRun run = ToolRun.of("helth");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(run.err()).contains("'statu'", "ritsem status");
+    assertThat(run.err()).contains("'helth'", "ritsem health");
     assertThat(run.out()).isEmpty();
   }
 
@@ -86,7 +86,7 @@ class CommandLineTest {
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(run.err()).contains("has 3 nodes", "--data");
-    ToolRun status = ToolRun.of("cluster", "status", "--data", directory.toString());
+    ToolRun status = ToolRun.of("health", "--local", "--data", directory.toString());
     assertThat(status.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(status.out()).contains("Node 3: stopped");
   }
@@ -97,7 +97,11 @@ class CommandLineTest {
     "topics --create --tpoic=rides, did you mean: --topic?",
     "cluster upp, did you mean: ritsem cluster up?",
     "help trancsations, did you mean: ritsem transactions?",
-    "status --colour, there is no option '--colour'",
+    "status --data x, use: ritsem health --local",
+    "cluster status, use: ritsem health --local",
+    "help doctor, use: ritsem health --checks",
+    "why orders-0, use: ritsem health NAME",
+    "health --colour, there is no option '--colour'",
     "stop now, 'now' belongs to no option"
   })
   void aSlipIsAUsageErrorThatNamesTheNearest(String commandLine, String message) {
@@ -169,7 +173,7 @@ class CommandLineTest {
             }
             complete_line ritsem consume --topic ord
             complete_line ritsem groups --group re
-            complete_line ritsem why ''
+            complete_line ritsem health ''
             complete_line ritsem can-
             """);
 
@@ -206,13 +210,15 @@ class CommandLineTest {
         """
             .formatted(ProcessHandle.current().pid()));
 
-    ToolRun text = ToolRun.of("status", "--data", directory.toString());
-    ToolRun json = ToolRun.of("status", "--data", directory.toString(), "--format", "json");
+    ToolRun text = ToolRun.of("health", "--local", "--data", directory.toString());
+    ToolRun json =
+        ToolRun.of("health", "--local", "--data", directory.toString(), "--output", "json");
 
     assertThat(text.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(text.out()).contains("Node 3: not running (it was killed)");
     assertThat(json.out()).contains("\"state\" : \"DEAD\"", "\"nodeId\" : 3");
-    assertThat(ToolRun.of("status", "--data", directory.toString(), "--node-id", "4").out())
+    assertThat(
+            ToolRun.of("health", "--local", "--data", directory.toString(), "--node-id", "4").out())
         .contains("No node");
   }
 
@@ -237,7 +243,7 @@ class CommandLineTest {
 
   @Test
   void settingsCanBePrintedAsJson() {
-    ToolRun run = ToolRun.of("settings", "--format", "json");
+    ToolRun run = ToolRun.of("settings", "--output", "json");
 
     assertThat(run.out()).contains("\"name\" : \"node.id\"");
   }

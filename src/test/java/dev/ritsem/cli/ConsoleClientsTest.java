@@ -111,7 +111,7 @@ class ConsoleClientsTest {
                     "--from-time",
                     "0",
                     "--until-end",
-                    "--format",
+                    "--output",
                     "json")
                 .out()
                 .lines())
@@ -151,7 +151,7 @@ class ConsoleClientsTest {
                     "consume",
                     with(
                         consume,
-                        "--format",
+                        "--output",
                         "json",
                         "--value-deserializer",
                         serialization + "LongDeserializer"))

@@ -86,12 +86,12 @@ class DamageToolsTest {
     assertThat(run.out()).contains("lost-0 on node 3: damaged offset 4, NOT repaired");
     Patience.awaitAsserted(
         () ->
-            assertThat(run("why lost").out())
+            assertThat(run("health lost").out())
                 .contains("no available replica has an intact copy of offset 4"));
     assertThat(run("health").out()).startsWith("FAILING").contains("lost-0: offset 4");
     Patience.awaitAsserted(
         () ->
-            assertThat(run("why lost").out())
+            assertThat(run("health lost").out())
                 .containsPattern("(?s)(  node \\d  [^\n]*has damage.*){3}"));
     assertThat(run("can-restart 1").out())
         .startsWith("no: it may have the last good copy of lost-0");
@@ -103,7 +103,7 @@ class DamageToolsTest {
 
     Patience.awaitAsserted(
         () ->
-            assertThat(run("why lost").out())
+            assertThat(run("health lost").out())
                 .isEqualTo("All replicas of topic lost are in sync.\n"));
     assertThat(run("verify lost").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(run("elect lost-0 --accept-data-loss").out())

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,12 +99,11 @@ class ExpiredCertificateTest {
     assertThat(run.err()).contains("expired").doesNotContain("\tat ");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"status", "cluster status"})
-  void theStateOfTheClusterIsNotKnown(String command, @TempDir Path data) {
+  @Test
+  void theStateOfTheClusterIsNotKnown(@TempDir Path data) {
     PidFiles.write(data, 1, "cluster", "127.0.0.1:" + server.getLocalPort(), settings);
 
-    ToolRun run = ToolRun.of(ToolRun.with(command.split(" ", -1), "--data", data.toString()));
+    ToolRun run = ToolRun.of("health", "--local", "--data", data.toString());
 
     assertThat(run.out()).contains("Node 1: running").doesNotContain("HEALTHY");
     assertThat(run.err()).contains("not known", "expired").doesNotContain("\tat ");

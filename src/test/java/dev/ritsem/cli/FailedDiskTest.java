@@ -29,7 +29,7 @@ class FailedDiskTest {
     Patience.await(() -> !leaderless(cluster).isEmpty());
     String lost = Integer.toString(leaderless(cluster).get(0));
     String cause =
-        "rides-%1$s has no leader ('ritsem why rides-%1$s' names the cause)".formatted(lost);
+        "rides-%1$s has no leader ('ritsem health rides-%1$s' names the cause)".formatted(lost);
 
     ToolRun produced =
         ToolRun.at(

@@ -62,7 +62,7 @@ class GroupCausesTest {
     }
     commit("accounting", "paid", RECORDS);
 
-    assertThat(client("why", "accounting").out())
+    assertThat(client("health", "accounting").out())
         .isEqualTo("accounting (Empty): It has read everything.\n");
     assertThat(client("health").out()).doesNotContain("accounting");
   }
@@ -82,7 +82,7 @@ class GroupCausesTest {
     }
     commit("buyers", "offers", 0);
 
-    assertThat(client("why", "buyers").out()).contains("It has read everything");
+    assertThat(client("health", "buyers").out()).contains("It has read everything");
   }
 
   @Test
@@ -94,7 +94,7 @@ class GroupCausesTest {
       send(producer, "orders");
       commit("billing", "orders", 0);
 
-      assertThat(client("why", "billing").out())
+      assertThat(client("health", "billing").out())
           .contains(
               "held by the open transaction forgetful-1 for ",
               "(ritsem transactions terminate --transactional-id forgetful-1)")
@@ -115,7 +115,7 @@ class GroupCausesTest {
               "--transactional-id",
               "forgetful-1");
       assertThat(ended.exitCode()).as(ended.err()).isEqualTo(ExitCode.OK);
-      Patience.await(() -> client("why", "billing").out().contains("It has read everything"));
+      Patience.await(() -> client("health", "billing").out().contains("It has read everything"));
     }
   }
 
@@ -150,8 +150,8 @@ class GroupCausesTest {
       Patience.await(() -> !worker.poll(Duration.ofMillis(100)).isEmpty());
     }
 
-    Patience.await(() -> client("why", "workers").out().contains("It has 3 records to finish"));
-    assertThat(client("why", "workers").out()).contains("the oldest written 2 h");
+    Patience.await(() -> client("health", "workers").out().contains("It has 3 records to finish"));
+    assertThat(client("health", "workers").out()).contains("the oldest written 2 h");
     assertThat(client("health").out()).contains("behind by more than 5 min", "workers");
   }
 

@@ -187,7 +187,7 @@ class GroupToolsTest {
             .mapToInt(line -> Integer.parseInt(line.split(" +", -1)[5]))
             .sum();
     assertThat(lag).as(described.out()).isEqualTo(15);
-    assertThat(client("groups", "--describe", "--group", "lags", "--format", "json").out())
+    assertThat(client("groups", "--describe", "--group", "lags", "--output", "json").out())
         .contains("\"group\" : \"lags\"", "\"state\" : \"Empty\"", "\"lag\" : ");
     ToolRun missing = client("groups", "--describe", "--group", "nobody");
     assertThat(missing.exitCode()).isEqualTo(ExitCode.FAILED);
@@ -225,7 +225,7 @@ class GroupToolsTest {
   }
 
   private static String members(String group) {
-    return client("groups", "--describe", "--group", group, "--members", "--format", "json").out();
+    return client("groups", "--describe", "--group", group, "--members", "--output", "json").out();
   }
 
   @Test

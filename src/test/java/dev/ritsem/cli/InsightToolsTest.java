@@ -134,7 +134,7 @@ class InsightToolsTest {
           .all()
           .get();
 
-      assertThat(client("why", "partial").out())
+      assertThat(client("health", "partial").out())
           .contains(
               "It is 7 records behind", "all 6 records of 2 partitions without a committed offset");
       admin.deleteConsumerGroups(List.of("partial")).all().get();
@@ -168,11 +168,11 @@ class InsightToolsTest {
 
   @Test
   void whyExplainsPartitionsAndGroups() {
-    assertThat(client("why", "orders-0").out())
+    assertThat(client("health", "orders-0").out())
         .contains("orders-0: All replicas are in sync.", "node 1  leads");
-    assertThat(client("why", "billing").out())
+    assertThat(client("health", "billing").out())
         .contains("It is 15 records behind, the oldest written", "nobody reads");
-    ToolRun unknown = client("why", "nothing");
+    ToolRun unknown = client("health", "nothing");
     assertThat(unknown.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(unknown.err()).contains("there is no partition, topic or group named 'nothing'");
   }
@@ -350,11 +350,11 @@ class InsightToolsTest {
   @ValueSource(
       strings = {
         "health",
-        "why orders-0",
+        "health orders-0",
         "top --count 1",
         "find orders",
         "can-restart 1 --accept-outage",
-        "doctor",
+        "health --checks",
         "move",
         "elect orders",
         "disks",
@@ -532,7 +532,7 @@ class InsightToolsTest {
 
   @Test
   void theDoctorLooksAtEverything() {
-    ToolRun run = client("doctor");
+    ToolRun run = client("health", "--checks");
 
     assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(ExitCode.OK);
     assertThat(run.out()).contains("ports", "disks", "settings", "versions", "node 1 responds");

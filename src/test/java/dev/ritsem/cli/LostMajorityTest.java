@@ -27,7 +27,7 @@ class LostMajorityTest {
     List.of(1, 2).forEach(cluster::killNode);
     Patience.awaitAsserted(() -> assertSaysWhy(servers, "health"));
 
-    for (String command : List.of("health", "can-restart 3", "doctor", "top --count 1")) {
+    for (String command : List.of("health", "can-restart 3", "health --checks", "top --count 1")) {
       assertSaysWhy(servers, command);
     }
     assertStatus(cluster);
@@ -54,15 +54,13 @@ class LostMajorityTest {
   /** These name the processes first. */
   private void assertStatus(RitsemCluster cluster) {
     PidFiles.write(data, cluster);
-    for (String command : List.of("status", "cluster status")) {
-      ToolRun run = ToolRun.of((command + " --timeout 30 --data " + data).split(" "));
-      assertThat(run.exitCode()).as(command).isEqualTo(ExitCode.FAILED);
-      assertThat(run.out())
-          .as(command)
-          .contains("Node 1: not running", "Node 2: not running")
-          .doesNotContain("HEALTHY", "serving");
-      assertThat(run.out() + run.err()).as(command).contains("majority of the voters");
-    }
+
+    ToolRun run = ToolRun.of(("health --local --timeout 30 --data " + data).split(" "));
+    assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(run.out())
+        .contains("Node 1: not running", "Node 2: not running")
+        .doesNotContain("HEALTHY", "serving");
+    assertThat(run.out() + run.err()).contains("majority of the voters");
   }
 
   private static ToolRun run(String servers, String line) {

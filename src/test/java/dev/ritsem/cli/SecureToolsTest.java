@@ -104,7 +104,7 @@ class SecureToolsTest {
     Map.of(
             "health",
             "UNKNOWN: Not known: the voters of the metadata: Cluster authorization failed;",
-            "doctor",
+            "health --checks",
             "needs the DescribeConfigs permission on the cluster",
             "disks",
             "Node 1: the user lacks the Describe permission on the cluster",
@@ -114,7 +114,7 @@ class SecureToolsTest {
             "no: not known",
             "verify",
             "node 1: the user lacks the Alter permission on the cluster",
-            "why hidden-0",
+            "health hidden-0",
             "or you may not see it",
             "tail hidden",
             "or you may not see it",

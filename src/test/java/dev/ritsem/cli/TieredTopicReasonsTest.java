@@ -17,7 +17,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command {@code why} names the cause if a topic is not copied to the remote storage. */
+/**
+ * The command {@code health NAME} names the cause if a topic is not copied to the remote storage.
+ */
 class TieredTopicReasonsTest {
   @Test
   void aStorageThatIsGoneAndOneThatIsBack(@TempDir Path directory) throws Exception {
@@ -55,7 +57,7 @@ class TieredTopicReasonsTest {
   }
 
   private static String why(StartedNode node) {
-    return ToolRun.of("why", "orders-0", "--bootstrap-server", node.bootstrapServers()).out();
+    return ToolRun.of("health", "orders-0", "--bootstrap-server", node.bootstrapServers()).out();
   }
 
   private static void produce(StartedNode node) throws Exception {

@@ -67,7 +67,7 @@ class ToolsTest {
         .contains(
             "Topic: life", "PartitionCount: 3", "retention.ms=5000", "Partition: 2\tLeader: 1");
     assertThat(client("topics", "--describe").out()).as("all").contains("Topic: life", "=5000");
-    assertThat(client("topics", "--describe", "--topic", "life", "--format", "json").out())
+    assertThat(client("topics", "--describe", "--topic", "life", "--output", "json").out())
         .contains("\"topic\" : \"life\"", "\"retention.ms\" : \"5000\"", "\"leader\" : 1");
 
     run("one\ntwo\n", "produce", "--topic", "life");
@@ -137,7 +137,7 @@ class ToolsTest {
     assertThat(client("topics", describe).out())
         .containsPattern("Partition: 0\t.*\tStartOffset: 0\tEndOffset: 0\n")
         .containsPattern("Partition: 1\t.*\tStartOffset: 0\tEndOffset: 2\n");
-    assertThat(client("topics", with(describe, "--format", "json")).out())
+    assertThat(client("topics", with(describe, "--output", "json")).out())
         .containsPattern("\"startOffset\" : 0,\\s+\"endOffset\" : 2");
     assertThat(client("topics", "--describe", "--topic", "ends").out()).doesNotContain("Offset");
   }
@@ -324,7 +324,7 @@ class ToolsTest {
           .containsPattern("billing +1 +\\d+ +Ongoing");
       assertThat(client("transactions", "list", "--state", "Empty").out())
           .doesNotContain("billing");
-      assertThat(client("transactions", "list", "--format", "json").out())
+      assertThat(client("transactions", "list", "--output", "json").out())
           .contains("\"transactionalId\" : \"billing\"", "\"state\" : \"Ongoing\"");
       assertThat(client("transactions", "list", "--state", "Odd").exitCode())
           .isEqualTo(ExitCode.USAGE);

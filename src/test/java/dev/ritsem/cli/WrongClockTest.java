@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Timeout;
 class WrongClockTest {
   @Test
   @RitsemTest(manualClock = true)
-  void doctorNamesTheDifference(TestClock clock, @BootstrapServers String servers) {
+  void aCheckNamesTheDifference(TestClock clock, @BootstrapServers String servers) {
     clock.advance(Duration.ofMinutes(121));
 
-    assertThat(ToolRun.at(servers, "", "doctor").out())
+    assertThat(ToolRun.at(servers, "", "health", "--checks").out())
         .contains("WARNING  clocks    the controller's clock and the one here differ by 2 h");
   }
 }

@@ -210,7 +210,8 @@ class TieredTopicTest {
         () ->
             assertThat(ToolRun.of("health", "--bootstrap-server", node.bootstrapServers()).out())
                 .contains("DEGRADED", "1 topic is tiered, but node 1 has no remote storage"));
-    assertThat(ToolRun.of("why", "orders-0", "--bootstrap-server", node.bootstrapServers()).out())
+    assertThat(
+            ToolRun.of("health", "orders-0", "--bootstrap-server", node.bootstrapServers()).out())
         .contains("such as ritsem.tier");
   }
 

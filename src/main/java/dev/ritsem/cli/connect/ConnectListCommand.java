@@ -1,9 +1,8 @@
 package dev.ritsem.cli.connect;
 
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.FormatOption;
 import dev.ritsem.cli.tool.JsonObject;
-import dev.ritsem.cli.tool.JsonOutput;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connectclient.ConnectRest;
@@ -29,7 +28,7 @@ final class ConnectListCommand extends ConnectorSubcommand {
       description = "Only this one (default: all).")
   private @Nullable String name;
 
-  @Mixin private FormatOption format = new FormatOption();
+  @Mixin private OutputOption output = new OutputOption();
 
   @Override
   int run(ConnectRest rest) throws IOException, InterruptedException {
@@ -40,8 +39,8 @@ final class ConnectListCommand extends ConnectorSubcommand {
     if (name != null && connectors.isEmpty()) {
       throw new ToolException(ExitCode.FAILED, "there is no connector " + name);
     }
-    if (format.json()) {
-      JsonOutput.print(out(), connectors.stream().map(ConnectListCommand::json).toList());
+    if (!output.isTable()) {
+      output.print(connectors.stream().map(ConnectListCommand::json).toList());
     } else if (connectors.isEmpty()) {
       out().println("There are no connectors. 'ritsem connect apply FILE' creates one.");
     } else {

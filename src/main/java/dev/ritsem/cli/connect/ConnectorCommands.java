@@ -1,8 +1,9 @@
 package dev.ritsem.cli.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.cli.tool.Columns;
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.TextTable;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connectclient.ConnectRest;
 import dev.ritsem.insight.ConnectorStatus;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,17 +21,17 @@ final class ConnectorCommands {
 
   @Command(name = "plugins", description = "List the connectors, converters and others installed.")
   static final class Plugins extends ConnectorSubcommand {
+    @Mixin private OutputOption output = new OutputOption();
+
     @Override
     int run(ConnectRest rest) throws IOException, InterruptedException {
-      TextTable table = new TextTable(List.of("CLASS", "TYPE", "VERSION"));
-      for (JsonNode plugin : rest.plugins()) {
-        table.add(
-            List.of(
-                plugin.path("class").asText(),
-                plugin.path("type").asText(),
-                plugin.path("version").asText()));
-      }
-      table.print(out());
+      List<JsonNode> plugins = new ArrayList<>();
+      rest.plugins().forEach(plugins::add);
+      new Columns<JsonNode>()
+          .with("CLASS", "class", plugin -> plugin.path("class").asText())
+          .with("TYPE", "type", plugin -> plugin.path("type").asText())
+          .with("VERSION", "version", plugin -> plugin.path("version").asText())
+          .print(plugins, output, out());
       return ExitCode.OK;
     }
   }

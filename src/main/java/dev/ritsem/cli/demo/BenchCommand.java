@@ -9,11 +9,10 @@ import ch.qos.logback.classic.Level;
 import dev.ritsem.cli.tool.BootstrapCheck;
 import dev.ritsem.cli.tool.ChosenBootstrapServers;
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.FormatOption;
 import dev.ritsem.cli.tool.JsonObject;
-import dev.ritsem.cli.tool.JsonOutput;
 import dev.ritsem.cli.tool.Latencies;
 import dev.ritsem.cli.tool.LogOutput;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolActorSystem;
 import dev.ritsem.cli.tool.ToolException;
@@ -70,7 +69,7 @@ public final class BenchCommand extends RitsemCommand {
   private static final long PAYLOAD_SEED = 20_261_120L;
   private static final int PAYLOADS = 256;
 
-  @Mixin private FormatOption format = new FormatOption();
+  @Mixin private OutputOption output = new OutputOption();
 
   @Option(
       names = "--bootstrap-server",
@@ -149,7 +148,7 @@ public final class BenchCommand extends RitsemCommand {
       tell("written", written);
       Pass read = read(system, bootstrap);
       tell("read", read);
-      if (format.json()) {
+      if (!output.isTable()) {
         writeJson(written, read);
       }
       return read.records() == records ? ExitCode.OK : ExitCode.FAILED;
@@ -207,7 +206,7 @@ public final class BenchCommand extends RitsemCommand {
   }
 
   private void tell(String what, Pass pass) {
-    if (format.json()) {
+    if (!output.isTable()) {
       return;
     }
     out()
@@ -226,8 +225,7 @@ public final class BenchCommand extends RitsemCommand {
   }
 
   private void writeJson(Pass written, Pass read) {
-    JsonOutput.print(
-        out(),
+    output.print(
         new JsonObject()
             .with("records", records)
             .with("recordBytes", recordBytes)

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.insight;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonOutput;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterMonitor;
@@ -115,9 +116,9 @@ public final class DebugBundleCommand extends InsightCommand {
       throws IOException {
     String text;
     try {
-      text = json(value.get(), true);
+      text = JsonOutput.indented(value.get());
     } catch (KafkaException | ToolException e) {
-      text = json(String.valueOf(e), true);
+      text = JsonOutput.indented(String.valueOf(e));
     }
     write(zip, entries, name, text);
   }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "  ritsem elect               all partitions, for example after a restart of nodes",
       "  ritsem elect rides:0,2",
       "  ritsem elect rides:0 --accept-data-loss",
-      "                             the last resort; 'ritsem why rides-0' shows what is lost",
+      "                             the last resort; 'ritsem health rides-0' shows what is lost",
       "",
       "Exit codes: 0 done, or nothing to do; 1 some partitions have no such replica now."
     })
@@ -101,7 +101,7 @@ public final class ElectCommand extends InsightCommand {
     if (unclean && !lossAccepted) {
       throw new ToolException(
           ExitCode.USAGE,
-          "--unclean gives up the records that no available replica can serve. Start a node that has them if you can ('ritsem why PARTITION' has the details); if not, add --accept-data-loss");
+          "--unclean gives up the records that no available replica can serve. Start a node that has them if you can ('ritsem health PARTITION' has the details); if not, add --accept-data-loss");
     }
     if (lossAccepted && names.isEmpty()) {
       throw new ToolException(

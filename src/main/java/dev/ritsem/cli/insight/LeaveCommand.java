@@ -1,5 +1,6 @@
 package dev.ritsem.cli.insight;
 
+import dev.ritsem.cli.process.LocalNodes;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
@@ -154,7 +155,9 @@ public final class LeaveCommand extends InsightCommand {
               ? "%d replicas are still being copied.".formatted(copies.replicas())
               : "%d replicas have yet to move. %s lacks its leader or another replica: '%s' says why."
                   .formatted(
-                      copies.replicas(), blocked, Launcher.commandLine("why", blocked.toString())));
+                      copies.replicas(),
+                      blocked,
+                      Launcher.commandLine("health", blocked.toString())));
     } else if (step instanceof Stuck stuck) {
       throw new ToolException(
           ExitCode.FAILED,
@@ -173,7 +176,7 @@ public final class LeaveCommand extends InsightCommand {
                   node,
                   last.partition(),
                   last.reason(),
-                  Launcher.commandLine("why", last.partition().toString())));
+                  Launcher.commandLine("health", last.partition().toString())));
     } else if (step instanceof HiddenReplicas) {
       throw new ToolException(
           ExitCode.FAILED,

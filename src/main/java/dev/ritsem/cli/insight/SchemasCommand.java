@@ -116,8 +116,14 @@ public final class SchemasCommand extends RitsemCommand {
     int run(ToolCluster cluster) {
       JsonNode newer = version(cluster, subject(), to == null ? LATEST : to.toString());
       int older = from == null ? before(cluster, newer.path("version").asInt()) : from;
-      LineDifferences.of(lines(version(cluster, subject(), Integer.toString(older))), lines(newer))
-          .forEach(out()::println);
+      List<String> differences =
+          LineDifferences.of(
+              lines(version(cluster, subject(), Integer.toString(older))), lines(newer));
+      if (printsTable()) {
+        differences.forEach(out()::println);
+      } else {
+        print(differences);
+      }
       out().flush();
       return ExitCode.OK;
     }

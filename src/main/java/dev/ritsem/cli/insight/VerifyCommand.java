@@ -120,7 +120,7 @@ public final class VerifyCommand extends InsightCommand {
                 out()
                     .printf(
                         "%s is not intact: '%s' has the details%n",
-                        name, Launcher.commandLine("why", name)));
+                        name, Launcher.commandLine("health", name)));
     result.unverified().forEach(reason -> out().printf("Not verified: %s%n", reason));
     out().println(summary(result));
     out().flush();

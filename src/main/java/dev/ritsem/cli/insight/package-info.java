@@ -1,7 +1,7 @@
 /**
- * The operator's commands: {@code health}, {@code why}, {@code top}, {@code tail}, {@code find},
- * {@code can-restart}, {@code verify}, {@code drain}, {@code doctor} and {@code debug}. The answers
- * come from {@link dev.ritsem.insight}, as those of the console.
+ * The operator's commands: {@code top}, {@code tail}, {@code find}, {@code can-restart}, {@code
+ * verify}, {@code drain} and {@code debug}. The answers come from {@link dev.ritsem.insight}, as
+ * those of the console.
  *
  * <p>May use: as {@code cli}. Start reading at {@link dev.ritsem.cli.insight.InsightCommand}.
  */

@@ -3,7 +3,6 @@ package dev.ritsem.cli.plan;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.Console;
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.JsonOutput;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.StandardOutput;
 import dev.ritsem.cli.tool.ToolException;
@@ -91,7 +90,7 @@ public final class ApplyCommand extends FilesCommand {
 
   private int apply(ClusterServices services, WantedCluster wanted) {
     if (!printsText() && !agreed) {
-      throw new ToolException(ExitCode.USAGE, "--output json needs --yes");
+      throw new ToolException(ExitCode.USAGE, "--output json and --output yaml require --yes");
     }
     PasswordSource source = NewPasswords.of(System.getenv(), passwords);
     Plan plan = checked(services, wanted, source, /* isTrusted= */ true);
@@ -170,7 +169,7 @@ public final class ApplyCommand extends FilesCommand {
 
   private void report(Plan plan, PlanOutput output, List<String> failures) {
     if (!printsText()) {
-      JsonOutput.print(out(), output.json().with("failures", failures));
+      print(output.json().with("failures", failures));
       return;
     }
     if (!plan.problems().isEmpty()) {

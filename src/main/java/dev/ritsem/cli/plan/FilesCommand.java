@@ -5,6 +5,8 @@ import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.Console;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
@@ -39,10 +41,6 @@ import picocli.CommandLine.Option;
 
 /** Base of the commands that compare files with a cluster. */
 abstract class FilesCommand extends RitsemCommand {
-  enum Output {
-    TEXT,
-    JSON
-  }
 
   private final Console console;
 
@@ -75,11 +73,7 @@ abstract class FilesCommand extends RitsemCommand {
               + " delete these.")
   private @Nullable String owner;
 
-  @Option(
-      names = {"-o", "--output"},
-      paramLabel = "text|json",
-      description = "Output format (default: text).")
-  private Output output = Output.TEXT;
+  @Mixin private OutputOption output = new OutputOption();
 
   FilesCommand(Console console) {
     this.console = console;
@@ -142,7 +136,11 @@ abstract class FilesCommand extends RitsemCommand {
   }
 
   final boolean printsText() {
-    return output == Output.TEXT;
+    return output.isTable();
+  }
+
+  final void print(JsonObject result) {
+    output.print(result);
   }
 
   final Set<Deletion> deletions() {

@@ -2,7 +2,6 @@ package dev.ritsem.cli.plan;
 
 import dev.ritsem.cli.tool.Console;
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.JsonOutput;
 import dev.ritsem.plan.ClusterServices;
 import dev.ritsem.plan.Plan;
 import dev.ritsem.plan.WantedCluster;
@@ -40,7 +39,7 @@ public final class PlanCommand extends FilesCommand {
         out().printf("'ritsem apply' would make %s.%n", PlanOutput.changes(plan.changes().size()));
       }
     } else {
-      JsonOutput.print(out(), output.json());
+      print(output.json());
     }
     return !plan.problems().isEmpty()
         ? ExitCode.FAILED

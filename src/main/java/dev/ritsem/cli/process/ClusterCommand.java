@@ -7,13 +7,13 @@ import picocli.CommandLine.Command;
 @Command(
     name = "cluster",
     description = "Start, stop and show a cluster of nodes on this machine.",
-    subcommands = {ClusterUpCommand.class, ClusterDownCommand.class, ClusterStatusCommand.class},
+    subcommands = {ClusterUpCommand.class, ClusterDownCommand.class},
     footer = {
       "",
       "Examples:",
       "  ritsem cluster up --nodes 3      localhost:9092, 9093, 9094; data under ./data/node-N",
       "  ritsem topics --create --topic rides --partitions 6 --replication-factor 3",
-      "  ritsem cluster status",
+      "  ritsem health --local",
       "  ritsem stop --node-id 2          one of the nodes",
       "  ritsem cluster up --nodes 3      starts what does not run",
       "  ritsem cluster down"

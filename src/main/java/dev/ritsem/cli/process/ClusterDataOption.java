@@ -18,9 +18,10 @@ final class ClusterDataOption {
   private @Nullable Path data;
 
   Path directory() {
-    if (data != null) {
-      return data;
-    }
+    return data == null ? defaultDirectory() : data;
+  }
+
+  static Path defaultDirectory() {
     if (isCluster(StartedNodes.DATA)) {
       return StartedNodes.DATA;
     }

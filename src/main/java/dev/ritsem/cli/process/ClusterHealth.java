@@ -5,6 +5,7 @@ import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.Health;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -13,19 +14,16 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Asks the nodes of this machine for the health of their cluster. */
 final class ClusterHealth {
-  @Spec(Spec.Target.MIXEE)
-  private CommandSpec command = CommandSpec.create();
+  private final CommandSpec command;
+  private final int timeoutSeconds;
 
-  @Option(
-      names = "--timeout",
-      paramLabel = "SECONDS",
-      description = "How long to wait for the cluster's response (default: 10).")
-  private int timeoutSeconds = 10;
+  ClusterHealth(CommandSpec command, Duration timeout) {
+    this.command = command;
+    this.timeoutSeconds = Math.toIntExact(timeout.toSeconds());
+  }
 
   /**
    * The health as these nodes know it. Those that stand still are asked, too: they may only be

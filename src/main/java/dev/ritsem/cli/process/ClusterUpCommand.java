@@ -297,7 +297,7 @@ final class ClusterUpCommand extends RitsemCommand {
                     timeoutSeconds,
                     isNew
                         ? "so those that this call has started stop again"
-                        : "and go on with their start: 'ritsem cluster status' shows them"));
+                        : "and go on with their start: 'ritsem health --local' shows them"));
       }
       if (!waiting.isEmpty()) {
         waiting.values().iterator().next().pause();

@@ -98,7 +98,10 @@ record JoinSettingsFile(Path directory) {
             ExitCode.NODE,
             "node %d already runs or starts with its data in %s (pid %d). See it with: %s"
                 .formatted(
-                    running.nodeId(), directory, running.pid(), Launcher.commandLine("status")),
+                    running.nodeId(),
+                    directory,
+                    running.pid(),
+                    Launcher.commandLine("health", "--local")),
             e);
       }
       throw new ToolException(

@@ -29,6 +29,20 @@ final class RunningNodesOption {
         : "under " + data;
   }
 
+  /** The members of a local cluster that have shut down, and therefore have no pid file. */
+  List<Integer> stopped() {
+    Path directory = data == null ? ClusterDataOption.defaultDirectory() : data;
+    List<Integer> present =
+        PidFile.findCluster(directory).stream().map(PidFile.Entry::nodeId).toList();
+    if (present.isEmpty() && !find().isEmpty()) {
+      // A single node is in use, next to the data of a cluster that is not.
+      return List.of();
+    }
+    return LocalClusterFile.read(directory).map(LocalCluster::members).orElse(List.of()).stream()
+        .filter(id -> !present.contains(id) && (nodeId == null || id.equals(nodeId)))
+        .toList();
+  }
+
   /** The nodes that have left a pid file, running or not. */
   List<PidFile.Entry> find() {
     Map<Path, PidFile.Entry> found = new LinkedHashMap<>();

@@ -3,6 +3,7 @@ package dev.ritsem.cli.secure;
 import dev.ritsem.calls.AccessDecision;
 import dev.ritsem.calls.AclText;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.client.Admin;
 import java.net.InetAddress;
@@ -78,10 +79,15 @@ final class AclWhyCommand extends SecuritySubcommand {
                 AclText.lower(wanted),
                 AclText.resource(pattern),
                 decision.rule());
+    if (decision.allowed() || !output().isTable()) {
+      output()
+          .report(
+              sentence,
+              new JsonObject().with("allowed", decision.allowed()).with("rule", decision.rule()));
+    }
     if (!decision.allowed()) {
       throw new ToolException(ExitCode.FAILED, sentence);
     }
-    out().println(sentence);
   }
 
   private InetAddress address() {

@@ -2,6 +2,7 @@ package dev.ritsem.cli.secure;
 
 import dev.ritsem.calls.AclText;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.client.Admin;
@@ -55,7 +56,8 @@ public final class AclsCommand extends RitsemCommand {
         throw new ToolException(ExitCode.USAGE, "name what it is about, such as --read TOPIC");
       }
       get(admin.createAcls(bindings));
-      bindings.forEach(binding -> out().println(AclText.of(binding)));
+      bindings.forEach(
+          binding -> output().report(AclText.of(binding), json(binding).with("result", "created")));
     }
   }
 
@@ -122,8 +124,21 @@ public final class AclsCommand extends RitsemCommand {
       if (removed.isEmpty()) {
         throw new ToolException(ExitCode.FAILED, "there is no such ACL; see 'acls list'");
       }
-      removed.forEach(binding -> out().println("Removed: " + AclText.of(binding)));
+      removed.forEach(
+          binding ->
+              output()
+                  .report(
+                      "Removed: " + AclText.of(binding), json(binding).with("result", "removed")));
     }
+  }
+
+  private static JsonObject json(AclBinding binding) {
+    return new JsonObject()
+        .with("permission", AclText.lower(binding.entry().permissionType()))
+        .with("principal", binding.entry().principal())
+        .with("operation", AclText.lower(binding.entry().operation()))
+        .with("resource", AclText.resource(binding.pattern()))
+        .with("host", binding.entry().host());
   }
 
   private static AclBindingFilter ofUser(AclSelection selection) {

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.secure;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.client.Admin;
@@ -8,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -135,7 +135,10 @@ public final class QuotasCommand extends RitsemCommand {
         throw new ToolException(ExitCode.USAGE, "name a quota, such as --produce 10M");
       }
       alter(this, admin, entity(), changes);
-      out().printf("Set the quotas of %s.%n", text(entity()));
+      output()
+          .report(
+              "Set the quotas of %s.".formatted(text(entity())),
+              new JsonObject().with("clients", text(entity())).with("result", "altered"));
     }
   }
 
@@ -152,7 +155,10 @@ public final class QuotasCommand extends RitsemCommand {
           admin,
           entity(),
           quotas.keySet().stream().map(key -> new ClientQuotaAlteration.Op(key, null)).toList());
-      out().printf("Removed the quotas of %s.%n", text(entity()));
+      output()
+          .report(
+              "Removed the quotas of %s.".formatted(text(entity())),
+              new JsonObject().with("clients", text(entity())).with("result", "removed"));
     }
   }
 
@@ -160,16 +166,14 @@ public final class QuotasCommand extends RitsemCommand {
   static final class ListQuotas extends SecuritySubcommand {
     @Override
     void run(Admin admin) {
-      Map<String, List<String>> lines = new TreeMap<>();
+      Map<String, List<?>> lines = new TreeMap<>();
       quotas(this, admin)
           .forEach(
               (entity, quotas) ->
                   quotas.forEach(
                       (key, value) ->
                           lines.put(
-                              text(entity) + key,
-                              List.of(
-                                  text(entity), key, String.format(Locale.ROOT, "%.0f", value)))));
+                              text(entity) + key, List.of(text(entity), key, Math.round(value)))));
       print(
           "There are no quotas.",
           List.of("clients", "quota", "value"),

@@ -1,10 +1,11 @@
 package dev.ritsem.cli.secure;
 
+import dev.ritsem.cli.tool.Columns;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.SecureFiles;
-import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.transport.ConnectionSecurity;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Shows when certificates expire. */
@@ -27,6 +29,8 @@ final class SecureStatusCommand extends RitsemCommand {
       description = "Where 'secure init' has written (default: ./secure).")
   private Path directory = Path.of(SecureFiles.DEFAULT_DIRECTORY);
 
+  @Mixin private OutputOption output = new OutputOption();
+
   @Override
   public Integer call() {
     SecureFiles files = SecureFiles.existing(directory);
@@ -34,16 +38,12 @@ final class SecureStatusCommand extends RitsemCommand {
     certificates.add(CertificateFile.read(files.authority()));
     files.nodes().forEach(node -> certificates.add(CertificateFile.read(node.nodeKey())));
     Instant now = Instant.now();
-    TextTable table = new TextTable(List.of("certificate", "expires", "days", "hosts"));
-    for (CertificateFile one : certificates) {
-      table.add(
-          List.of(
-              one.file().toString(),
-              one.end().atOffset(ZoneOffset.UTC).toLocalDate().toString(),
-              "" + Duration.between(now, one.end()).toDays(),
-              String.join(", ", one.hosts())));
-    }
-    table.print(out());
+    new Columns<CertificateFile>()
+        .with("certificate", "certificate", CertificateFile::file)
+        .with("expires", "expires", one -> one.end().atOffset(ZoneOffset.UTC).toLocalDate())
+        .with("days", "days", one -> Duration.between(now, one.end()).toDays())
+        .with("hosts", "hosts", CertificateFile::hosts)
+        .print(certificates, output, out());
     if (certificates.stream()
         .allMatch(one -> now.plus(ConnectionSecurity.EXPIRY_NOTICE).isBefore(one.end()))) {
       return ExitCode.OK;

@@ -1,12 +1,10 @@
 package dev.ritsem.cli.secure;
 
+import dev.ritsem.cli.tool.Columns;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.FormatOption;
-import dev.ritsem.cli.tool.JsonObject;
-import dev.ritsem.cli.tool.JsonOutput;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.RitsemCommand;
-import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.client.Admin;
 import java.util.List;
@@ -20,7 +18,7 @@ abstract class SecuritySubcommand extends RitsemCommand {
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
-  @Mixin private FormatOption format = new FormatOption();
+  @Mixin private OutputOption output = new OutputOption();
 
   private @Nullable ToolCluster cluster;
 
@@ -46,30 +44,21 @@ abstract class SecuritySubcommand extends RitsemCommand {
   }
 
   /**
-   * Prints a table, or with {@code --format json} an object for each line.
+   * Prints a table, or with {@code --output json} an object for each line.
    *
    * @param none what to say if there are no lines
    */
-  final void print(String none, List<String> columns, List<List<String>> lines) {
-    if (format.json()) {
-      JsonOutput.print(
-          out(),
-          lines.stream()
-              .map(
-                  line -> {
-                    JsonObject json = new JsonObject();
-                    for (int i = 0; i < columns.size(); i++) {
-                      json.with(columns.get(i), line.get(i));
-                    }
-                    return json;
-                  })
-              .toList());
-    } else if (lines.isEmpty()) {
+  final void print(String none, List<String> names, List<? extends List<?>> lines) {
+    if (lines.isEmpty() && output.isTable()) {
       out().println(none);
-    } else {
-      TextTable table = new TextTable(columns);
-      lines.forEach(table::add);
-      table.print(out());
+      return;
     }
+    Columns<List<?>> columns = new Columns<>();
+    names.forEach(name -> columns.with(name, name, line -> line.get(names.indexOf(name))));
+    columns.print(List.copyOf(lines), output, out());
+  }
+
+  final OutputOption output() {
+    return output;
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.secure;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.client.Admin;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.security.token.delegation.TokenInformation;
@@ -89,11 +89,11 @@ public final class TokensCommand extends RitsemCommand {
               .toList());
     }
 
-    private static List<String> line(TokenInformation token) {
+    private static List<Object> line(TokenInformation token) {
       return List.of(
           token.tokenId(),
           token.ownerAsString(),
-          token.renewersAsString().stream().sorted().collect(Collectors.joining(", ")),
+          token.renewersAsString().stream().sorted().toList(),
           time(token.expiryTimestamp()),
           time(token.maxTimestamp()));
     }
@@ -119,7 +119,10 @@ public final class TokensCommand extends RitsemCommand {
     @Override
     void run(Admin admin) {
       long until = get(admin.renewDelegationToken(hmac(admin))).toEpochMilli();
-      out().printf("The token is valid until %s.%n", time(until));
+      output()
+          .report(
+              "The token is valid until %s.".formatted(time(until)),
+              new JsonObject().with("expires", time(until)).with("result", "renewed"));
     }
   }
 
@@ -128,7 +131,7 @@ public final class TokensCommand extends RitsemCommand {
     @Override
     void run(Admin admin) {
       get(admin.expireDelegationToken(hmac(admin)));
-      out().println("Removed the token.");
+      output().report("Removed the token.", new JsonObject().with("result", "removed"));
     }
   }
 

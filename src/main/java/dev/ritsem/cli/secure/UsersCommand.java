@@ -2,6 +2,7 @@ package dev.ritsem.cli.secure;
 
 import dev.ritsem.cli.tool.Console;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.client.Admin;
@@ -12,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -87,13 +87,13 @@ public final class UsersCommand extends RitsemCommand {
             ExitCode.FAILED, "user %s exists; see 'users password'".formatted(user()));
       }
       setPassword(admin);
-      out()
-          .printf(
-              """
-              Added user %s. Clients log in by SCRAM; Debian's kcat and others with librdkafka
-              before 2.6.1 cannot, and use sasl.mechanisms=PLAIN over TLS.
-              """,
-              user());
+      output()
+          .report(
+"""
+Added user %s. Clients authenticate with SCRAM. Clients built on librdkafka before
+2.6.1, such as Debian's kcat, must use sasl.mechanisms=PLAIN over TLS instead."""
+                  .formatted(user()),
+              new JsonObject().with("user", user()).with("result", "created"));
     }
   }
 
@@ -105,7 +105,10 @@ public final class UsersCommand extends RitsemCommand {
         throw unknown();
       }
       setPassword(admin);
-      out().printf("Changed the password of %s; connections that are open stay.%n", user());
+      output()
+          .report(
+              "Changed the password of %s; connections that are open stay.".formatted(user()),
+              new JsonObject().with("user", user()).with("result", "altered"));
     }
   }
 
@@ -116,7 +119,10 @@ public final class UsersCommand extends RitsemCommand {
       if (!get(admin.deleteUser(user()))) {
         throw unknown();
       }
-      out().printf("Removed user %s; connections that are open stay.%n", user());
+      output()
+          .report(
+              "Removed user %s; connections that are open stay.".formatted(user()),
+              new JsonObject().with("user", user()).with("result", "removed"));
     }
   }
 
@@ -135,7 +141,7 @@ public final class UsersCommand extends RitsemCommand {
                           user.getValue().stream()
                               .map(ScramMechanism::mechanismName)
                               .sorted()
-                              .collect(Collectors.joining(", "))))
+                              .toList()))
               .toList());
     }
   }

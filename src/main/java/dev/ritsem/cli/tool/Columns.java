@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * What a command shows of each line, as a table or as JSON.
@@ -33,9 +34,9 @@ public final class Columns<T> {
     return this;
   }
 
-  public void print(Collection<T> lines, boolean json, PrintWriter out) {
-    if (json) {
-      JsonOutput.print(out, lines.stream().map(this::json).toList());
+  public void print(Collection<T> lines, OutputOption output, PrintWriter out) {
+    if (!output.isTable()) {
+      output.print(lines.stream().map(this::json).toList());
       return;
     }
     TextTable table = new TextTable(columns.stream().map(Column::title).toList());
@@ -49,7 +50,17 @@ public final class Columns<T> {
     if (value instanceof OptionalLong number) {
       return number.isPresent() ? number.getAsLong() : NONE;
     }
+    if (value instanceof Collection<?> members) {
+      return members.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    }
     return value instanceof Duration time ? time.toMinutes() : value;
+  }
+
+  private static Object typed(Object value) {
+    if (value instanceof OptionalLong number) {
+      return number.getAsLong();
+    }
+    return value instanceof Duration time ? time.toMillis() : value;
   }
 
   private JsonObject json(T line) {
@@ -57,7 +68,7 @@ public final class Columns<T> {
     for (Column<T> column : columns) {
       Object value = column.value().apply(line);
       if (!value.equals(OptionalLong.empty())) {
-        json.with(column.field(), value instanceof Duration time ? time.toMillis() : text(value));
+        json.with(column.field(), typed(value));
       }
     }
     return json;

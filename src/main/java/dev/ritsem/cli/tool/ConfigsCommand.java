@@ -50,7 +50,7 @@ public final class ConfigsCommand extends RitsemCommand {
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
-  @Mixin private FormatOption format = new FormatOption();
+  @Mixin private OutputOption output = new OutputOption();
 
   @Option(
       names = "--entity-type",
@@ -203,7 +203,12 @@ public final class ConfigsCommand extends RitsemCommand {
       throw new ToolException(ExitCode.USAGE, "--alter needs --add-config or --delete-config");
     }
     session.request(admin -> admin.incrementalAlterConfig(resource, operations));
-    out().printf("Changed the settings of %s.%n", label(resource));
+    output.report(
+        "Changed the settings of %s.".formatted(label(resource)),
+        new JsonObject()
+            .with("type", resource.type())
+            .with("name", resource.name())
+            .with("result", "altered"));
   }
 
   private static String unbracketed(String value) {
@@ -219,9 +224,8 @@ public final class ConfigsCommand extends RitsemCommand {
             .filter(entry -> all || !entry.isDefault())
             .sorted(Comparator.comparing(ConfigEntry::name))
             .toList();
-    if (format.json()) {
-      JsonOutput.print(
-          out(),
+    if (!output.isTable()) {
+      output.print(
           entries.stream()
               .map(
                   entry ->

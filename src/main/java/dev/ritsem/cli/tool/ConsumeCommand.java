@@ -48,7 +48,7 @@ import picocli.CommandLine.Option;
       "  ritsem consume --topic rides --from-beginning --max-messages 10",
       "  ritsem consume --topic rides --group billing --from-beginning",
       "  ritsem consume --topic rides --partition 0 --offset 42 --property print.key=true",
-      "  ritsem consume --topic rides --from-time 2026-11-20T08:00:00Z --until-end --format json",
+      "  ritsem consume --topic rides --from-time 2026-11-20T08:00:00Z --until-end --output json",
       "",
       "Exit codes: 0 the requested records were read; 1 failed; 5 no broker answered."
     })
@@ -62,7 +62,7 @@ public final class ConsumeCommand extends RitsemCommand {
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
-  @Mixin private FormatOption format = new FormatOption();
+  @Mixin private OutputOption outputOption = new OutputOption();
 
   @Mixin private SchemaOption schemas = new SchemaOption();
 
@@ -170,7 +170,7 @@ public final class ConsumeCommand extends RitsemCommand {
         new RecordOutput(
             new RecordFormat(
                 properties,
-                format.json(),
+                outputOption.format(),
                 schemas.decoder(connection, properties, brokers.registry()),
                 err()),
             out,

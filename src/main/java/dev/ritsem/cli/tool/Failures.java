@@ -56,7 +56,7 @@ public final class Failures {
     }
     if (failure instanceof UnknownServerException) {
       return "%s%nThe node's log has the cause; '%s' may name it, too"
-          .formatted(message, Launcher.commandLine("why", "TOPIC-PARTITION"));
+          .formatted(message, Launcher.commandLine("health", "TOPIC-PARTITION"));
     }
     return message == null || message.isBlank() ? failure.toString() : message;
   }

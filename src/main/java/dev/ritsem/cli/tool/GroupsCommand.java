@@ -53,7 +53,7 @@ public final class GroupsCommand extends RitsemCommand {
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
-  @Mixin private FormatOption format = new FormatOption();
+  @Mixin private OutputOption output = new OutputOption();
 
   @Mixin private GroupScope scope = new GroupScope();
 
@@ -126,7 +126,7 @@ public final class GroupsCommand extends RitsemCommand {
         return describe(session);
       }
       if (action.resetOffsets) {
-        return new OffsetResetting(session, scope, format, out(), err()).run(reset, effect, export);
+        return new OffsetResetting(session, scope, output, out(), err()).run(reset, effect, export);
       }
       if (action.deleteOffsets) {
         return deleteOffsets(session);
@@ -155,9 +155,8 @@ public final class GroupsCommand extends RitsemCommand {
   private int list(ClientSession session) {
     PartialResponses responses = new PartialResponses(session, err());
     List<GroupListing> found = GroupScope.list(session, responses, states(), types());
-    if (format.json()) {
-      JsonOutput.print(
-          out(),
+    if (!output.isTable()) {
+      output.print(
           found.stream()
               .map(
                   group ->
@@ -240,10 +239,10 @@ public final class GroupsCommand extends RitsemCommand {
             session,
             responses,
             scope.parts(session, responses),
-            format.json() || view == GroupReport.View.OFFSETS);
+            !output.isTable() || view == GroupReport.View.OFFSETS);
     List<GroupReport> reports = found.values().stream().flatMap(Optional::stream).toList();
-    if (format.json()) {
-      JsonOutput.print(out(), reports.stream().map(GroupReport::json).toList());
+    if (!output.isTable()) {
+      output.print(reports.stream().map(GroupReport::json).toList());
     } else {
       for (GroupReport report : reports) {
         tellState(report);
@@ -314,17 +313,14 @@ public final class GroupsCommand extends RitsemCommand {
     } catch (PartitionsRejectedException e) {
       e.failures().forEach((partition, why) -> failures.put(partition, why.getMessage()));
     }
-    TextTable table = new TextTable(List.of("TOPIC", "PARTITION", "STATUS"));
-    for (TopicPartition partition : partitions) {
-      table.add(
-          List.of(
-              partition.topic(),
-              partition.partition(),
-              failures.containsKey(partition)
-                  ? "Error: " + failures.get(partition)
-                  : "Successful"));
-    }
-    table.print(out());
+    new Columns<TopicPartition>()
+        .with("TOPIC", "topic", TopicPartition::topic)
+        .with("PARTITION", "partition", TopicPartition::partition)
+        .with(
+            "STATUS",
+            "status",
+            one -> failures.containsKey(one) ? "Error: " + failures.get(one) : "Successful")
+        .print(partitions, output, out());
     if (!failures.isEmpty()) {
       err()
           .printf(
@@ -338,7 +334,9 @@ public final class GroupsCommand extends RitsemCommand {
   private int removeMember(ClientSession session, String member) {
     String group = scope.onlyGroup();
     session.request(admin -> admin.removeGroupMember(group, member));
-    out().printf("Removed the member from group '%s'. If it still runs, it joins again.%n", group);
+    output.report(
+        "Removed the member from group '%s'. If it still runs, it joins again.".formatted(group),
+        new JsonObject().with("group", group).with("member", member).with("result", "removed"));
     return ExitCode.OK;
   }
 
@@ -363,10 +361,11 @@ public final class GroupsCommand extends RitsemCommand {
       }
     }
     if (!deleted.isEmpty()) {
-      out()
-          .printf(
-              "Deletion of requested consumer groups (%s) was successful.%n",
-              deleted.stream().map(name -> "'" + name + "'").collect(Collectors.joining(", ")));
+      output.report(
+          "Deletion of requested consumer groups (%s) was successful."
+              .formatted(
+                  deleted.stream().map(name -> "'" + name + "'").collect(Collectors.joining(", "))),
+          new JsonObject().with("groups", deleted).with("result", "deleted"));
     }
     return refused ? ExitCode.FAILED : ExitCode.OK;
   }

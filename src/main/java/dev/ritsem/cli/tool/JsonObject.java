@@ -1,6 +1,9 @@
 package dev.ritsem.cli.tool;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -9,6 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An object in the JSON output of a command, with its fields in order. */
+@JsonSerialize(using = JsonObject.Serializer.class)
 public final class JsonObject {
   private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
 
@@ -23,7 +27,15 @@ public final class JsonObject {
     return this;
   }
 
-  static void write(JsonGenerator json, @Nullable Object value) throws IOException {
+  static final class Serializer extends JsonSerializer<JsonObject> {
+    @Override
+    public void serialize(JsonObject value, JsonGenerator json, SerializerProvider provider)
+        throws IOException {
+      write(json, value);
+    }
+  }
+
+  private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
     if (value instanceof JsonObject object) {
       json.writeStartObject();
       for (Map.Entry<String, @Nullable Object> field : object.fields.entrySet()) {

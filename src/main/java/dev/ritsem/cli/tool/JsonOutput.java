@@ -1,37 +1,39 @@
 package dev.ritsem.cli.tool;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.UncheckedIOException;
-import java.util.List;
 
-/** Writes the output of a command as indented JSON. */
+/**
+ * The JSON form of results. A separate class, so that table output does not pay for creating the
+ * mapper, which takes a seventh of a command's time.
+ */
 public final class JsonOutput {
-  private static final JsonFactory FACTORY = new JsonFactory();
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder().serializationInclusion(JsonInclude.Include.NON_NULL).build();
 
   private JsonOutput() {}
 
-  /** Prints an array. */
-  public static void print(PrintWriter out, List<JsonObject> objects) {
-    printValue(out, objects);
+  public static String indented(Object value) {
+    return text(MAPPER.writerWithDefaultPrettyPrinter(), value);
   }
 
-  /** Prints an object. */
-  public static void print(PrintWriter out, JsonObject object) {
-    printValue(out, object);
+  public static String line(Object value) {
+    return text(MAPPER.writer(), value);
   }
 
-  private static void printValue(PrintWriter out, Object value) {
-    StringWriter text = new StringWriter();
-    try (JsonGenerator json = FACTORY.createGenerator(text)) {
-      json.useDefaultPrettyPrinter();
-      JsonObject.write(json, value);
-    } catch (IOException e) {
+  static JsonNode tree(Object value) {
+    return MAPPER.valueToTree(value);
+  }
+
+  private static String text(ObjectWriter writer, Object value) {
+    try {
+      return writer.writeValueAsString(value);
+    } catch (JsonProcessingException e) {
       throw new UncheckedIOException("Cannot write JSON", e);
     }
-    out.println(text);
   }
 }

@@ -32,19 +32,19 @@ final class OffsetResetting {
 
   private final ClientSession session;
   private final GroupScope scope;
-  private final FormatOption format;
+  private final OutputOption output;
   private final PrintWriter out;
   private final PrintWriter err;
 
   OffsetResetting(
       ClientSession session,
       GroupScope scope,
-      FormatOption format,
+      OutputOption output,
       PrintWriter out,
       PrintWriter err) {
     this.session = session;
     this.scope = scope;
-    this.format = format;
+    this.output = output;
     this.out = out;
     this.err = err;
   }
@@ -166,6 +166,6 @@ final class OffsetResetting {
         (group, planned) ->
             planned.forEach(
                 (partition, offset) -> lines.add(new NewOffset(group, partition, offset))));
-    COLUMNS.print(lines, format.json(), out);
+    COLUMNS.print(lines, output, out);
   }
 }

@@ -30,7 +30,8 @@ public final class PartialResponses {
   /** How long the others may take once one broker has responded. */
   private static final long OTHERS_MS_MAX = 3_000;
 
-  private static final String SILENT = "it does not respond ('ritsem doctor' checks the nodes)";
+  private static final String SILENT =
+      "it does not respond ('ritsem health --checks' checks the nodes)";
 
   private final ClientSession session;
   private final PrintWriter err;

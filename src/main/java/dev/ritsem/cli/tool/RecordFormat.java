@@ -1,7 +1,5 @@
 package dev.ritsem.cli.tool;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.registryclient.SchemaDecoder.Decoded;
 import dev.ritsem.registryclient.SchemaSettings;
@@ -11,7 +9,9 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * as the bytes they are; in JSON, one object a line, as UTF-8 text.
  */
 final class RecordFormat {
-  private static final JsonFactory JSON = new JsonFactory();
 
   static final String KEY_DESERIALIZER = "key.deserializer";
   static final String VALUE_DESERIALIZER = "value.deserializer";
@@ -50,7 +49,7 @@ final class RecordFormat {
           VALUE_DESERIALIZER);
 
   private final Map<String, String> properties;
-  private final boolean json;
+  private final OutputOption.Format format;
   private final @Nullable SchemaDecoder schemas;
   private final @Nullable Deserializer<?> keys;
   private final @Nullable Deserializer<?> values;
@@ -66,7 +65,7 @@ final class RecordFormat {
    */
   RecordFormat(
       Map<String, String> properties,
-      boolean json,
+      OutputOption.Format format,
       @Nullable SchemaDecoder schemas,
       PrintWriter err) {
     Set<String> unknown = new TreeSet<>(properties.keySet());
@@ -78,7 +77,7 @@ final class RecordFormat {
           "unknown property %s; known are %s".formatted(unknown, new TreeSet<>(KNOWN)));
     }
     this.properties = Map.copyOf(properties);
-    this.json = json;
+    this.format = format;
     this.schemas = schemas;
     this.keys = deserializer(properties.get(KEY_DESERIALIZER));
     this.values = deserializer(properties.get(VALUE_DESERIALIZER));
@@ -101,8 +100,8 @@ final class RecordFormat {
   }
 
   void write(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException {
-    if (json) {
-      writeJson(record, out);
+    if (format != OutputOption.Format.TABLE) {
+      out.write(bytes(format.element(json(record))));
       return;
     }
     ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -192,30 +191,20 @@ final class RecordFormat {
     return text.isEmpty() ? "NO_HEADERS" : text.toString();
   }
 
-  private void writeJson(ConsumerRecord<byte[], byte[]> record, OutputStream out)
-      throws IOException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    try (JsonGenerator json = JSON.createGenerator(line)) {
-      json.writeStartObject();
-      json.writeStringField("topic", record.topic());
-      json.writeNumberField("partition", record.partition());
-      json.writeNumberField("offset", record.offset());
-      json.writeNumberField("timestamp", record.timestamp());
-      json.writeStringField("timestampType", timestampName(record.timestampType()));
-      json.writeStringField("key", textOf(decoded(record, record.key(), keys)));
-      json.writeStringField("value", textOf(decoded(record, record.value(), values)));
-      json.writeArrayFieldStart("headers");
-      for (Header header : record.headers()) {
-        json.writeStartObject();
-        json.writeStringField("key", header.key());
-        json.writeStringField("value", header.value() == null ? null : text(header.value()));
-        json.writeEndObject();
-      }
-      json.writeEndArray();
-      json.writeEndObject();
+  private JsonObject json(ConsumerRecord<byte[], byte[]> record) {
+    List<JsonObject> headers = new ArrayList<>();
+    for (Header header : record.headers()) {
+      headers.add(new JsonObject().with("key", header.key()).with("value", textOf(header.value())));
     }
-    line.write('\n');
-    line.writeTo(out);
+    return new JsonObject()
+        .with("topic", record.topic())
+        .with("partition", record.partition())
+        .with("offset", record.offset())
+        .with("timestamp", record.timestamp())
+        .with("timestampType", timestampName(record.timestampType()))
+        .with("key", textOf(decoded(record, record.key(), keys)))
+        .with("value", textOf(decoded(record, record.value(), values)))
+        .with("headers", headers);
   }
 
   private static String timestampName(TimestampType type) {

@@ -50,7 +50,8 @@ final class StreamNotice {
                 subject
                     + first(found, one -> TopicReport.leader(one).isEmpty())
                         .or(() -> first(found, one -> one.isr().size() < one.replicas().size()))
-                        .orElse("the leader does not respond ('ritsem doctor' checks the nodes)")));
+                        .orElse(
+                            "the leader does not respond ('ritsem health --checks' checks the nodes)")));
   }
 
   /**
@@ -100,7 +101,7 @@ final class StreamNotice {
         .findFirst()
         .map(
             one ->
-                "%1$s-%2$d %3$s ('ritsem why %1$s-%2$d' names the cause)"
+                "%1$s-%2$d %3$s ('ritsem health %1$s-%2$d' names the cause)"
                     .formatted(
                         topic,
                         one.partition(),

@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  ritsem topics --list",
       "  ritsem topics --create --topic rides --partitions 3 --config retention.ms=86400000",
-      "  ritsem topics --describe --topic rides --format json",
+      "  ritsem topics --describe --topic rides --output json",
       "  ritsem topics --alter --topic rides --partitions 6",
       "  ritsem topics --empty --topic rides",
       "  ritsem topics --delete --topic rides",
@@ -67,7 +67,7 @@ public final class TopicsCommand extends RitsemCommand {
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
-  @Mixin private FormatOption format = new FormatOption();
+  @Mixin private OutputOption output = new OutputOption();
 
   @Option(
       names = "--topic",
@@ -218,12 +218,16 @@ public final class TopicsCommand extends RitsemCommand {
     wanted.configs(configs);
     try {
       session.request(admin -> admin.createTopic(wanted));
-      out().printf("Created topic %s.%n", named());
+      output.report(
+          "Created topic %s.".formatted(named()),
+          new JsonObject().with("topic", named()).with("result", "created"));
     } catch (TopicExistsException e) {
       if (!ifNotExists) {
         throw e;
       }
-      out().printf("Topic %s exists already.%n", named());
+      output.report(
+          "Topic %s exists already.".formatted(named()),
+          new JsonObject().with("topic", named()).with("result", "exists"));
     }
   }
 
@@ -249,9 +253,8 @@ public final class TopicsCommand extends RitsemCommand {
 
   private void list(ClientSession session) {
     List<TopicListing> topics = listings(session);
-    if (format.json()) {
-      JsonOutput.print(
-          out(),
+    if (!output.isTable()) {
+      output.print(
           topics.stream()
               .map(
                   listing ->
@@ -319,9 +322,8 @@ public final class TopicsCommand extends RitsemCommand {
       throw unknown(session, topic);
     }
     reports.removeIf(report -> withOverrides && report.overrides().isEmpty());
-    if (format.json()) {
-      JsonOutput.print(
-          out(),
+    if (!output.isTable()) {
+      output.print(
           reports.stream()
               .map(report -> report.json(partition -> isShown(report, partition)))
               .toList());
@@ -378,7 +380,12 @@ public final class TopicsCommand extends RitsemCommand {
         session,
         name -> {
           session.request(admin -> admin.createPartitions(name, total));
-          out().printf("Topic %s has %d partitions.%n", name, total);
+          output.report(
+              "Topic %s has %d partitions.".formatted(name, total),
+              new JsonObject()
+                  .with("topic", name)
+                  .with("partitions", total)
+                  .with("result", "altered"));
         });
   }
 
@@ -401,7 +408,9 @@ public final class TopicsCommand extends RitsemCommand {
                     all.put(new TopicPartition(name, one.partition()), ALL_RECORDS);
                   });
           session.request(admin -> admin.deleteRecords(all));
-          out().printf("Deleted all records of topic %s.%n", name);
+          output.report(
+              "Deleted all records of topic %s.".formatted(name),
+              new JsonObject().with("topic", name).with("result", "emptied"));
         });
   }
 
@@ -410,7 +419,9 @@ public final class TopicsCommand extends RitsemCommand {
         session,
         name -> {
           session.request(admin -> admin.deleteTopic(name));
-          out().printf("Deleted topic %s.%n", name);
+          output.report(
+              "Deleted topic %s.".formatted(name),
+              new JsonObject().with("topic", name).with("result", "deleted"));
         });
   }
 

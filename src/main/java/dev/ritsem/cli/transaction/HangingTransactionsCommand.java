@@ -94,7 +94,7 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
     }
     PartialResponses responses = new PartialResponses(session, err());
     List<Open> hanging = hanging(session, responses, open(session, responses));
-    COLUMNS.print(hanging, json(), out());
+    COLUMNS.print(hanging, output(), out());
     return responses.exitCode();
   }
 

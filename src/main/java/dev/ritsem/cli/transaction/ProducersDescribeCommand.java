@@ -53,7 +53,7 @@ final class ProducersDescribeCommand extends TransactionsSubcommand {
     List<ProducerState> found =
         session.request(
             admin -> admin.describeProducers(new TopicPartition(topic, partition), broker));
-    COLUMNS.print(found, json(), out());
+    COLUMNS.print(found, output(), out());
     return ExitCode.OK;
   }
 }

@@ -2,6 +2,7 @@ package dev.ritsem.cli.transaction;
 
 import dev.ritsem.cli.tool.ClientSession;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.ToolException;
 import java.util.OptionalInt;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
@@ -53,10 +54,19 @@ final class TransactionAbortCommand extends TransactionsSubcommand {
   int run(ClientSession session) {
     AbortTransactionSpec transaction = transaction(session);
     session.request(admin -> admin.abortTransaction(transaction));
-    out()
-        .printf(
-            "Aborted the transaction of producer %d, epoch %d, in %s.%n",
-            transaction.producerId(), transaction.producerEpoch(), transaction.topicPartition());
+    output()
+        .report(
+            "Aborted the transaction of producer %d, epoch %d, in %s."
+                .formatted(
+                    transaction.producerId(),
+                    transaction.producerEpoch(),
+                    transaction.topicPartition()),
+            new JsonObject()
+                .with("topic", transaction.topicPartition().topic())
+                .with("partition", transaction.topicPartition().partition())
+                .with("producerId", transaction.producerId())
+                .with("producerEpoch", transaction.producerEpoch())
+                .with("result", "aborted"));
     return ExitCode.OK;
   }
 

@@ -4,7 +4,6 @@ import dev.ritsem.cli.tool.ClientSession;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.GroupScope;
 import dev.ritsem.cli.tool.JsonObject;
-import dev.ritsem.cli.tool.JsonOutput;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.model.SystemClock;
 import java.util.List;
@@ -22,8 +21,8 @@ final class TransactionDescribeCommand extends TransactionalIdSubcommand {
     OptionalLong start = found.transactionStartTimeMs();
     OptionalLong duration =
         start.isEmpty() ? start : OptionalLong.of(SystemClock.INSTANCE.nowMs() - start.getAsLong());
-    if (json()) {
-      JsonOutput.print(out(), json(transactionalId, found, duration));
+    if (!output().isTable()) {
+      output().print(json(transactionalId, found, duration));
     } else {
       print(transactionalId, found, duration);
     }

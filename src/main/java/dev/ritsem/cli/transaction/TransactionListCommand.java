@@ -100,6 +100,6 @@ final class TransactionListCommand extends TransactionsSubcommand {
   private void print(Map<Integer, List<TransactionListing>> found) {
     List<Listed> lines = new ArrayList<>();
     found.forEach((node, own) -> own.forEach(one -> lines.add(new Listed(node, one))));
-    COLUMNS.print(lines, json(), out());
+    COLUMNS.print(lines, output(), out());
   }
 }

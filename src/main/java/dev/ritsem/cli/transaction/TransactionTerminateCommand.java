@@ -2,6 +2,7 @@ package dev.ritsem.cli.transaction;
 
 import dev.ritsem.cli.tool.ClientSession;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.ToolException;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -22,7 +23,10 @@ final class TransactionTerminateCommand extends TransactionalIdSubcommand {
           "%s has no open transaction: its state is %s".formatted(transactionalId, found.state()));
     }
     session.request(admin -> admin.terminateTransaction(transactionalId));
-    out().printf("Aborted the transaction of %s.%n", transactionalId);
+    output()
+        .report(
+            "Aborted the transaction of %s.".formatted(transactionalId),
+            new JsonObject().with("transactionalId", transactionalId).with("result", "aborted"));
     return ExitCode.OK;
   }
 }

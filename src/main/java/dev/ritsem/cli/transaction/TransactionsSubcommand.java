@@ -2,7 +2,7 @@ package dev.ritsem.cli.transaction;
 
 import dev.ritsem.cli.tool.ClientSession;
 import dev.ritsem.cli.tool.ConnectionOptions;
-import dev.ritsem.cli.tool.FormatOption;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.RitsemCommand;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
@@ -16,10 +16,10 @@ abstract class TransactionsSubcommand extends RitsemCommand {
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
 
-  @Mixin private FormatOption format = new FormatOption();
+  @Mixin private OutputOption output = new OutputOption();
 
-  final boolean json() {
-    return format.json();
+  final OutputOption output() {
+    return output;
   }
 
   abstract int run(ClientSession session);

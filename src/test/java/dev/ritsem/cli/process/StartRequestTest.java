@@ -50,7 +50,7 @@ class StartRequestTest {
   @ValueSource(
       strings = {
         "",
-        "status",
+        "health",
         "start --daemon",
         "start --help",
         "start --set",

@@ -69,7 +69,11 @@ class RecordFormatTest {
             headers,
             Optional.empty());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    new RecordFormat(properties, json, null, new PrintWriter(Writer.nullWriter()))
+    new RecordFormat(
+            properties,
+            json ? OutputOption.Format.JSON : OutputOption.Format.TABLE,
+            null,
+            new PrintWriter(Writer.nullWriter()))
         .write(record, out);
     return out.toString(StandardCharsets.UTF_8);
   }

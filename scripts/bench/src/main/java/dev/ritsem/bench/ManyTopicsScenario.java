@@ -242,7 +242,7 @@ final class ManyTopicsScenario {
     tool(runs, "ritsem_groups", launcher, "groups", "--describe", "--all-groups");
     tool(runs, "ritsem_health", launcher, "health");
     tool(runs, "ritsem_top", launcher, "top", "--count", "1");
-    tool(runs, "ritsem_why", launcher, "why", GROUP);
+    tool(runs, "ritsem_why", launcher, "health", GROUP);
     tool(runs, "ritsem_find", launcher, "find", name(7));
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.cli.insight;
 
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
@@ -12,44 +13,44 @@ import dev.ritsem.insight.GroupLags;
 import dev.ritsem.insight.PartitionReport;
 import dev.ritsem.insight.PartitionReport.Replica;
 import dev.ritsem.insight.Quantities;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
 
-/** Explains the state of a partition or a group. */
-@Command(
-    name = "why",
-    description = "Explain why a partition lacks replicas or records, or why a group is behind.",
-    footer = {
-      "",
-      "Examples:",
-      "  ritsem why orders-3     a partition",
-      "  ritsem why orders       its partitions that lack replicas, are damaged, or have late uploads",
-      "  ritsem why billing      a group"
-    })
-public final class WhyCommand extends InsightCommand {
+/** The explanation of one partition, topic or group, for {@code ritsem health NAME}. */
+public final class Diagnosis {
   private static final int PARTITIONS_SHOWN = 20;
   private static final String UNKNOWN = "unknown";
 
   /** Between two readings, which show whether a group catches up. */
   private static final Duration PACE = Duration.ofSeconds(1);
 
-  @Parameters(paramLabel = "PARTITION|TOPIC|GROUP", description = "Its name.")
-  private String name = "";
+  private final String name;
+  private final OutputOption output;
+  private final PrintWriter out;
 
-  @Override
-  int run(ToolCluster cluster) {
+  public Diagnosis(String name, OutputOption output, PrintWriter out) {
+    this.name = name;
+    this.output = output;
+    this.out = out;
+  }
+
+  /** Prints the explanation; fails if nothing has this name. */
+  public void explain(ToolCluster cluster) {
     ClusterState state = cluster.state();
     List<PartitionReport> reports = cluster.await(cluster.monitor().explainPartitions(state, name));
     if (!reports.isEmpty()) {
       partitions(reports);
-      return ExitCode.OK;
+      return;
     }
     if (state.topics().containsKey(name)) {
-      out().printf("All replicas of topic %s are in sync.%n", name);
-      return ExitCode.OK;
+      if (output.isTable()) {
+        out.printf("All replicas of topic %s are in sync.%n", name);
+      } else {
+        output.print(reports);
+      }
+      return;
     }
     GroupLag group = group(cluster, state);
     if (group.isBehind()) {
@@ -57,7 +58,6 @@ public final class WhyCommand extends InsightCommand {
       group = group(cluster, state);
     }
     show(group);
-    return ExitCode.OK;
   }
 
   private GroupLag group(ToolCluster cluster, ClusterState state) {
@@ -75,35 +75,34 @@ public final class WhyCommand extends InsightCommand {
   }
 
   private void partitions(List<PartitionReport> reports) {
-    if (!printsTable()) {
-      print(reports);
+    if (!output.isTable()) {
+      output.print(reports);
       return;
     }
     for (PartitionReport report : reports) {
-      out().printf("%s-%d: %s.%n", report.topic(), report.partition(), report.verdict());
+      out.printf("%s-%d: %s.%n", report.topic(), report.partition(), report.verdict());
       if (report.remote() != null) {
-        out().printf("  %s.%n", report.remote());
+        out.printf("  %s.%n", report.remote());
       }
       if (report.next() != null) {
-        out().printf("  %s.%n", report.next());
+        out.printf("  %s.%n", report.next());
       }
       for (Replica replica : report.replicas()) {
-        out()
-            .printf(
-                "  node %d  %s%s%n",
-                replica.broker(),
-                replica.state(),
-                replica.bytes() == null ? "" : "  (" + Quantities.bytes(replica.bytes()) + ")");
+        out.printf(
+            "  node %d  %s%s%n",
+            replica.broker(),
+            replica.state(),
+            replica.bytes() == null ? "" : "  (" + Quantities.bytes(replica.bytes()) + ")");
       }
     }
   }
 
   private void show(GroupLag group) {
-    if (!printsTable()) {
-      print(group);
+    if (!output.isTable()) {
+      output.print(group);
       return;
     }
-    out().printf("%s (%s): %s.%n", group.group(), group.state(), group.verdict());
+    out.printf("%s (%s): %s.%n", group.group(), group.state(), group.verdict());
     TextTable table = new TextTable(List.of("TOPIC", "PARTITION", "BEHIND", "RECORDS"));
     group.partitions().stream()
         .filter(PartitionLag::isBehind)
@@ -113,7 +112,7 @@ public final class WhyCommand extends InsightCommand {
                 table.add(
                     List.of(one.topic(), one.partition(), behind(one), orUnknown(one.lag()))));
     if (!table.isEmpty()) {
-      table.print(out());
+      table.print(out);
     }
   }
 

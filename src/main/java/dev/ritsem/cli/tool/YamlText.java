@@ -1,4 +1,4 @@
-package dev.ritsem.cli.insight;
+package dev.ritsem.cli.tool;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.regex.Pattern;
@@ -50,6 +50,6 @@ final class YamlText {
 
   /** A text as it is, or in the quotes of JSON, which YAML understands. */
   private static String scalar(String text) {
-    return PLAIN.matcher(text).matches() ? text : InsightCommand.json(text, false);
+    return PLAIN.matcher(text).matches() ? text : JsonOutput.line(text);
   }
 }

@@ -1,4 +1,4 @@
-package dev.ritsem.cli.insight;
+package dev.ritsem.cli.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,88 +1,77 @@
 package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.insight.HealthReport;
-import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.FormatOption;
 import dev.ritsem.cli.tool.JsonObject;
-import dev.ritsem.cli.tool.JsonOutput;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.PidFile;
-import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.insight.Health;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 
-/** Shows the nodes of this machine that were started from a data directory. */
-@Command(
-    name = "status",
-    description =
-        "Show the nodes with data in this directory: their state and listeners, and the health of"
-            + " their cluster.",
-    footer = {
-      "",
-      "Examples:",
-      "  ritsem status",
-      "  ritsem status --data /var/lib/ritsem --format json",
-      "",
-      "Exit codes: 0 all of them run and accept connections; 1 one does not, or there is none."
-    })
-public final class StatusCommand extends RitsemCommand {
+/** The node processes on this machine, for {@code ritsem health --local}. */
+public final class LocalNodes {
   @Mixin private RunningNodesOption nodes = new RunningNodesOption();
 
-  @Mixin private FormatOption format = new FormatOption();
-
-  @Mixin private ClusterHealth cluster = new ClusterHealth();
-
-  @Override
-  public Integer call() {
+  /**
+   * Prints the nodes and the health of their clusters.
+   *
+   * @return whether there are nodes and all of them accept connections
+   */
+  public boolean report(
+      CommandSpec command, Duration timeout, OutputOption output, PrintWriter out) {
     Map<PidFile.Entry, NodeState> states = NodeState.of(nodes.find());
-    PrintWriter out = out();
-    if (states.isEmpty()) {
-      if (format.json()) {
-        JsonOutput.print(out, List.of());
-      } else {
+    List<Integer> stopped = nodes.stopped();
+    if (output.isTable()) {
+      if (states.isEmpty() && stopped.isEmpty()) {
         out.println("No node has its data " + nodes.place() + ".");
       }
-      return ExitCode.FAILED;
-    }
-    if (!format.json()) {
       states.forEach((node, state) -> print(out, node, state));
+      stopped.forEach(id -> out.printf("Node %d: stopped%n", id));
+      // The cluster may take long to respond.
       out.flush();
     }
+    Map<String, Health> healths = byCluster(states.keySet(), new ClusterHealth(command, timeout));
+    if (output.isTable()) {
+      healths.forEach(
+          (id, health) -> {
+            out.printf("Cluster %s is ", id);
+            HealthReport.print(health, out);
+          });
+    } else {
+      List<JsonObject> all = new ArrayList<>();
+      states.forEach((node, state) -> all.add(json(node, state, healths.get(node.clusterId()))));
+      stopped.forEach(id -> all.add(new JsonObject().with("nodeId", id).with("state", "STOPPED")));
+      output.print(all);
+    }
+    return !states.isEmpty()
+        && stopped.isEmpty()
+        && states.values().stream().allMatch(state -> state == NodeState.RUNNING);
+  }
+
+  private static Map<String, Health> byCluster(Set<PidFile.Entry> nodes, ClusterHealth cluster) {
     Map<String, List<PidFile.Entry>> clusters = new LinkedHashMap<>();
-    for (PidFile.Entry node : states.keySet()) {
+    for (PidFile.Entry node : nodes) {
       if (node.serves()) {
         clusters.computeIfAbsent(node.clusterId(), id -> new ArrayList<>()).add(node);
       }
     }
-    Map<String, Health> healths = new HashMap<>();
+    Map<String, Health> healths = new LinkedHashMap<>();
     clusters.forEach(
         (id, members) -> {
           Health health = cluster.read(members);
           if (health != null) {
             healths.put(id, health);
-            if (!format.json()) {
-              out.printf("Cluster %s is ", id);
-              HealthReport.print(health, out);
-            }
           }
         });
-    if (format.json()) {
-      JsonOutput.print(
-          out,
-          states.entrySet().stream()
-              .map(one -> json(one.getKey(), one.getValue(), healths.get(one.getKey().clusterId())))
-              .toList());
-    }
-    return states.values().stream().allMatch(state -> state == NodeState.RUNNING)
-        ? ExitCode.OK
-        : ExitCode.FAILED;
+    return healths;
   }
 
   private static void print(PrintWriter out, PidFile.Entry node, NodeState state) {

@@ -1,0 +1,72 @@
+package dev.ritsem.cli.tool;
+
+import java.io.PrintWriter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code --output} option of every command that reports something. Results are records, {@link
+ * JsonObject}s or collections of them. With JSON or YAML, nothing else may be written to standard
+ * output.
+ */
+public final class OutputOption {
+  enum Format {
+    TABLE,
+    JSON,
+    YAML;
+
+    /** One result of a sequence: a line of JSON, or a YAML document. */
+    String element(Object value) {
+      return this == YAML
+          ? "---\n" + YamlText.of(JsonOutput.tree(value))
+          : JsonOutput.line(value) + "\n";
+    }
+  }
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command = CommandSpec.create();
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "table|json|yaml",
+      description = "Output format (default: table).")
+  private Format format = Format.TABLE;
+
+  Format format() {
+    return format;
+  }
+
+  /** Whether the output is text for people, which the command formats itself. */
+  public boolean isTable() {
+    return format == Format.TABLE;
+  }
+
+  /** Prints the command's only result as indented JSON or as YAML. */
+  public void print(Object value) {
+    write(
+        format == Format.YAML
+            ? YamlText.of(JsonOutput.tree(value))
+            : JsonOutput.indented(value) + "\n");
+  }
+
+  /** Prints one of several results as a line of JSON or as a YAML document. */
+  public void printEach(Object value) {
+    write(format.element(value));
+  }
+
+  /** Prints a result whose table form is a single sentence, such as a completed change. */
+  public void report(String sentence, Object value) {
+    if (isTable()) {
+      write(sentence + "\n");
+    } else {
+      printEach(value);
+    }
+  }
+
+  private void write(String text) {
+    PrintWriter out = new SafeWriter(command.commandLine().getOut(), /* flushesLines= */ false);
+    out.print(text);
+    out.flush();
+  }
+}

@@ -1,0 +1,11 @@
+package dev.ritsem.cli.tool;
+
+/** Counts with the right form of a regular English noun. */
+public final class Plural {
+  private Plural() {}
+
+  /** Returns "1 node" or "3 nodes". */
+  public static String of(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
+  }
+}

@@ -8,9 +8,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = CompletionCommand.NAME,
     description =
-        "Print a script with which bash and zsh complete commands, options, and names of topics and"
-            + " groups.",
-    footer = {"", "Example:", "  source <(scripts/ritsem completion)"})
+        "Print a bash and zsh completion script for commands, options, topics and groups.",
+    footer = {"", "Example:", "  source <(ritsem completion)"})
 final class CompletionCommand extends RitsemCommand {
   static final String NAME = "completion";
 

@@ -14,10 +14,10 @@ import picocli.CommandLine.Mixin;
 
 @Command(
     name = "settings",
-    description = "Print every setting of a node with its default, unit and range.",
+    description = "List every node setting with its default, unit and valid range.",
     footer = {
       "",
-      "The text form is a file for --config in which everything is commented out.",
+      "The default output is a file for --config with every setting commented out.",
       "",
       "Examples:",
       "  ritsem settings | less",

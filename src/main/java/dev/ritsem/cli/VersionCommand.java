@@ -8,7 +8,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "version", description = "Show the version of Ritsem and of Java.")
+@Command(name = "version", description = "Show the Ritsem and Java versions.")
 final class VersionCommand extends RitsemCommand {
   @Mixin private OutputOption output = new OutputOption();
 

@@ -47,7 +47,7 @@ final class WrongUsage implements CommandLine.IParameterExceptionHandler {
     String slip = unmatched.getUnmatched().get(0);
     boolean option = slip.startsWith("-");
     if (!option && at.getSubcommands().isEmpty()) {
-      return "'%s' belongs to no option".formatted(slip);
+      return "unexpected argument '%s'".formatted(slip);
     }
     String equivalent = EQUIVALENTS.get(command + " " + slip);
     if (equivalent != null) {

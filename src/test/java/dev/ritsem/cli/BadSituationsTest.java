@@ -94,11 +94,11 @@ class BadSituationsTest {
                     "health --checks",
                     "node 1 does not respond",
                     "versions  those of nodes [1] are not known"),
-                new Row("top --count 1", "Without clients of node 1"),
+                new Row("top --count 1", "Could not list the clients of node 1"),
                 new Row("topics --describe --topic TOPIC", "Isr: 2,3"),
                 new Row("groups --describe --group readers", "readers"),
                 new Row("tail TOPIC --since start", "written before"),
-                new Row("drain 2", "May it restart? no: "))),
+                new Row("drain 2", "Safe to restart? no: "))),
         new Situation(
             "full-disk",
             cluster -> cluster.disk(2).fill(),
@@ -118,9 +118,10 @@ class BadSituationsTest {
                 new Row("health TOPIC-0", "node 1  has not said what it has: it does not respond"),
                 new Row("health --checks", "node 1 does not respond"),
                 new Row("disks", "Node 1: it does not respond"),
-                new Row("find silent", "topic silent-node", "Without groups of node 1"),
+                new Row("find silent", "topic silent-node", "Could not list the groups of node 1"),
                 new Row("topics --list", "silent-node"),
-                new Row("top --count 1", "Without clients of node 1: it does not respond"),
+                new Row(
+                    "top --count 1", "Could not list the clients of node 1: it does not respond"),
                 new Row("tail TOPIC --since start", "which leads silent-node-"))),
         new Situation(
             "offline-log-directory",

@@ -102,7 +102,7 @@ class CommandLineTest {
     "help doctor, use: ritsem health --checks",
     "why orders-0, use: ritsem health NAME",
     "health --colour, there is no option '--colour'",
-    "stop now, 'now' belongs to no option"
+    "stop now, unexpected argument 'now'"
   })
   void aSlipIsAUsageErrorThatNamesTheNearest(String commandLine, String message) {
     ToolRun run = ToolRun.of(commandLine.split(" ", -1));
@@ -231,14 +231,14 @@ class CommandLineTest {
     ToolRun run = ToolRun.of("stop", "--data", directory.toString());
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(run.err()).contains("no node runs").doesNotContain("\tat ");
+    assertThat(run.err()).contains("no running node found").doesNotContain("\tat ");
   }
 
   @Test
   void verboseShowsWhereAFailureHappened() {
     ToolRun run = ToolRun.of("stop", "--verbose", "--data", directory.toString());
 
-    assertThat(run.err()).contains("no node runs", "\tat ");
+    assertThat(run.err()).contains("no running node found", "\tat ");
   }
 
   @Test

@@ -147,7 +147,7 @@ class ConnectToolsTest {
     assertThat(connect("restart", "--failed").out()).isEqualTo("Nothing has failed.\n");
 
     has(FAILED);
-    assertThat(connect("restart", "--failed").out()).isEqualTo("shop starts again.\n");
+    assertThat(connect("restart", "--failed").out()).isEqualTo("shop is restarting.\n");
     assertThat(requests)
         .filteredOn(request -> request.startsWith("POST"))
         .containsExactly("POST /connectors/shop/restart?includeTasks=true&onlyFailed=true");
@@ -160,7 +160,7 @@ class ConnectToolsTest {
     ToolRun run = connect("list");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
-    assertThat(run.err()).contains("no worker responds", "connect start --daemon");
+    assertThat(run.err()).contains("no worker responded", "connect start --daemon");
   }
 
   /** The worker has the connector "shop" with a task in this state. */

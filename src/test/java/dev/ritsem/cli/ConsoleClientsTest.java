@@ -190,7 +190,7 @@ class ConsoleClientsTest {
 
     ToolRun produced = run("one\n", "produce", "--topic", "later");
     assertThat(produced.exitCode()).as(produced.err()).isEqualTo(ExitCode.OK);
-    assertThat(produced.err()).contains("there is no topic 'later': the brokers create it");
+    assertThat(produced.err()).contains("there is no topic 'later': it will be created");
     assertThat(client("consume", "--topic", "later", "--partition", "7").err())
         .contains("has no partition 7");
   }

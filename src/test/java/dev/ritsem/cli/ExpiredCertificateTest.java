@@ -106,6 +106,6 @@ class ExpiredCertificateTest {
     ToolRun run = ToolRun.of("health", "--local", "--data", data.toString());
 
     assertThat(run.out()).contains("Node 1: running").doesNotContain("HEALTHY");
-    assertThat(run.err()).contains("not known", "expired").doesNotContain("\tat ");
+    assertThat(run.err()).contains("health is unknown", "expired").doesNotContain("\tat ");
   }
 }

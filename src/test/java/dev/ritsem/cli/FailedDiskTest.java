@@ -28,8 +28,7 @@ class FailedDiskTest {
     // The node notices it with its next checkpoint.
     Patience.await(() -> !leaderless(cluster).isEmpty());
     String lost = Integer.toString(leaderless(cluster).get(0));
-    String cause =
-        "rides-%1$s has no leader ('ritsem health rides-%1$s' names the cause)".formatted(lost);
+    String cause = "rides-%1$s has no leader (see 'ritsem health rides-%1$s')".formatted(lost);
 
     ToolRun produced =
         ToolRun.at(

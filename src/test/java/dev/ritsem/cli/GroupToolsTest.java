@@ -162,7 +162,7 @@ class GroupToolsTest {
         .hasSize(10)
         .doesNotContainAnyElementsOf(first.out().lines().toList());
     assertThat(client("consume", "--topic", "continued", "--group", "g", "--offset", "1").err())
-        .contains("--group does not go with");
+        .contains("--group cannot be combined with");
   }
 
   @Test

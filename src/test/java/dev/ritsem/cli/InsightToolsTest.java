@@ -184,7 +184,7 @@ class InsightToolsTest {
         .contains("billing")
         .contains(" 15 ")
         .containsPattern("ritsem-tool +User:ANONYMOUS +1 ")
-        .doesNotContain("Without clients");
+        .doesNotContain("Could not list the clients");
   }
 
   @Test
@@ -342,7 +342,7 @@ class InsightToolsTest {
           .isEqualTo("{\"id\":1,\"customer\":\"Ada\"}\n{\"id\":2,\"customer\":\"Bob\"}\n");
       registry.forget();
       assertThat(client("consume", with(all, "schema.registry.url=" + registry.url())).err())
-          .containsOnlyOnce("Not decoded with schema 7: the schema registry does not have it");
+          .containsOnlyOnce("Could not decode with schema 7: the schema registry does not have it");
     }
   }
 
@@ -409,7 +409,7 @@ class InsightToolsTest {
   @Test
   void theBalancerIsShownAndPaused() {
     assertThat(client("balance").out()).startsWith("Balancer: ").contains("REPLICAS", "DATA");
-    assertThat(client("balance", "--plan").out()).contains("Nothing has to move.");
+    assertThat(client("balance", "--plan").out()).contains("No moves are needed.");
     assertThat(client("balance", "--output", "json").out()).contains("\"phase\"");
     assertThat(client("balance", "--pause").out()).contains("ritsem balance --resume");
     assertThat(client("balance", "--now").exitCode()).isEqualTo(ExitCode.OK);
@@ -429,13 +429,12 @@ class InsightToolsTest {
 
     ToolRun begun = ToolRun.of(drain);
     assertThat(begun.exitCode()).as(begun.out() + begun.err()).isEqualTo(ExitCode.OK);
-    assertThat(begun.out())
-        .matches("Node 2 has ([1-9]) replicas; \\1 of them move to other nodes.\n");
+    assertThat(begun.out()).matches("Node 2 has ([1-9]) replicas?; moving \\1 to other nodes.\n");
     Patience.await(() -> ToolRun.of(drain).out().startsWith("Node 2 has 0 replicas"));
 
     assertThat(ToolRun.of("drain", "3", "--replicas", "--bootstrap-server", servers).out())
         .as("none moves to the node that was emptied")
-        .endsWith("; 0 of them move to other nodes.\n");
+        .endsWith("; moving 0 to other nodes.\n");
   }
 
   @Test
@@ -453,15 +452,17 @@ class InsightToolsTest {
     assertThat(begun.exitCode()).as(begun.out() + begun.err()).isEqualTo(ExitCode.OK);
     assertThat(begun.out()).contains("at most 50.0 MB per second", " moves");
     Patience.await(
-        "the moves end", () -> at(servers, "move").out().equals("Nothing moves between nodes.\n"));
+        "the moves end",
+        () -> at(servers, "move").out().equals("No reassignments are in progress.\n"));
     assertThat(at(servers, "move moved --to 1,2").out())
-        .isEqualTo("The replicas are on these nodes already.\n");
-    assertThat(at(servers, "move moved --throttle 0").out()).contains("not limited any more");
+        .isEqualTo("The replicas are already on these nodes.\n");
+    assertThat(at(servers, "move moved --throttle 0").out())
+        .contains("Removed the replication throttle");
     assertThat(at(servers, "move moved --cancel").out()).contains("None of these partitions");
 
     ToolRun disk = at(servers, "move moved:0 --disk 1:/nowhere");
     assertThat(disk.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(disk.out()).startsWith("moved-0 does not move: ");
+    assertThat(disk.out()).startsWith("moved-0 cannot be moved: ");
     assertThat(at(servers, "disks 2").out().lines())
         .hasSize(2)
         .last()
@@ -485,7 +486,7 @@ class InsightToolsTest {
     assertThat(client("elect", "--unclean", "--accept-data-loss").exitCode())
         .isEqualTo(ExitCode.USAGE);
     assertThat(client("elect", "orders", "--unclean").err()).contains("--accept-data-loss");
-    assertThat(client("elect").out()).isEqualTo("0 partitions have a new leader.\n");
+    assertThat(client("elect").out()).isEqualTo("Elected a new leader for 0 partitions.\n");
   }
 
   @Test
@@ -495,7 +496,7 @@ class InsightToolsTest {
 
     assertThat(at(servers, "voters").out().lines().filter(line -> line.contains(" voter")))
         .hasSize(3);
-    assertThat(at(servers, "voters --remove 9").err()).contains("node 9 is no voter");
+    assertThat(at(servers, "voters --remove 9").err()).contains("node 9 is not a voter");
     ToolRun removed = at(servers, "voters --remove 3");
     assertThat(removed.out()).as(removed.err()).containsPattern("3 +observer");
     Patience.await(
@@ -523,7 +524,8 @@ class InsightToolsTest {
       ToolRun.of("drain", "1", "--bootstrap-server", cluster.bootstrapServers());
       ToolRun move = at(cluster.bootstrapServers(), "move moving --to 2,1");
 
-      assertThat(move.err()).contains("moving-0 moves already", "move moving --cancel");
+      assertThat(move.err())
+          .contains("moving-0 is already being reassigned", "move moving --cancel");
       assertThat(admin.listPartitionReassignments().reassignments().get().get(partition))
           .extracting(PartitionReassignment::removingReplicas)
           .isEqualTo(List.of(2));

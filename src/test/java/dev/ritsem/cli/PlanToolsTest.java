@@ -131,7 +131,7 @@ class PlanToolsTest {
     ToolRun applied = run("y\n", "apply", generated);
 
     assertThat(applied.exitCode()).as(applied.out() + applied.err()).isEqualTo(ExitCode.OK);
-    assertThat(applied.out()).endsWith("Made 4 changes. The cluster is as the files say.\n");
+    assertThat(applied.out()).endsWith("Applied 4 changes. The cluster matches the files.\n");
     Path password = passwords.resolve("billing.password");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(password)))
         .isEqualTo("rw-------");
@@ -177,7 +177,7 @@ class PlanToolsTest {
     file(topic("grown", "replicas: 1"));
     ToolRun refused = run("", "apply", "--yes");
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(refused.out()).contains("Not made without --delete replicas", "2 -> 1");
+    assertThat(refused.out()).contains("Skipped without --delete replicas", "2 -> 1");
     apply(topic("grown", "replicas: 1"), "--delete", "replicas");
     assertThat(describe("grown").partitions()).allMatch(one -> one.replicas().size() == 1);
   }
@@ -207,7 +207,7 @@ class PlanToolsTest {
     assertThat(ToolRun.at(servers, "", "plan", "-f", files.toString()).exitCode())
         .isEqualTo(ExitCode.OK);
     assertThat(ToolRun.at(servers, text.out(), "plan", "-f", "-").out())
-        .endsWith("The cluster is as the files say.\n");
+        .endsWith("The cluster matches the files.\n");
     assertThat(ToolRun.at(servers, "", "export", "--to", files.toString()).err())
         .contains("is not empty");
   }
@@ -307,7 +307,7 @@ class PlanToolsTest {
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(run.out())
-        .contains("Failed: cannot create topic half_done: ", "Remove the cause, and run the");
+        .contains("Failed: cannot create topic half_done: ", "Fix the cause and run the");
     assertThat(admin.listTopics().names().get()).contains("half.done", "other");
     apply(files);
   }
@@ -334,7 +334,7 @@ class PlanToolsTest {
     apply(files, "--owner", "team");
     apply(files, "--owner", "other", "--delete", "topics");
     assertThat(run("", "plan", "--owner", "team").out())
-        .contains("Stays, because the files do not name it (--delete topics):\n  owned\n");
+        .contains("Not in the files, but kept (remove with --delete topics):\n  owned\n");
 
     ToolRun run = run("", "apply", "--yes", "--owner", "team", "--delete", "topics");
 

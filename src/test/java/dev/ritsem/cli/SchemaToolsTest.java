@@ -55,11 +55,11 @@ class SchemaToolsTest {
     String longer = file("longer.avsc", LONGER_RIDE);
 
     assertThat(schemas("register", "trips-value", ride).out())
-        .contains("trips-value has this schema as version 1, with id ");
-    assertThat(schemas("check", "trips-value", longer).out()).contains("takes this schema");
+        .contains("The schema is registered under trips-value as version 1, with id ");
+    assertThat(schemas("check", "trips-value", longer).out()).contains("is compatible with");
     ToolRun refused = schemas("check", "trips-value", file("int.avsc", "\"int\""));
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(refused.out()).contains("does not take this schema:", "- The new schema cannot");
+    assertThat(refused.out()).contains("is not compatible with", "- The new schema cannot");
     assertThat(schemas("register", "trips-value", longer).exitCode()).isEqualTo(ExitCode.OK);
 
     assertThat(schemas("list", "trips").out()).containsPattern("trips-value +2 +\\d+ +AVRO");
@@ -70,8 +70,8 @@ class SchemaToolsTest {
         .containsPattern("(?m)^\\+ .*\"name\" : \"city\"")
         .containsPattern("(?m)^ {2}.*\"name\" : \"km\"");
 
-    assertThat(schemas("delete", "trips-value", "1").out()).contains("Deleted of trips-value: 1");
-    assertThat(schemas("delete", "trips-value").out()).contains("Deleted of trips-value: [2]");
+    assertThat(schemas("delete", "trips-value", "1").out()).contains("Deleted from trips-value: 1");
+    assertThat(schemas("delete", "trips-value").out()).contains("Deleted from trips-value: [2]");
     ToolRun missing = schemas("show", "trips-value");
     assertThat(missing.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(missing.err()).contains("Subject 'trips-value' not found.");
@@ -138,7 +138,7 @@ class SchemaToolsTest {
             "--property",
             "print.key=true");
     assertThat(consumed.out()).endsWith("*+,\t{\"km\":5}\n");
-    assertThat(consumed.err()).doesNotContain("Not decoded");
+    assertThat(consumed.err()).doesNotContain("Could not decode");
     assertThat(ToolRun.at(servers, "", "tail", "rides", "--since", "start").out())
         .endsWith(" {\"km\":5}\n");
   }

@@ -84,7 +84,7 @@ class SecureToolsTest {
 
     assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.USAGE);
     assertThat(run.err())
-        .contains(servers + " demands TLS", "--command-config", "secure/admin.properties")
+        .contains(servers + " requires TLS", "--command-config", "secure/admin.properties")
         .doesNotContain("waiting");
   }
 
@@ -109,15 +109,15 @@ class SecureToolsTest {
             "disks",
             "Node 1: the user lacks the Describe permission on the cluster",
             "top --count 1",
-            "Without clients of node 1",
+            "Could not list the clients of node 1",
             "can-restart 1",
             "no: not known",
             "verify",
             "node 1: the user lacks the Alter permission on the cluster",
             "health hidden-0",
-            "or you may not see it",
+            "or you are not authorized to see it",
             "tail hidden",
-            "or you may not see it",
+            "or you are not authorized to see it",
             "topics --describe --topic hidden",
             "Authorization failed")
         .forEach(
@@ -161,7 +161,9 @@ class SecureToolsTest {
     Files.writeString(nodeKey, "-----BEGIN PRIVATE KEY-----");
 
     assertThat(ToolRun.of("secure", "renew", "--directory", at).err())
-        .contains(nodeKey + " has no certificate of a node. Delete it, and call 'secure init'");
+        .contains(
+            nodeKey
+                + " contains no node certificate. Delete it and repeat the original 'secure init'");
 
     Files.delete(nodeKey);
     assertThat(ToolRun.of("secure", "init", "--directory", at).exitCode()).isEqualTo(ExitCode.OK);
@@ -298,7 +300,7 @@ class SecureToolsTest {
     assertThat(client("", "quotas", "remove", "--user", "shop").exitCode()).isEqualTo(ExitCode.OK);
     assertThat(client("", "quotas", "remove", "--user", "shop").err()).contains("has no quotas");
     assertThat(client("", "quotas", "set", "--user", "shop", "--produce", "much").err())
-        .contains("is no amount");
+        .contains("is not a valid amount");
   }
 
   @Test

@@ -83,12 +83,14 @@ class SilentNodeTest {
     assertIncomplete(searching.join(), "the producers of partitions of node 1");
     assertThat(watching.join().out())
         .contains(
-            "without a known rate: 1", "Without groups of node 1", "Without clients of node 1");
+            "without a known rate: 1",
+            "Could not list the groups of node 1",
+            "Could not list the clients of node 1");
   }
 
   private static void assertIncomplete(ToolRun run, String... missing) {
     for (String what : missing) {
-      assertThat(run.err()).contains("Without " + what + ": it does not respond");
+      assertThat(run.err()).contains("Could not list " + what + ": it does not respond");
     }
     assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
   }

@@ -47,7 +47,7 @@ class ToolsTest {
     assertThat(
             client("topics", "--create", "--topic", "elsewhere", "--replica-assignment", "1:")
                 .err())
-        .contains("'1:' in place of broker ids");
+        .contains("expects broker IDs such as 1:2, not '1:'");
   }
 
   @Test

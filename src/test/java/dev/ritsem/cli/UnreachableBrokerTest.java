@@ -81,7 +81,8 @@ class UnreachableBrokerTest {
 
       assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.UNREACHABLE);
       assertThat(run.err())
-          .contains("waiting for a response of " + server, "within 2 s", "majority of the voters");
+          .contains(
+              "waiting for a response from " + server, "within 2 s", "majority of the voters");
     }
   }
 

@@ -48,7 +48,7 @@ final class BackgroundWorker {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
-    out.println("Kafka Connect starts, which takes some ten seconds.");
+    out.println("Starting Kafka Connect. This takes about ten seconds.");
     out.flush();
 
     // Until the file is new, an earlier worker can respond at this address.
@@ -61,7 +61,7 @@ final class BackgroundWorker {
       }
     }
     out.printf(
-        "It runs in the background (pid %d) and responds at %s.%nLog: %s%nStop it with: %s%n",
+        "The worker is running in the background (pid %d) at %s.%nLog: %s%nStop it with: %s%n",
         process.pid(),
         url,
         directory.root().resolve("worker.log"),

@@ -23,15 +23,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "apply",
     description = {
-      "Create connectors from files, or give them other settings, and wait until they run.",
-      "The files are JSON of Kafka Connect, or Strimzi's KafkaConnector documents."
+      "Create or update connectors from files, and wait until they are running.",
+      "The files contain Kafka Connect JSON or Strimzi KafkaConnector resources."
     },
     footer = {
       "",
-      "Passwords stay out of the files as $${env:NAME}, a variable of the worker's environment, or",
-      "$${file:PATH:KEY}, a value in a properties file.",
+      "To keep passwords out of the files, use $${env:NAME} for an environment variable of the worker,",
+      "or $${file:PATH:KEY} for a value in a properties file.",
       "",
-      "Exit codes: 0 they run; 1 the files have errors, or a connector has failed."
+      "Exit codes: 0 the connectors are running; 1 a file is invalid or a connector failed."
     })
 final class ConnectApplyCommand extends ConnectorSubcommand {
   private static final Duration POLL = Duration.ofMillis(300);
@@ -112,7 +112,7 @@ final class ConnectApplyCommand extends ConnectorSubcommand {
       return "%s has failed: %s".formatted(status.name(), status.failed().get(0).error());
     }
     if (isStarting(status)) {
-      return "%s is created and has no running task yet; see 'ritsem connect list'"
+      return "%s was created but has no running task yet; see 'ritsem connect list'"
           .formatted(status.name());
     }
     int tasks = status.tasks().size();

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** Kafka Connect beside the cluster. */
 @Command(
     name = "connect",
-    description = "Copy records between the cluster and databases, files or others: Kafka Connect.",
+    description = "Run Kafka Connect to stream data between the cluster and external systems.",
     subcommands = {
       ConnectStartCommand.class,
       ConnectStopCommand.class,
@@ -21,11 +21,11 @@ import picocli.CommandLine.Command;
     },
     footer = {
       "",
-      "From a table of PostgreSQL to a topic; docs/connect.md has shop.json:",
+      "Example: stream a PostgreSQL table to a topic (see docs/guides/integrate/kafka-connect.md):",
       "  ritsem connect install io.debezium:debezium-connector-postgres",
       "  ritsem connect start --daemon",
       "  ritsem connect apply shop.json",
       "",
-      "All that a worker needs is in the directory ./connect. A copy works without a network."
+      "The ./connect directory contains everything a worker needs, so a copy of it works offline."
     })
 public final class ConnectCommand extends RitsemCommand {}

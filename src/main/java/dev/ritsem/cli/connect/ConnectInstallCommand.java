@@ -15,17 +15,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "install",
     description = {
-      "Install connectors, converters or transformations with all that they need.",
-      "A running worker starts again to load them."
+      "Install connectors, converters or transformations and their dependencies.",
+      "A running worker restarts to load them."
     },
     footer = {
       "",
       "Examples:",
-      "  ritsem connect install io.debezium:debezium-connector-postgres          the newest",
+      "  ritsem connect install io.debezium:debezium-connector-postgres          the latest version",
       "  ritsem connect install io.debezium:debezium-connector-jdbc:3.5.0.Final",
-      "  ritsem connect install          only Kafka Connect itself, for machines without a network",
+      "  ritsem connect install          only Kafka Connect itself, to prepare for offline use",
       "",
-      "What is not in a Maven repository: put its jars into a new directory below connect/plugins."
+      "If a plugin is not in a Maven repository, put its jars in a new directory in connect/plugins."
     })
 final class ConnectInstallCommand extends RitsemCommand {
   @Mixin private DirectoryOption directory = new DirectoryOption();
@@ -34,7 +34,7 @@ final class ConnectInstallCommand extends RitsemCommand {
   @Parameters(
       arity = "0..*",
       paramLabel = "GROUP:ARTIFACT[:VERSION]",
-      description = "As on Maven Central.")
+      description = "The plugin's Maven coordinates.")
   private List<String> plugins = new ArrayList<>();
 
   @Override

@@ -19,13 +19,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "list",
     aliases = "status",
-    description = "Show the connectors with their tasks, and why they have failed.",
-    footer = {"", "Exit codes: 0 nothing has failed; 1 something has; 5 no worker responds."})
+    description = "Show connectors, their tasks and the cause of any failure.",
+    footer = {
+      "",
+      "Exit codes: 0 no failures; 1 a connector or task failed; 5 no worker responded."
+    })
 final class ConnectListCommand extends ConnectorSubcommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "CONNECTOR",
-      description = "Only this one (default: all).")
+      description = "Show only this connector (default: all).")
   private @Nullable String name;
 
   @Mixin private OutputOption output = new OutputOption();
@@ -42,7 +45,7 @@ final class ConnectListCommand extends ConnectorSubcommand {
     if (!output.isTable()) {
       output.print(connectors.stream().map(ConnectListCommand::json).toList());
     } else if (connectors.isEmpty()) {
-      out().println("There are no connectors. 'ritsem connect apply FILE' creates one.");
+      out().println("There are no connectors. Create one with 'ritsem connect apply FILE'.");
     } else {
       print(connectors);
     }

@@ -33,22 +33,22 @@ import picocli.CommandLine.Option;
 @Command(
     name = "start",
     description = {
-      "Start a worker of Kafka Connect: it copies records between the cluster and other systems.",
-      "The first start downloads Kafka Connect itself, 36 MB."
+      "Start a Kafka Connect worker.",
+      "The first start downloads Kafka Connect (36 MB)."
     },
     footer = {
       "",
-      "Workers of one cluster share their connectors, and take over those of a lost worker. Each",
-      "needs a directory, an address that the others reach, and the same credentials.properties:",
-      "it has the password of the REST API, and of the worker's own user in a secured cluster.",
+      "The workers of a cluster share their connectors and take over from a failed worker. Each needs",
+      "its own directory, an address that other workers can reach, and the same credentials.properties,",
+      "which contains the passwords of the REST API and, in a secured cluster, of the worker's user.",
       "",
-      "Failed connectors and tasks are started again, after 5 s and then after longer pauses.",
+      "Failed connectors and tasks are restarted after 5 s, and then with increasing backoff.",
       "",
       "Examples:",
       "  ritsem connect start --daemon",
       "  ritsem connect start --listen 10.0.0.5:8083 --set offset.flush.interval.ms=1000",
       "",
-      "$RITSEM_CONNECT_OPTS has options for the worker's JVM (default: -Xmx1g).",
+      "Set the worker's JVM options in $RITSEM_CONNECT_OPTS (default: -Xmx1g).",
       "Exit codes: 0 started with --daemon; 4 the worker could not start."
     })
 final class ConnectStartCommand extends RitsemCommand {
@@ -63,19 +63,19 @@ final class ConnectStartCommand extends RitsemCommand {
       names = "--listen",
       paramLabel = "HOST:PORT",
       description =
-          "Where the worker's REST API listens (default: 127.0.0.1:8083, or the next free port).")
+          "Listen address of the REST API (default: 127.0.0.1:8083, or the next free port).")
   private @Nullable String address;
 
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
-      description = "A properties file with settings of the worker, as Kafka's scripts take it.")
+      description = "A worker properties file, in the same format as for Kafka's scripts.")
   private @Nullable Path config;
 
   @Option(
       names = {"-s", "--set"},
       paramLabel = "KEY=VALUE",
-      description = "One setting of the worker; overrides the file. May be repeated.")
+      description = "A worker setting that overrides the file. May be repeated.")
   private Map<String, String> assignments = new HashMap<>();
 
   @Option(
@@ -130,7 +130,7 @@ final class ConnectStartCommand extends RitsemCommand {
     String chosen = address == null ? freeAddress() : address;
     URI url = URI.create("http://" + chosen);
     if (url.getHost() == null || url.getPort() < 1) {
-      throw new ToolException(ExitCode.USAGE, "write --listen as HOST:PORT, not " + chosen);
+      throw new ToolException(ExitCode.USAGE, "--listen must be HOST:PORT, not " + chosen);
     }
     return url;
   }

@@ -18,13 +18,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "stop",
     description = {
-      "Stop connectors: their tasks end, their settings and positions stay.",
-      "Without a name, stop the worker of this directory; other workers continue its tasks."
+      "Stop connectors and shut down their tasks, keeping their configs and offsets.",
+      "Without a name, stop the worker in this directory; other workers take over its tasks."
     })
 final class ConnectStopCommand extends ConnectorSubcommand {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
-  @Parameters(arity = "0..*", paramLabel = "CONNECTOR", description = "Its name.")
+  @Parameters(arity = "0..*", paramLabel = "CONNECTOR", description = "The connector name.")
   private List<String> names = new ArrayList<>();
 
   @Override
@@ -36,7 +36,7 @@ final class ConnectStopCommand extends ConnectorSubcommand {
   int run(ConnectRest rest) throws IOException, InterruptedException {
     for (String name : names) {
       rest.stop(name);
-      out().println(name + " is stopped. 'ritsem connect resume' continues it.");
+      out().println(name + " is stopped. Resume it with 'ritsem connect resume'.");
     }
     return ExitCode.OK;
   }
@@ -48,7 +48,7 @@ final class ConnectStopCommand extends ConnectorSubcommand {
             .orElse(List.of());
     if (running.isEmpty()) {
       throw new ToolException(
-          ExitCode.FAILED, "no worker runs in " + directory().directory().root());
+          ExitCode.FAILED, "no worker is running in " + directory().directory().root());
     }
     try {
       for (ProcessHandle process : running) {
@@ -58,9 +58,7 @@ final class ConnectStopCommand extends ConnectorSubcommand {
       }
     } catch (TimeoutException | ExecutionException e) {
       throw new ToolException(
-          ExitCode.FAILED,
-          "the worker has not stopped within %d s".formatted(LIMIT.toSeconds()),
-          e);
+          ExitCode.FAILED, "the worker did not stop within %d s".formatted(LIMIT.toSeconds()), e);
     }
     out().println("The worker has stopped.");
     return ExitCode.OK;

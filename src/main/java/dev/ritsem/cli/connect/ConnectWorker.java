@@ -56,7 +56,7 @@ final class ConnectWorker {
   int run(Map<String, String> settings) throws IOException, InterruptedException {
     program.claim();
     requireFreeAddress();
-    say("Kafka Connect starts. Log: " + program.log());
+    say("Starting Kafka Connect. Log: " + program.log());
     Set<String> loaded = directory.installed();
     KeptProgram worker = new KeptProgram(program, settings, out);
     while (!rest.isReady()) {
@@ -67,11 +67,11 @@ final class ConnectWorker {
                 .formatted(program.lastWords(), program.log()));
       }
     }
-    say("It responds at " + url);
+    say("The worker is listening at " + url);
     while (worker.watch(READING_INTERVAL)) {
       Set<String> installed = directory.installed();
       if (!installed.equals(loaded)) {
-        say("The plugins have changed: the worker starts again");
+        say("Plugins changed; restarting the worker");
         loaded = installed;
         worker.restart();
       } else if (rest.isReady()) {
@@ -97,12 +97,12 @@ final class ConnectWorker {
   private void restartFailed() throws InterruptedException {
     try {
       for (Restart failed : restarts.due(rest.connectors(), url.getAuthority(), Instant.now())) {
-        say("%s has failed and starts again: %s".formatted(failed.place(), failed.error()));
+        say("Restarting %s, which failed: %s".formatted(failed.place(), failed.error()));
         rest.restart(failed.place());
       }
     } catch (IOException | ConnectRestException e) {
       // The next reading finds the same failures.
-      say("Failed tasks could not be started again: " + e.getMessage());
+      say("Could not restart failed tasks: " + e.getMessage());
     }
   }
 

@@ -19,7 +19,9 @@ import picocli.CommandLine.Parameters;
 final class ConnectorCommands {
   private ConnectorCommands() {}
 
-  @Command(name = "plugins", description = "List the connectors, converters and others installed.")
+  @Command(
+      name = "plugins",
+      description = "List the installed connectors, converters and other plugins.")
   static final class Plugins extends ConnectorSubcommand {
     @Mixin private OutputOption output = new OutputOption();
 
@@ -36,29 +38,29 @@ final class ConnectorCommands {
     }
   }
 
-  @Command(name = "pause", description = "Pause connectors: their tasks stay and do nothing.")
+  @Command(name = "pause", description = "Pause connectors, leaving their tasks assigned but idle.")
   static final class Pause extends ConnectorSubcommand.OfConnectors {
     @Override
     String run(ConnectRest rest, String name) throws IOException, InterruptedException {
       rest.pause(name);
-      return name + " pauses.";
+      return name + " is pausing.";
     }
   }
 
-  @Command(name = "resume", description = "Continue connectors that were paused or stopped.")
+  @Command(name = "resume", description = "Resume paused or stopped connectors.")
   static final class Resume extends ConnectorSubcommand.OfConnectors {
     @Override
     String run(ConnectRest rest, String name) throws IOException, InterruptedException {
       rest.resume(name);
-      return name + " continues.";
+      return name + " is resuming.";
     }
   }
 
   @Command(
       name = "delete",
       description = {
-        "Delete connectors. Their records stay.",
-        "A source that is created again under the same name continues at its position."
+        "Delete connectors, keeping the records that they wrote.",
+        "A source connector that is recreated with the same name resumes from its stored offsets."
       })
   static final class Delete extends ConnectorSubcommand.OfConnectors {
     @Override
@@ -68,20 +70,21 @@ final class ConnectorCommands {
     }
   }
 
-  @Command(name = "restart", description = "Start connectors with all of their tasks again.")
+  @Command(name = "restart", description = "Restart connectors and all their tasks.")
   static final class Restart extends ConnectorSubcommand {
-    @Parameters(arity = "0..*", paramLabel = "CONNECTOR", description = "Its name.")
+    @Parameters(arity = "0..*", paramLabel = "CONNECTOR", description = "The connector name.")
     private List<String> names = new ArrayList<>();
 
     @Option(
         names = "--failed",
-        description = "Only what has failed, of these connectors or of all of them.")
+        description =
+            "Restart only failed connectors and tasks. Without names, applies to all connectors.")
     private boolean failed;
 
     @Override
     int run(ConnectRest rest) throws IOException, InterruptedException {
       if (names.isEmpty() && !failed) {
-        throw new ToolException(ExitCode.USAGE, "name connectors, or use --failed");
+        throw new ToolException(ExitCode.USAGE, "specify connector names or --failed");
       }
       int restarted = 0;
       for (ConnectorStatus connector : rest.connectors()) {
@@ -92,7 +95,7 @@ final class ConnectorCommands {
           } else {
             rest.restart(connector.name());
           }
-          out().println(connector.name() + " starts again.");
+          out().println(connector.name() + " is restarting.");
           restarted++;
         }
       }

@@ -34,7 +34,7 @@ abstract class ConnectorSubcommand extends RitsemCommand {
     } catch (IOException e) {
       throw new ToolException(
           ExitCode.UNREACHABLE,
-          "no worker responds at %s%nStart one with: %s"
+          "no worker responded at %s%nStart one with: %s"
               .formatted(chosen, Launcher.commandLine("connect", "start", "--daemon")),
           e);
     }
@@ -46,7 +46,7 @@ abstract class ConnectorSubcommand extends RitsemCommand {
 
   /** A command for some connectors. */
   abstract static class OfConnectors extends ConnectorSubcommand {
-    @Parameters(arity = "1..*", paramLabel = "CONNECTOR", description = "Its name.")
+    @Parameters(arity = "1..*", paramLabel = "CONNECTOR", description = "The connector name.")
     private List<String> names = new ArrayList<>();
 
     /** Does it for one connector; returns what was done. */

@@ -1,5 +1,6 @@
 package dev.ritsem.cli.connect;
 
+import dev.ritsem.cli.tool.Plural;
 import dev.ritsem.connect.DownloadProgress;
 import java.util.HashSet;
 import java.util.Locale;
@@ -35,7 +36,7 @@ final class DownloadReport implements DownloadProgress {
     long now = System.nanoTime();
     if (now - drawnAt > REDRAW_NANOS) {
       drawnAt = now;
-      line.show("%.1f MB in %d files, %s".formatted(bytes / MB, files.size(), file));
+      line.show("%.1f MB in %s, %s".formatted(bytes / MB, Plural.of(files.size(), "file"), file));
     }
   }
 

@@ -76,7 +76,7 @@ final class KafkaProgram {
     if (earlier.command().running().isPresent()) {
       throw new ToolException(
           ExitCode.NODE,
-          "the %s of %s already runs (pid %d)"
+          "the %s of %s is already running (pid %d)"
               .formatted(name, directory.root(), earlier.command().pid()));
     }
     for (ProcessHandle left : earlier.running()) {
@@ -104,7 +104,7 @@ final class KafkaProgram {
         && Files.size(file) > 0) {
       throw new ToolException(
           ExitCode.FAILED,
-          "%s would be overwritten: move it, and name it with --config, or choose another --dir"
+          "%s would be overwritten: move it and pass it with --config, or choose another --dir"
               .formatted(file));
     }
     Properties properties = new Properties();

@@ -75,7 +75,7 @@ final class KeptProgram {
       }
       Duration pause = BACKOFF.pause(++failures);
       out.printf(
-          "It has ended (exit code %d) and starts again in %d s. Log: %s%n",
+          "The process exited with code %d; restarting in %d s. Log: %s%n",
           current().exitValue(), pause.toSeconds(), program.log());
       out.flush();
       if (!end.await(pause.toSeconds(), TimeUnit.SECONDS)) {

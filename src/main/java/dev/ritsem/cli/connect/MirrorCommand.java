@@ -5,6 +5,7 @@ import dev.ritsem.cli.tool.BootstrapCheck;
 import dev.ritsem.cli.tool.ClientSettingsFile;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.Plural;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.cli.tool.ToolLog;
@@ -29,9 +30,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "mirror",
     description = {
-      "Copy topics from another Kafka cluster while both are used: MirrorMaker 2, for a move.",
-      "Topics keep their names and settings, groups continue where they are, and nothing is written",
-      "to the other cluster. Runs until it is stopped, and continues there."
+      "Mirror topics from another Kafka cluster with MirrorMaker 2, for a live migration.",
+      "Topics keep their names and configs, group offsets are translated, and nothing is written to",
+      "the source cluster. The command runs until you stop it and resumes where it left off."
     },
     footer = {
       "",
@@ -40,7 +41,7 @@ import picocli.CommandLine.Option;
       "  ritsem mirror --from kafka-1:9092 --topics 'orders.*' --topics customers",
       "  ritsem mirror --from kafka-1:9093 --from-config old-cluster.properties",
       "",
-      "docs/from-kafka.md describes how clients change over."
+      "See docs/guides/migrate/mirror.md for how to switch clients over."
     })
 public final class MirrorCommand extends RitsemCommand {
   private static final String MAIN_CLASS = "org.apache.kafka.connect.mirror.MirrorMaker";
@@ -60,37 +61,39 @@ public final class MirrorCommand extends RitsemCommand {
       names = "--from",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "Bootstrap servers of the other cluster, separated by commas.")
+      description = "Comma-separated bootstrap servers of the source cluster.")
   private String from = "";
 
   @Option(
       names = "--from-config",
       paramLabel = "FILE",
-      description = "A properties file with settings of a client of the other cluster.")
+      description = "A client properties file for the source cluster.")
   private @Nullable Path fromConfig;
 
   @Option(
       names = "--topics",
       paramLabel = "PATTERN",
-      description = "A regular expression for names of topics (default: all). May be repeated.")
+      description =
+          "A regular expression for the topics to mirror (default: all). May be repeated.")
   private List<String> topics = List.of(".*");
 
   @Option(
       names = "--groups",
       paramLabel = "PATTERN",
-      description = "The same for groups whose positions are copied (default: all).")
+      description =
+          "A regular expression for the groups whose offsets are mirrored (default: all).")
   private List<String> groups = List.of(".*");
 
   @Option(
       names = "--tasks",
       paramLabel = "N",
-      description = "How many consumers read the other cluster (default: 4).")
+      description = "Number of consumers that read the source cluster (default: 4).")
   private int tasks = 4;
 
   @Option(
       names = {"-s", "--set"},
       paramLabel = "KEY=VALUE",
-      description = "One setting of MirrorMaker, such as sync.topic.acls.enabled=false.")
+      description = "A MirrorMaker setting, such as sync.topic.acls.enabled=false.")
   private Map<String, String> assignments = new HashMap<>();
 
   @Override
@@ -135,8 +138,8 @@ public final class MirrorCommand extends RitsemCommand {
     if (!deletedCopies.isEmpty()) {
       throw new ToolException(
           ExitCode.FAILED,
-          ("the copies of %s were deleted, and MirrorMaker would skip what it has copied before."
-                  + " To begin anew, delete all copied topics and %s")
+          ("the copies of %s were deleted, and MirrorMaker would skip the records that it "
+                  + "already copied. To start over, delete all mirrored topics and %s")
               .formatted(String.join(", ", deletedCopies), MirrorSettings.OFFSETS_TOPIC));
     }
   }
@@ -150,8 +153,10 @@ public final class MirrorCommand extends RitsemCommand {
       Reading reading = progress.read();
       String text =
           reading.behind() == 0
-              ? "%d topics are copied; nothing is behind".formatted(reading.topics())
-              : "%d topics, %,d records behind".formatted(reading.topics(), reading.behind());
+              ? "%s mirrored; no lag".formatted(Plural.of(reading.topics(), "topic"))
+              : "%s, %s behind"
+                  .formatted(
+                      Plural.of(reading.topics(), "topic"), Plural.of(reading.behind(), "record"));
       boolean done = reading.behind() == 0 && !reading.equals(last);
       if (done || (reading.behind() > 0 && printed.plus(PRINT_INTERVAL).isBefore(Instant.now()))) {
         line.print(text);

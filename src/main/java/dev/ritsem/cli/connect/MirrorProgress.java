@@ -191,7 +191,7 @@ final class MirrorProgress implements AutoCloseable {
       }
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(
-          "%s has a record that MirrorMaker has not written"
+          "%s contains a record that MirrorMaker did not write"
               .formatted(MirrorSettings.OFFSETS_TOPIC),
           e);
     }

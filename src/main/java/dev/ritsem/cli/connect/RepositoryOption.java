@@ -64,7 +64,9 @@ final class RepositoryOption {
       }
       throw new ToolException(
           ExitCode.FAILED,
-          "%s%nName a repository that this machine reaches with --repository URL, or unpack the archive of `mvn package -Pconnect` as %s (docs/installation.md)"
+          ("%s%nSpecify a reachable repository with --repository URL, or unpack the archive "
+                  + "built by `mvn package -Pconnect` as %s (see "
+                  + "docs/guides/install/archive.md)")
               .formatted(e.getMessage(), directory.root()),
           e);
     }

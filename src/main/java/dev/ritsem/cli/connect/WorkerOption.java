@@ -16,8 +16,8 @@ public final class WorkerOption {
       names = "--worker",
       paramLabel = "URL",
       description =
-          "The REST API of a worker of Kafka Connect (default: of the one that runs in ./connect,"
-              + " else http://127.0.0.1:8083).")
+          "REST API URL of a Kafka Connect worker (default: the worker running in "
+              + "./connect, otherwise http://127.0.0.1:8083).")
   private @Nullable URI url;
 
   /** The chosen worker, or that of the default directory. */

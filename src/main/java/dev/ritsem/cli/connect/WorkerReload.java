@@ -31,7 +31,7 @@ final class WorkerReload {
     if (before.isEmpty() || before.get().command().running().isEmpty()) {
       return;
     }
-    err.println("The worker starts again to load it");
+    err.println("Restarting the worker to load the plugin");
     err.flush();
     ConnectRest rest = WorkerOption.rest(URI.create(before.get().address()), directory);
     for (int i = 0; i < POLLS_MAX; i++) {
@@ -40,7 +40,7 @@ final class WorkerReload {
         return;
       }
     }
-    err.println("It does not respond yet; see " + directory.root().resolve("worker.log"));
+    err.println("The worker is not responding yet; see " + directory.root().resolve("worker.log"));
   }
 
   /**
@@ -60,12 +60,12 @@ final class WorkerReload {
       if (waited > START.toNanos()) {
         throw new ToolException(
             ExitCode.UNREACHABLE,
-            "the worker at %s is not ready: check that the cluster runs ('%s'). Log: %s"
+            "the worker at %s is not ready: check that the cluster is running ('%s'). Log: %s"
                 .formatted(url, Launcher.commandLine("health"), log));
       }
       if (!announced) {
         err.printf(
-            "Waiting for the worker, up to %d s; %s shows what it does%n", START.toSeconds(), log);
+            "Waiting for the worker, up to %d s; see %s for progress%n", START.toSeconds(), log);
         err.flush();
         announced = true;
       }

@@ -58,7 +58,8 @@ final class WorkerUser {
     if (isAdministrator(given) && exists()) {
       throw new ToolException(
           ExitCode.FAILED,
-          "the cluster has the user %s already. Copy %s from the directory of another worker to %s, or remove the user: %s"
+          ("user %s already exists. Copy %s from the directory of another worker to %s, or "
+                  + "remove the user: %s")
               .formatted(
                   WorkerCredentials.USER,
                   WorkerCredentials.FILE,
@@ -86,14 +87,17 @@ final class WorkerUser {
     if (mechanism == ScramMechanism.UNKNOWN) {
       throw new ToolException(
           ExitCode.USAGE,
-          "a worker must not log in as an administrator, and this command can create a user for it only with SCRAM. Name the login of a user with fewer permissions: --command-config FILE");
+          "a worker must not authenticate as an administrator, and this command can only "
+              + "create SCRAM users. Provide the credentials of a less privileged user: "
+              + "--command-config FILE");
     }
     if (!exists()) {
       allow(settings);
       cluster.await(
           admin.setPassword(WorkerCredentials.USER, credentials.password(), Set.of(mechanism)));
       out.printf(
-          "Created the user %s, which can use only the worker's own topics. Allow it those of your connectors:%n  %s%n",
+          "Created the user %s with access to the worker's internal topics only. Grant it "
+              + "access to your connectors' topics:%n  %s%n",
           WorkerCredentials.USER,
           Launcher.commandLine(
               "acls",

@@ -42,23 +42,23 @@ import picocli.CommandLine.Option;
 /** Measures one node through the streams API: first writing, then reading the same records. */
 @Command(
     name = "bench",
-    description = "Produce records at full speed, consume them, and print the rates.",
+    description = "Produce and consume records at full speed, and report throughput and latency.",
     footer = {
       "",
-      "Without --bootstrap-server it runs a node of its own in the same process, on a free port,",
-      "with temporary data.",
+      "Without --bootstrap-server, the benchmark starts an embedded node on a free port with a",
+      "temporary data directory.",
       "",
-      "More of it:",
-      "  ritsem bench embedded              how fast a program gets a node of its own",
-      "  ritsem bench compare [ARGUMENTS]   this node beside Apache Kafka, in turns",
-      "  ritsem bench streams [ARGUMENTS]   its streams beside those of Alpakka Kafka, in turns",
+      "Other benchmarks:",
+      "  ritsem bench embedded              startup time of an embedded node",
+      "  ritsem bench compare [ARGUMENTS]   compare Ritsem with Apache Kafka",
+      "  ritsem bench streams [ARGUMENTS]   compare the streams API with Alpakka Kafka",
       "  ritsem bench jmh [ARGUMENTS]       the microbenchmarks",
       "",
       "Examples:",
       "  ritsem bench --records 500000 --record-size 1024",
       "  ritsem bench --bootstrap-server localhost:9092 --acks 1 --compression-type lz4",
       "",
-      "Exit codes: 0 every record was acknowledged and read; 1 one was not; 5 no broker answered."
+      "Exit codes: 0 all records were acknowledged and read; 1 some were not; 5 no broker responded."
     })
 public final class BenchCommand extends RitsemCommand {
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(30);
@@ -74,14 +74,14 @@ public final class BenchCommand extends RitsemCommand {
   @Option(
       names = "--bootstrap-server",
       paramLabel = "HOST:PORT",
-      description = "Measure this cluster instead of a node of its own.")
+      description = "Measure this cluster instead of an embedded node.")
   private @Nullable String servers;
 
   @Option(
       names = "--topic",
       paramLabel = "NAME",
       description =
-          "The topic; it should be new, because all its records are read (default: demo).")
+          "The topic to use. Choose a new one, because all its records are read (default: demo).")
   private String topic = DemoNode.TOPIC;
 
   @Option(
@@ -99,19 +99,19 @@ public final class BenchCommand extends RitsemCommand {
   @Option(
       names = "--partitions",
       paramLabel = "N",
-      description = "Partitions, of a node of its own (default: 6).")
+      description = "Number of partitions on the embedded node (default: 6).")
   private int partitions = 6;
 
   @Option(
       names = "--acks",
       paramLabel = "all|1",
-      description = "Acknowledgements: 1 or all replicas in sync (default: all).")
+      description = "Required acknowledgements: 1 or all (default: all).")
   private String acks = "all";
 
   @Option(
       names = "--compression-type",
       paramLabel = "none|gzip|snappy|lz4|zstd",
-      description = "The compression of batches (default: none).")
+      description = "Compression codec (default: none).")
   private String compression = "none";
 
   /** The result of one direction. */
@@ -220,7 +220,7 @@ public final class BenchCommand extends RitsemCommand {
             rate(pass) * recordBytes / MB,
             pass.latency().getTotalCount() == 0
                 ? ""
-                : "; to the acknowledgement " + Latencies.line(pass.latency()));
+                : "; ack latency " + Latencies.line(pass.latency()));
     out().flush();
   }
 

@@ -17,20 +17,19 @@ import picocli.CommandLine.Option;
 /** Shows the main job in one command, and checks it. */
 @Command(
     name = "demo",
-    description =
-        "Start a node, stream real files into it and out again, compare them, and print a report.",
+    description = "Start a node, stream files through it, verify them and print a report.",
     footer = {
       "",
-      "The files are cut into records, written through an Akka Streams sink, and read back over a",
-      "connection of its own by an independent consumer while they are still being written. The",
-      "node listens on a free port; it and its data are deleted afterwards, unless --data is given.",
+      "The files are split into records and written through an Akka Streams sink, while a separate",
+      "consumer reads them back over its own connection. The node listens on a free port and stops",
+      "afterwards. Its data is deleted unless you specify --data.",
       "",
       "Examples:",
       "  ritsem demo",
       "  ritsem demo --file film.mp4 --chunk-size 65536",
-      "  ritsem demo --data ./demo-data     and keep the segments",
+      "  ritsem demo --data ./demo-data     keep the segment files",
       "",
-      "Exit codes: 0 every byte came back; 1 one did not; 4 the node could not start."
+      "Exit codes: 0 the files were read back intact; 1 they differ; 4 the node could not start."
     })
 public final class DemoCommand extends RitsemCommand {
   /** The project's own pages are repeated until there is something to measure. */
@@ -40,14 +39,14 @@ public final class DemoCommand extends RitsemCommand {
       names = "--file",
       paramLabel = "FILE",
       description =
-          "Stream this file, of any size and kind; may be repeated (default: the project's LICENSE"
-              + " and documentation, over and over).")
+          "A file of any size or type to stream. May be repeated (default: Ritsem's LICENSE"
+              + " and documentation).")
   private List<Path> files = new ArrayList<>();
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Keep the node's data here (default: a temporary directory, removed again).")
+      description = "Keep the node's data in this directory (default: a temporary directory).")
   private @Nullable Path data;
 
   @Option(
@@ -59,15 +58,14 @@ public final class DemoCommand extends RitsemCommand {
   @Option(
       names = "--partitions",
       paramLabel = "N",
-      description = "Partitions of the topic; a file is in one (default: 3).")
+      description = "Number of partitions; each file goes to one partition (default: 3).")
   private int partitions = 3;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       description =
-          "How many times over to stream the files (default: once; LICENSE and"
-              + " documentation until 32 MB are reached).")
+          "Number of times to stream the files (default: 1; the default files repeat up to 32 MB).")
   private @Nullable Integer rounds;
 
   @Override

@@ -2,6 +2,7 @@ package dev.ritsem.cli.demo;
 
 import dev.ritsem.cli.demo.FileChunks.DemoFile;
 import dev.ritsem.cli.tool.Latencies;
+import dev.ritsem.cli.tool.Plural;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,7 +39,7 @@ final class DemoReport {
     long bytes = files.stream().mapToLong(DemoFile::bytes).sum() * rounds;
     row(
         "files",
-        "%s%s, %.1f MB in all",
+        "%s%s, %.1f MB in total",
         files.size() == 1 ? files.get(0).name() : files.size() + " files, " + sample(),
         rounds == 1 ? "" : ", " + rounds + " times over",
         bytes / MB);
@@ -55,13 +56,13 @@ final class DemoReport {
     line("");
     row(
         "written",
-        "%,d records in %.2f s  @|bold %.1f MB/s|@  every one acknowledged by all in-sync replicas",
+        "%,d records in %.2f s  @|bold %.1f MB/s|@  acknowledged by all in-sync replicas",
         result.records(),
         result.writeNanos() / 1e9,
         rate(result.bytes(), result.writeNanos()));
     row(
         "read",
-        "%,d records in %.2f s  @|bold %.1f MB/s|@  by a consumer of its own, while they were written",
+        "%,d records in %.2f s  @|bold %.1f MB/s|@  by a separate, concurrent consumer",
         result.records(),
         result.readNanos() / 1e9,
         rate(result.bytes(), result.readNanos()));
@@ -83,8 +84,8 @@ final class DemoReport {
     if (result.faults().isEmpty()) {
       row(
           "checksums",
-          "@|bold,green equal|@: SHA-256 of all %,d files that were written and read",
-          files.size() * rounds);
+          "@|bold,green equal|@: SHA-256 of %s written and read",
+          Plural.of((long) files.size() * rounds, "file"));
       return;
     }
     row("checksums", "@|bold,red DIFFERENT|@");

@@ -80,7 +80,7 @@ final class FileReassembly {
           if (received == null) {
             all.add(label + ": not received");
           } else if (!received.equals(digest)) {
-            all.add("%s: SHA-256 is %s and was %s".formatted(label, received, digest));
+            all.add("%s: SHA-256 is %s, expected %s".formatted(label, received, digest));
           }
         });
     digests.keySet().stream()

@@ -6,6 +6,6 @@ import picocli.CommandLine.Command;
 /** Commands that read the files of a log, without a node. */
 @Command(
     name = "log",
-    description = "Show the files of a partition directory.",
+    description = "Inspect the files in a partition directory.",
     subcommands = LogDumpCommand.class)
 public final class LogCommand extends RitsemCommand {}

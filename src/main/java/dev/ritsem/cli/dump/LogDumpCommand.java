@@ -20,15 +20,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "dump",
     description =
-        "Print the batches of .log files and the entries of .index, .timeindex, .txnindex and"
-            + " .snapshot files. For a directory, all of them.",
+        "Print the contents of .log, .index, .timeindex, .txnindex and .snapshot files in"
+            + " the format of kafka-dump-log.",
     footer = {
       "",
       "Examples:",
       "  ritsem log dump data/rides-0/00000000000000000000.log --print-data-log",
       "  ritsem log dump data/rides-0",
       "",
-      "Exit codes: 0 all files are whole; 1 something in them is damaged, or cannot be read."
+      "Exit codes: 0 all files are intact; 1 a file is corrupted or unreadable."
     })
 final class LogDumpCommand extends RitsemCommand {
   @Parameters(arity = "0..*", paramLabel = "FILE", description = "Files or partition directories.")
@@ -39,7 +39,7 @@ final class LogDumpCommand extends RitsemCommand {
       paramLabel = "FILE,...",
       split = ",",
       hideParamSyntax = true,
-      description = "The same, separated by commas as in Kafka's tool.")
+      description = "Comma-separated files, as for kafka-dump-log.")
   private List<Path> moreFiles = new ArrayList<>();
 
   @Option(
@@ -49,7 +49,7 @@ final class LogDumpCommand extends RitsemCommand {
 
   @Option(
       names = "--deep-iteration",
-      description = "Also read the records, and print them without their data.")
+      description = "Also print each record's metadata, without its key and value.")
   private boolean deep;
 
   @Override
@@ -59,7 +59,7 @@ final class LogDumpCommand extends RitsemCommand {
       addFiles(path, files);
     }
     if (files.isEmpty()) {
-      throw new ToolException(ExitCode.USAGE, "name at least one file or partition directory");
+      throw new ToolException(ExitCode.USAGE, "specify at least one file or partition directory");
     }
     boolean whole = true;
     for (Path file : files) {
@@ -132,7 +132,9 @@ final class LogDumpCommand extends RitsemCommand {
       return Long.parseLong(name.substring(0, name.indexOf('.')));
     } catch (NumberFormatException e) {
       throw new ToolException(
-          ExitCode.USAGE, file + " does not begin with an offset, as a segment's files do", e);
+          ExitCode.USAGE,
+          file + " is not a segment file: its name does not start with an offset",
+          e);
     }
   }
 }

@@ -22,38 +22,41 @@ import picocli.CommandLine.Option;
 @picocli.CommandLine.Command(
     name = "balance",
     description = {
-      "Show what the balancer does, and why partitions stay where they are.",
-      "By itself it fills new nodes and replaces the replicas of lost ones; the setting",
-      "ritsem.balance=load has it even out disks and traffic, too."
+      "Show and control the partition balancer.",
+      "By default, the balancer fills new nodes and replaces the replicas of lost nodes.",
+      "With ritsem.balance=load, it also balances disk usage and traffic."
     },
     footer = {
       "",
       "Examples:",
-      "  ritsem balance            the state, and the loads of the nodes",
-      "  ritsem balance --plan     what --now would move",
-      "  ritsem balance --now      evens out all nodes once",
-      "  ritsem balance --pause    stops at once; unfinished copies are dropped",
+      "  ritsem balance            show the status and the load of each node",
+      "  ritsem balance --plan     show what --now would move",
+      "  ritsem balance --now      rebalance all nodes once",
+      "  ritsem balance --pause    stop immediately and cancel unfinished moves",
       "  ritsem balance --resume",
       "",
-      "To leave topics where they are (a * at the end makes a name a prefix):",
-      "  ritsem configs --alter --broker-defaults --add-config ritsem.balance.excluded.topics=[audit,pinned-*]",
+      "To exclude topics from balancing (a trailing * matches a prefix):",
+      "  ritsem configs --alter --broker-defaults \\",
+      "      --add-config 'ritsem.balance.excluded.topics=[audit,pinned-*]'",
       "",
-      "Exit codes: 0 done; 1 something should move and cannot."
+      "Exit codes: 0 success; 1 a necessary move is blocked."
     })
 public final class BalanceCommand extends InsightCommand {
   @ArgGroup private @Nullable Choice choice;
 
   private static final class Choice {
-    @Option(names = "--plan", description = "Show what would move to even out all nodes.")
+    @Option(names = "--plan", description = "Show the moves that would balance all nodes.")
     private boolean plan;
 
-    @Option(names = "--now", description = "Even out all nodes once. Ends a pause.")
+    @Option(
+        names = "--now",
+        description = "Rebalance all nodes once. Also resumes a paused balancer.")
     private boolean now;
 
-    @Option(names = "--pause", description = "Stop at once, until you resume.")
+    @Option(names = "--pause", description = "Pause the balancer immediately.")
     private boolean pause;
 
-    @Option(names = "--resume", description = "End a pause.")
+    @Option(names = "--resume", description = "Resume the balancer.")
     private boolean resume;
 
     /** Empty if nothing is to change. */
@@ -97,9 +100,9 @@ public final class BalanceCommand extends InsightCommand {
       out()
           .println(
               switch (command) {
-                case START -> "Replicas move until all nodes have their share: 'ritsem balance'.";
-                case PAUSE -> "Nothing moves until 'ritsem balance --resume'.";
-                default -> "The balancer continues.";
+                case START -> "Rebalancing started. Follow the progress with 'ritsem balance'.";
+                case PAUSE -> "The balancer is paused. Resume it with 'ritsem balance --resume'.";
+                default -> "The balancer has resumed.";
               });
       out().flush();
     } else {
@@ -143,7 +146,7 @@ public final class BalanceCommand extends InsightCommand {
 
   private void moves(BalanceView view, boolean plans) {
     if (view.moveCount() == 0) {
-      out().printf("%nNothing has to move.%n");
+      out().printf("%nNo moves are needed.%n");
       return;
     }
     out()

@@ -10,25 +10,25 @@ import picocli.CommandLine.Parameters;
 /** Tells whether a node may be restarted. */
 @Command(
     name = "can-restart",
-    description = "Tell whether a node can be restarted now without an interruption for clients.",
+    description = "Check whether a node can be restarted now without interrupting clients.",
     footer = {
       "",
       "The answer is no if a partition has no other replica, or the cluster has fewer than three",
-      "voters. Waiting does not change that: add replicas or nodes, or use --accept-outage.",
+      "voters. Waiting does not help in those cases: add replicas or nodes, or use --accept-outage.",
       "The answer is also no while the node may have the last good copy of a damaged partition.",
       "",
       "Example:",
       "  until ritsem can-restart 2; do sleep 5; done; systemctl restart ritsem",
       "",
-      "Exit codes: 0 yes; 1 no; 5 no broker answered."
+      "Exit codes: 0 yes; 1 no; 5 no broker responded."
     })
 public final class CanRestartCommand extends InsightCommand {
-  @Parameters(paramLabel = "NODE", description = "Its node.id.")
+  @Parameters(paramLabel = "NODE", description = "The node ID.")
   private int node;
 
   @Option(
       names = "--accept-outage",
-      description = "Say yes to an outage that no restart of this node can avoid.")
+      description = "Answer yes if an outage is unavoidable no matter when this node restarts.")
   private boolean acceptsOutage;
 
   @Override

@@ -45,9 +45,9 @@ public record ClusterNodes(
         Broker alone = state.brokers().values().iterator().next();
         throw new ToolException(
             ExitCode.FAILED,
-            ("the node there stands alone. Give it an address for others, and restart it."
-                    + " It needs these settings at every start from now on:"
-                    + " --set ritsem.cluster.address=%2$s:25521 --set controller.quorum.voters=%1$d@%2$s:25521")
+            ("that node is running standalone. Restart it with an inter-node address, and keep"
+                    + " these settings for every later start: --set ritsem.cluster.address=%2$s:25521 "
+                    + "--set controller.quorum.voters=%1$d@%2$s:25521")
                 .formatted(alone.id(), alone.host()));
       }
       Set<Integer> ids = new HashSet<>(state.brokers().keySet());
@@ -58,7 +58,9 @@ public record ClusterNodes(
               .mapToInt(Broker::id)
               .min()
               .orElseThrow(
-                  () -> new ToolException(ExitCode.UNREACHABLE, "no node of the cluster serves"));
+                  () ->
+                      new ToolException(
+                          ExitCode.UNREACHABLE, "no node in the cluster is available"));
       CommonSettings settings = cluster.await(cluster.monitor().commonSettings(first));
       return new ClusterNodes(state.clusterId(), state.brokers().values(), ids, voters, settings);
     }

@@ -28,9 +28,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "bundle",
     description = {
-      "Write one zip file with the state of the cluster, the settings of all nodes, and the logs"
-          + " of",
-      "those with data here. It has neither passwords nor records."
+      "Write a zip file with the cluster state, all node settings and the logs of local nodes.",
+      "The file contains no passwords or records."
     },
     footer = {"", "Example:", "  ritsem debug bundle --file problem.zip"})
 public final class DebugBundleCommand extends InsightCommand {
@@ -44,7 +43,9 @@ public final class DebugBundleCommand extends InsightCommand {
   @Option(names = "--file", description = "The file to write (default: ritsem-debug.zip).")
   private Path file = Path.of("ritsem-debug.zip");
 
-  @Option(names = "--data", description = "Where nodes have their data (default: ./data).")
+  @Option(
+      names = "--data",
+      description = "The data directory of the local nodes (default: ./data).")
   private Path data = Path.of("data");
 
   /** What the bundle contains. */

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 /** What helps to find the cause of a problem. */
 @Command(
     name = "debug",
-    description = "Collect what helps to find the cause of a problem.",
+    description = "Collect diagnostic information.",
     subcommands = DebugBundleCommand.class)
 public final class DebugCommand extends RitsemCommand {
   @Override

@@ -66,9 +66,9 @@ public final class Diagnosis {
       throw new ToolException(
           ExitCode.FAILED,
           found.missing().isEmpty()
-              ? "there is no partition, topic or group named '%s', or you may not see it"
+              ? "there is no partition, topic or group named '%s', or you are not authorized to see it"
                   .formatted(name)
-              : "no partition, topic or group named '%s' was found, but some groups are not known: %s"
+              : "no partition, topic or group named '%s' was found, but some groups could not be listed: %s"
                   .formatted(name, String.join("; ", found.missing())));
     }
     return found.groups().get(0);

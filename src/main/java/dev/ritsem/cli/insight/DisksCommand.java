@@ -21,22 +21,25 @@ import picocli.CommandLine.Parameters;
 /** Shows the log directories of the nodes. */
 @Command(
     name = "disks",
-    description = "Show the log directories of the nodes: space, replicas, and what is wrong.",
+    description = "Show the usage, replicas and state of each log directory.",
     footer = {
       "",
       "Examples:",
       "  ritsem disks",
-      "  ritsem disks 2 3                                  of these nodes",
+      "  ritsem disks 2 3                                  only these nodes",
       "  ritsem configs --alter --broker 2 --add-config cordoned.log.dirs=/disk-1",
-      "                                                    no new replicas on this disk",
-      "  ritsem move rides:0 --disk 2:/disk-2              another disk for a replica",
+      "                                                    place no new replicas on this disk",
+      "  ritsem move rides:0 --disk 2:/disk-2              move a replica to another disk",
       "",
-      "Exit codes: 0 all can be used; 1 some have failed, are nearly full or are not known."
+      "Exit codes: 0 all directories are usable; 1 some have failed, are nearly full or are unknown."
     })
 public final class DisksCommand extends InsightCommand {
   private static final String NEARLY_FULL = "nearly full";
 
-  @Parameters(paramLabel = "NODE", arity = "0..*", description = "Nodes (default: all that run).")
+  @Parameters(
+      paramLabel = "NODE",
+      arity = "0..*",
+      description = "Node IDs (default: all running nodes).")
   private List<Integer> nodes = new ArrayList<>();
 
   /**
@@ -89,7 +92,7 @@ public final class DisksCommand extends InsightCommand {
             .sorted(Comparator.comparingInt(Disk::node).thenComparing(Disk::path))
             .toList();
     if (disks.isEmpty()) {
-      throw new ToolException(ExitCode.FAILED, "none of these nodes runs");
+      throw new ToolException(ExitCode.FAILED, "none of these nodes is running");
     }
     if (printsTable()) {
       table(disks);
@@ -125,7 +128,7 @@ public final class DisksCommand extends InsightCommand {
       for (Stray stray : disk.strays()) {
         out()
             .printf(
-                "Node %d: %s/%s has %s that the cluster's metadata do not know.%n",
+                "Node %d: %s/%s contains %s unknown to the cluster metadata.%n",
                 disk.node(), disk.path(), stray.name(), Quantities.bytes(stray.sizeInBytes()));
       }
     }

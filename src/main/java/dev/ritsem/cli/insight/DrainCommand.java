@@ -2,6 +2,7 @@ package dev.ritsem.cli.insight;
 
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.Plural;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
@@ -18,33 +19,32 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "drain",
     description = {
-      "Move all leaderships of a node to other in-sync replicas, and keep them there.",
-      "A node that stops does so by itself; drain it before longer work, or to spare a slow node."
+      "Move all partition leadership from a node to other in-sync replicas, and keep it there.",
+      "A node hands over leadership when it shuts down. Drain it for long maintenance or if it is slow."
     },
     footer = {
       "",
       "Examples:",
       "  ritsem drain 2",
-      "  ritsem drain 2 --undo      lets it lead its share again",
-      "  ritsem drain 2 --replicas  empties it for good; again: shows what is left",
+      "  ritsem drain 2 --undo      let the node lead partitions again",
+      "  ritsem drain 2 --replicas  also move its replicas away; repeat to see the progress",
       "",
-      "Exit codes: 0 done; 1 some partitions have no other replica in sync, or no other node."
+      "Exit codes: 0 success; 1 some partitions have no other in-sync replica or no node to move to."
     })
 public final class DrainCommand extends InsightCommand {
   private static final int CHECKS = 20;
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  @Parameters(paramLabel = "NODE", description = "Its node.id.")
+  @Parameters(paramLabel = "NODE", description = "The node ID.")
   private int node;
 
-  @Option(names = "--undo", description = "Move leaderships back to the node, up to its share.")
+  @Option(names = "--undo", description = "Move the node's share of leadership back to it.")
   private boolean undo;
 
   @Option(
       names = "--replicas",
       description =
-          "Move its replicas to other nodes too, except to cordoned ones. Takes as long as copying"
-              + " them.")
+          "Also move the node's replicas to other nodes that are not cordoned. This copies their data.")
   private boolean replicas;
 
   /** The result. */
@@ -68,8 +68,8 @@ public final class DrainCommand extends InsightCommand {
     if (printsTable()) {
       out()
           .printf(
-              "Node %d has %d replicas; %d of them move to other nodes.%n",
-              node, result.replicas(), result.moving());
+              "Node %d has %s; moving %d to other nodes.%n",
+              node, Plural.of(result.replicas(), "replica"), result.moving());
     } else {
       print(result);
     }
@@ -96,8 +96,8 @@ public final class DrainCommand extends InsightCommand {
     if (printsTable()) {
       out()
           .printf(
-              "Moved %d leaderships %s node %d; it leads %d now. May it restart? %s: %s%n",
-              moved,
+              "Moved %s %s node %d; it now leads %d. Safe to restart? %s: %s%n",
+              Plural.of(moved, "leadership"),
               undo ? "to" : "from",
               node,
               leads,

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.insight;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.Plural;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
@@ -22,25 +23,25 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "elect",
     description = {
-      "Give each partition back to the node that should lead it: the first of its replicas.",
-      "The cluster does so by itself within some minutes.",
-      "With --accept-data-loss: give up records that no available replica can serve."
+      "Elect the preferred leader of each partition, which is its first replica.",
+      "The cluster also does this automatically every few minutes.",
+      "With --accept-data-loss, give up records that no available replica can serve."
     },
     footer = {
       "",
       "Examples:",
-      "  ritsem elect               all partitions, for example after a restart of nodes",
+      "  ritsem elect               all partitions, for example after restarting nodes",
       "  ritsem elect rides:0,2",
       "  ritsem elect rides:0 --accept-data-loss",
-      "                             the last resort; 'ritsem health rides-0' shows what is lost",
+      "                             a last resort; 'ritsem health rides-0' shows what is lost",
       "",
-      "Exit codes: 0 done, or nothing to do; 1 some partitions have no such replica now."
+      "Exit codes: 0 success or nothing to do; 1 some partitions have no eligible replica."
     })
 public final class ElectCommand extends InsightCommand {
   @Parameters(
       paramLabel = "TOPIC[:P,P]",
       arity = "0..*",
-      description = "Topics, or some of their partitions (default: all).")
+      description = "Topics or individual partitions (default: all).")
   private List<String> names = new ArrayList<>();
 
   @Option(
@@ -52,9 +53,10 @@ public final class ElectCommand extends InsightCommand {
   @Option(
       names = "--accept-data-loss",
       description =
-          "Give up acknowledged records. A partition without a leader elects the best available"
-              + " replica, even if it lacks records. A partition with a leader skips damaged offsets that have no intact copy,"
-              + " lets followers set aside records that the leader lacks, and stops reporting a lost end of its log.")
+          "Give up acknowledged records. A leaderless partition elects the best available "
+              + "replica, even if it is missing records. A partition with a leader skips damaged "
+              + "offsets that have no intact copy, lets followers set aside records that the "
+              + "leader is missing, and stops reporting a lost log tail.")
   private boolean lossAccepted;
 
   /**
@@ -105,7 +107,7 @@ public final class ElectCommand extends InsightCommand {
     }
     if (lossAccepted && names.isEmpty()) {
       throw new ToolException(
-          ExitCode.USAGE, "--accept-data-loss needs the names of the partitions");
+          ExitCode.USAGE, "--accept-data-loss requires explicit topics or partitions");
     }
   }
 
@@ -117,7 +119,9 @@ public final class ElectCommand extends InsightCommand {
     if (lossAccepted && result.equals(new Result(List.of(), Map.of(), Map.of()))) {
       out().println("There is no loss to accept.");
     } else if (!lossAccepted || !result.elected().isEmpty()) {
-      out().printf("%d partitions have a new leader.%n", result.elected().size());
+      out()
+          .printf(
+              "Elected a new leader for %s.%n", Plural.of(result.elected().size(), "partition"));
     }
     result
         .accepted()

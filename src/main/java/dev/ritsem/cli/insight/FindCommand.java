@@ -14,20 +14,23 @@ import picocli.CommandLine.Parameters;
 /** Finds topics, groups and nodes by a part of their name. */
 @Command(
     name = "find",
-    description = "Find topics, groups and nodes by a part of their name.",
+    description = "Search for topics, groups and nodes by name.",
     footer = {
       "",
       "Examples:",
       "  ritsem find order",
-      "  ritsem find --kind topic --names       the names alone, for scripts",
+      "  ritsem find --kind topic --names       print only the names, for scripts",
       "",
       "Exit codes: 0 found; 1 nothing found."
     })
 public final class FindCommand extends InsightCommand {
-  @Parameters(paramLabel = "TEXT", arity = "0..1", description = "A part of the name.")
+  @Parameters(paramLabel = "TEXT", arity = "0..1", description = "Text that the name must contain.")
   private String text = "";
 
-  @Option(names = "--kind", paramLabel = "topic|group|node", description = "Only these.")
+  @Option(
+      names = "--kind",
+      paramLabel = "topic|group|node",
+      description = "Search only for this kind of resource.")
   private @Nullable String kind;
 
   @Option(names = "--names", description = "Print only names.")
@@ -40,7 +43,7 @@ public final class FindCommand extends InsightCommand {
         kind == null || kind.equals("group")
             ? cluster.await(cluster.monitor().groupNames(state))
             : GroupReader.Names.NONE;
-    groups.missing().forEach(reason -> err().println("Without groups of " + reason));
+    groups.missing().forEach(reason -> err().println("Could not list the groups of " + reason));
     List<Hit> hits =
         Hit.find(state, groups.known(), text).stream()
             .filter(hit -> kind == null || hit.kind().equals(kind))

@@ -4,6 +4,7 @@ import dev.ritsem.cli.process.LocalNodes;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
+import dev.ritsem.cli.tool.Plural;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.insight.ClusterState;
@@ -33,20 +34,20 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "leave",
     description = {
-      "Have a node leave the cluster for good: its replicas and its part of the metadata go to",
-      "other nodes, and then it is forgotten. Clients continue meanwhile."
+      "Decommission a node without interrupting clients.",
+      "Its replicas and its voter role move to other nodes, and then it is unregistered."
     },
     footer = {
       "",
-      "It takes as long as copying the replicas. If it is interrupted, call it again: it continues.",
-      "A node that was started on this machine is stopped, too.",
+      "The command waits until the replicas are copied. If it is interrupted, run it again to resume.",
+      "If the node was started on this machine, the command also stops it.",
       "A node cannot leave while it may have the last good copy of a damaged partition.",
       "",
       "Examples:",
       "  ritsem leave 3",
-      "  ritsem leave 3 --cancel    lets the node stay, as long as it has not stopped",
+      "  ritsem leave 3 --cancel    keep the node, provided that it has not stopped yet",
       "",
-      "Exit codes: 0 the node is gone; 1 it cannot leave, with the reason; 5 the cluster did not answer."
+      "Exit codes: 0 the node was removed; 1 it cannot be removed; 5 no broker responded."
     })
 public final class LeaveCommand extends InsightCommand {
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -54,10 +55,12 @@ public final class LeaveCommand extends InsightCommand {
   /** Of one step. A change of the voters takes up to 20 s to fail. */
   private static final int TRIES = 20;
 
-  @Parameters(paramLabel = "NODE", description = "Its node.id.")
+  @Parameters(paramLabel = "NODE", description = "The node ID.")
   private int node;
 
-  @Option(names = "--cancel", description = "Let the node stay, and give it new replicas again.")
+  @Option(
+      names = "--cancel",
+      description = "Cancel the decommissioning and allow new replicas on the node again.")
   private boolean cancel;
 
   private final LocalNodes local;
@@ -91,7 +94,8 @@ public final class LeaveCommand extends InsightCommand {
     Departure departure = cluster.admin().prepareDeparture(node);
     if (cancel) {
       cluster.await(departure.cancel());
-      return end("Node %d stays, and gets new replicas again.".formatted(node), true);
+      return end(
+          "Node %d remains in the cluster and accepts new replicas again.".formatted(node), true);
     }
     while (true) {
       DepartureStep step = carryOut(cluster, departure);
@@ -128,7 +132,7 @@ public final class LeaveCommand extends InsightCommand {
   private void stop(String clusterId) {
     if (!local.stop(clusterId, node, connection().err())) {
       report(
-          "Node %d has nothing left. Stop it on its machine, and this command goes on: %s"
+          "Node %d is empty. To continue, stop it on its machine: %s"
               .formatted(node, Launcher.commandLine("stop", "--node-id", Integer.toString(node))));
     }
   }
@@ -145,24 +149,25 @@ public final class LeaveCommand extends InsightCommand {
 
   private void report(DepartureStep step) {
     if (step instanceof Cordon) {
-      report("Node %d gets no new replicas from now on.".formatted(node));
+      report("Node %d no longer accepts new replicas.".formatted(node));
     } else if (step instanceof MoveReplicas replicas) {
-      report("%d replicas move to other nodes.".formatted(replicas.moves().size()));
+      report("Moving %s to other nodes.".formatted(Plural.of(replicas.moves().size(), "replica")));
     } else if (step instanceof AwaitCopies copies) {
       TopicPartition blocked = copies.blocked();
       report(
           blocked == null
-              ? "%d replicas are still being copied.".formatted(copies.replicas())
-              : "%d replicas have yet to move. %s lacks its leader or another replica: '%s' says why."
+              ? "Still copying %s.".formatted(Plural.of(copies.replicas(), "replica"))
+              : "%s left to move. The leader or another replica of %s is unavailable; see '%s'."
                   .formatted(
-                      copies.replicas(),
+                      Plural.of(copies.replicas(), "replica"),
                       blocked,
                       Launcher.commandLine("health", blocked.toString())));
     } else if (step instanceof Stuck stuck) {
       throw new ToolException(
           ExitCode.FAILED,
-          ("%s cannot move: all other nodes that take new ones have a replica of %s already."
-                  + " Add a node first ('%s'). If replicas have moved, '%s' lets this node take new ones again")
+          ("%s cannot move: every other eligible node already has a replica of %s. Add a "
+                  + "node first ('%s'). If some replicas have already moved, '%s' lets this node "
+                  + "accept replicas again")
               .formatted(
                   stuck.replicas() == 1 ? "1 replica" : stuck.replicas() + " replicas",
                   stuck.example(),
@@ -180,20 +185,21 @@ public final class LeaveCommand extends InsightCommand {
     } else if (step instanceof HiddenReplicas) {
       throw new ToolException(
           ExitCode.FAILED,
-          "node %d has replicas of topics that you may not see. Repeat this as a user with the Describe permission on all topics"
+          ("node %d has replicas of topics that you are not authorized to see. Retry as a "
+                  + "user with the Describe permission on all topics")
               .formatted(node));
     } else if (step instanceof AddVoter voter) {
-      report("Node %d keeps the metadata in its place.".formatted(voter.node()));
+      report("Node %d replaces it as a voter.".formatted(voter.node()));
     } else if (step instanceof RemoveVoter) {
-      report("Node %d no longer keeps the metadata.".formatted(node));
+      report("Node %d is no longer a voter.".formatted(node));
     } else if (step instanceof OnlyVoter) {
       throw new ToolException(
           ExitCode.FAILED,
-          ("node %d is the only one that keeps the metadata, and no other node has"
-                  + " process.roles=broker,controller. Add one first ('%s')")
+          ("node %d is the only voter, and no other node has "
+                  + "process.roles=broker,controller. Add one first ('%s')")
               .formatted(node, Launcher.commandLine("join")));
     } else if (step instanceof Forget) {
-      report("Node %d is down, and the cluster forgets it.".formatted(node));
+      report("Node %d is down; unregistering it.".formatted(node));
     }
   }
 

@@ -29,23 +29,23 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "move",
     description = {
-      "Move replicas to other nodes, or to another disk of their node.",
-      "Clients continue meanwhile, and partitions keep their number of replicas.",
-      "Without partitions: show what moves now."
+      "Reassign replicas to other nodes or to another disk on the same node.",
+      "Clients are not interrupted, and the replication factor does not change.",
+      "Without arguments, show the reassignments in progress."
     },
     footer = {
       "",
       "Examples:",
-      "  ritsem move                             what moves now, and how much is copied",
-      "  ritsem move rides --to 2,3,4            spreads a topic over these nodes",
-      "  ritsem move rides:0 --to 3,1,2          these replicas; node 3 should lead",
-      "  ritsem move rides:0,2 --disk 2:/disk-2  to another log directory of node 2",
-      "  ritsem move rides --cancel              back to the replicas before the move",
+      "  ritsem move                             show reassignments and their progress",
+      "  ritsem move rides --to 2,3,4            spread a topic over these nodes",
+      "  ritsem move rides:0 --to 3,1,2          use these replicas, with node 3 as preferred leader",
+      "  ritsem move rides:0,2 --disk 2:/disk-2  move to another log directory on node 2",
+      "  ritsem move rides --cancel              revert to the original replicas",
       "  ritsem move rides --to 2,3,4 --throttle 50000000",
-      "                                          copies at most 50 MB/s on each node",
-      "  ritsem move rides --throttle 0          ends that limit",
+      "                                          copy at most 50 MB/s per node",
+      "  ritsem move rides --throttle 0          remove the throttle",
       "",
-      "Exit codes: 0 begun, or nothing to do; 1 refused for some partitions."
+      "Exit codes: 0 started or nothing to do; 1 rejected for some partitions."
     })
 public final class MoveCommand extends InsightCommand {
   private static final int PERCENT = 100;
@@ -53,31 +53,29 @@ public final class MoveCommand extends InsightCommand {
   @Parameters(
       paramLabel = "TOPIC[:P,P]",
       arity = "0..*",
-      description = "Topics, or some of their partitions.")
+      description = "Topics or individual partitions.")
   private List<String> names = new ArrayList<>();
 
-  @Option(
-      names = "--to",
-      paramLabel = "NODE",
-      split = ",",
-      description = "The nodes that get the replicas.")
+  @Option(names = "--to", paramLabel = "NODE", split = ",", description = "The target nodes.")
   private List<Integer> nodes = new ArrayList<>();
 
   @Option(
       names = "--disk",
       paramLabel = "NODE:PATH",
-      description = "A log directory of a node that gets its replicas.")
+      description = "A node and the target log directory for its replicas.")
   private @Nullable String disk;
 
-  @Option(names = "--cancel", description = "End moves between nodes that are under way.")
+  @Option(
+      names = "--cancel",
+      description = "Cancel reassignments between nodes that are in progress.")
   private boolean cancel;
 
   @Option(
       names = "--throttle",
       paramLabel = "BYTES",
       description =
-          "Limit what each node copies of these topics per second, until you set 0. In-sync"
-              + " replicas are not slowed down.")
+          "Limit replication of these topics to this many bytes per second and node; 0 "
+              + "removes the limit. In-sync replicas are not throttled.")
   private @Nullable Long throttle;
 
   @Option(names = "--dry-run", description = "Only show what would move.")
@@ -104,11 +102,12 @@ public final class MoveCommand extends InsightCommand {
     if (ways > 1 || names.isEmpty() != asksNothing || (throttle != null && throttle < 0)) {
       throw new ToolException(
           ExitCode.USAGE,
-          "name partitions, and one of --to, --disk, --cancel and --throttle; or nothing");
+          "specify partitions and one of --to, --disk, --cancel and --throttle, or no "
+              + "arguments to list reassignments");
     }
     ClusterState state = cluster.state();
     if (names.isEmpty()) {
-      return show(underWay(cluster, state), "Nothing moves between nodes.");
+      return show(underWay(cluster, state), "No reassignments are in progress.");
     }
     Set<TopicPartition> partitions = PartitionNames.find(state, names);
     if (disk != null) {
@@ -138,8 +137,8 @@ public final class MoveCommand extends InsightCommand {
       out()
           .println(
               bytesPerSecond == 0
-                  ? "Copying is not limited any more."
-                  : "Each node copies at most %s per second, until 'ritsem move %s --throttle 0'."
+                  ? "Removed the replication throttle."
+                  : "Each node copies at most %s per second. Remove the throttle with 'ritsem move %s --throttle 0'."
                       .formatted(Quantities.bytes(bytesPerSecond), String.join(" ", topics)));
       out().flush();
     }
@@ -203,7 +202,7 @@ public final class MoveCommand extends InsightCommand {
                         null,
                         refused.get(move.partition())))
             .toList(),
-        "The replicas are on these nodes already.");
+        "The replicas are already on these nodes.");
   }
 
   /** A partition that moves has its old and its new replicas, and a plan would keep that number. */
@@ -212,7 +211,7 @@ public final class MoveCommand extends InsightCommand {
       if (moving.contains(one)) {
         throw new ToolException(
             ExitCode.FAILED,
-            "%s moves already. Wait until '%s' shows no move, or end it with '%s'"
+            "%s is already being reassigned. Wait until '%s' no longer lists it, or cancel with '%s'"
                 .formatted(
                     one,
                     Launcher.commandLine("move"),
@@ -244,14 +243,14 @@ public final class MoveCommand extends InsightCommand {
                         null,
                         refused.get(one.partition())))
             .toList(),
-        "None of these partitions moves between nodes.");
+        "None of these partitions is being reassigned.");
   }
 
   private int toDisk(
       ToolCluster cluster, ClusterState state, Set<TopicPartition> partitions, String target) {
     int colon = target.indexOf(':');
     if (colon < 1 || !target.substring(0, colon).chars().allMatch(Character::isDigit)) {
-      throw new ToolException(ExitCode.USAGE, "--disk is like 2:/disk-2, and not " + target);
+      throw new ToolException(ExitCode.USAGE, "--disk must have the form 2:/disk-2, not " + target);
     }
     int node = Integer.parseInt(target.substring(0, colon));
     String path = target.substring(colon + 1);
@@ -273,8 +272,8 @@ public final class MoveCommand extends InsightCommand {
                   .println(
                       error.isEmpty()
                           ? "%s %s to %s of node %d"
-                              .formatted(partition, dryRun ? "would move" : "moves", path, node)
-                          : "%s does not move: %s".formatted(partition, error)));
+                              .formatted(partition, dryRun ? "would move" : "is moving", path, node)
+                          : "%s cannot be moved: %s".formatted(partition, error)));
       out().flush();
     } else {
       print(results);

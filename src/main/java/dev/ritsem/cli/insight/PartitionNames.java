@@ -37,7 +37,7 @@ final class PartitionNames {
       if (topic == null) {
         throw new ToolException(
             ExitCode.FAILED,
-            "there is no topic named '%s', or you may not see it"
+            "there is no topic named '%s', or you are not authorized to see it"
                 .formatted(separator < 0 ? name : name.substring(0, separator)));
       }
       if (separator < 0) {
@@ -59,7 +59,9 @@ final class PartitionNames {
       }
     } catch (NumberFormatException e) {
       throw new ToolException(
-          ExitCode.USAGE, "partitions are like rides or rides:0,2, and not '" + name + "'", e);
+          ExitCode.USAGE,
+          "partitions must have the form rides or rides:0,2, not '" + name + "'",
+          e);
     }
     throw new ToolException(
         ExitCode.FAILED, "topic %s has no partition %s".formatted(topic.name(), number));

@@ -17,20 +17,20 @@ import picocli.CommandLine.Parameters;
 /** Writes records again. */
 @Command(
     name = "resend",
-    description = "Write records again: to another topic, or dead letters to where they come from.",
+    description = "Copy records to another topic, or send dead letters back to their source topic.",
     footer = {
       "",
-      "The new records have the same key, value and headers, and the present time. Those of a dead",
-      "letter are the original's, while that exists.",
+      "The copies have the same key, value and headers, and a new timestamp. For a dead letter, they",
+      "are taken from the original record if it still exists.",
       "",
       "Examples:",
       "  ritsem resend dlq.workers --records 0:41,0:42 --origin jobs",
       "  ritsem resend orders --records 2:1700 --to orders.test",
       "",
-      "Exit codes: 0 done; 1 a record cannot be written; those before it are."
+      "Exit codes: 0 success; 1 a record could not be written (the records before it were)."
     })
 public final class ResendCommand extends InsightCommand {
-  @Parameters(paramLabel = "TOPIC", description = "The topic that has the records.")
+  @Parameters(paramLabel = "TOPIC", description = "The topic to read the records from.")
   private String topic = "";
 
   @Option(
@@ -39,21 +39,21 @@ public final class ResendCommand extends InsightCommand {
       required = true,
       split = ",",
       hideParamSyntax = true,
-      description = "The records, in the order in which they are written.")
+      description = "The records to resend, in order.")
   private List<String> records = List.of();
 
   @Option(
       names = "--to",
       paramLabel = "TOPIC",
-      description = "The topic that gets them as they are.")
+      description = "The topic to copy the records to, unchanged.")
   private @Nullable String to;
 
   @Option(
       names = "--origin",
       paramLabel = "TOPIC",
       description =
-          "A topic that the dead letters come from, and go back to. Letters that name another one"
-              + " are refused, because their headers can be forged. May be repeated.")
+          "A source topic that dead letters may be sent back to. Dead letters that name any"
+              + " other topic are rejected, because headers can be forged. May be repeated.")
   private Set<String> origins = new HashSet<>();
 
   @Override
@@ -76,7 +76,7 @@ public final class ResendCommand extends InsightCommand {
     if (failure != null) {
       err()
           .printf(
-              "Error: %s is not written, and none after it: %s%n",
+              "Error: %s and the records after it were not written: %s%n",
               records.get(resent.written().size()), failure.getMessage());
     }
     return failure == null ? ExitCode.OK : ExitCode.FAILED;
@@ -92,6 +92,6 @@ public final class ResendCommand extends InsightCommand {
       // The same answer as for a text without a colon.
     }
     throw new ToolException(
-        ExitCode.USAGE, "a record is like 0:42, its partition and offset, and not '" + text + "'");
+        ExitCode.USAGE, "a record must be PARTITION:OFFSET, such as 0:42, not '" + text + "'");
   }
 }

@@ -60,13 +60,17 @@ abstract class SchemaSubcommand extends InsightCommand {
     try {
       return JSON.readTree(text).toPrettyString();
     } catch (JsonProcessingException e) {
-      throw new ToolException(ExitCode.FAILED, "the registry returned a schema that is no JSON", e);
+      throw new ToolException(
+          ExitCode.FAILED, "the registry returned a schema that is not valid JSON", e);
     }
   }
 
   /** A subcommand for one subject. */
   abstract static class OfSubject extends SchemaSubcommand {
-    @Parameters(index = "0", paramLabel = "SUBJECT", description = "Such as orders-value.")
+    @Parameters(
+        index = "0",
+        paramLabel = "SUBJECT",
+        description = "The subject, such as orders-value.")
     private String subject = "";
 
     final String subject() {
@@ -79,20 +83,21 @@ abstract class SchemaSubcommand extends InsightCommand {
     @Parameters(
         index = "1",
         paramLabel = "FILE",
-        description = "The schema; the name of a Protobuf schema ends with .proto.")
+        description = "The schema file. Protobuf files end in .proto.")
     private Path file = Path.of("");
 
     @Option(
         names = "--type",
         paramLabel = "TYPE",
         description =
-            "AVRO, PROTOBUF or another type that the registry has (default: by the file).")
+            "AVRO, PROTOBUF or another type that the registry supports (default: inferred from the file).")
     private @Nullable String type;
 
     @Option(
         names = "--reference",
         paramLabel = "NAME=SUBJECT:VERSION",
-        description = "A schema that this one uses, by the name that it has there. Repeatable.")
+        description =
+            "A referenced schema, with the name under which it is imported. May be repeated.")
     private List<String> references = new ArrayList<>();
 
     /** The body of a request with the schema. */
@@ -116,7 +121,7 @@ abstract class SchemaSubcommand extends InsightCommand {
         int version = reference.lastIndexOf(':');
         if (name < 1 || version < name || !reference.substring(version + 1).matches("\\d{1,9}")) {
           throw new ToolException(
-              ExitCode.USAGE, "write --reference as NAME=SUBJECT:VERSION, not " + reference);
+              ExitCode.USAGE, "--reference must be NAME=SUBJECT:VERSION, not " + reference);
         }
         body.withArray("references")
             .addObject()

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 /** The schemas of the cluster's registry. */
 @Command(
     name = "schemas",
-    description = "Show, compare, register and delete the schemas of the cluster's registry.",
+    description = "Show, compare, register and delete schemas in the cluster's schema registry.",
     subcommands = {
       SchemasCommand.ListSchemas.class,
       SchemasCommand.Show.class,
@@ -31,11 +31,11 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  ritsem schemas list",
       "  ritsem schemas show orders-value",
-      "  ritsem schemas check orders-value order.avsc     before a release",
+      "  ritsem schemas check orders-value order.avsc     check compatibility before a release",
       "  ritsem schemas register orders-value order.avsc",
-      "  ritsem schemas diff orders-value                 the last change",
+      "  ritsem schemas diff orders-value                 show the latest change",
       "",
-      "The values of topic 'orders' have the subject orders-value, its keys orders-key."
+      "The topic 'orders' uses the subject orders-value for values and orders-key for keys."
     })
 public final class SchemasCommand extends RitsemCommand {
   private static final String LATEST = "latest";
@@ -45,7 +45,7 @@ public final class SchemasCommand extends RitsemCommand {
     @Parameters(
         arity = "0..1",
         paramLabel = "PREFIX",
-        description = "Only subjects whose names begin like this.")
+        description = "List only subjects with this prefix.")
     private String prefix = "";
 
     @Override
@@ -86,7 +86,7 @@ public final class SchemasCommand extends RitsemCommand {
         index = "1",
         arity = "0..1",
         paramLabel = "VERSION",
-        description = "Its number (default: the latest).")
+        description = "The version number (default: the latest).")
     private String version = LATEST;
 
     @Override
@@ -106,10 +106,14 @@ public final class SchemasCommand extends RitsemCommand {
       name = "diff",
       description = "Show what changed between two versions (default: the last two).")
   static final class Diff extends SchemaSubcommand.OfSubject {
-    @Parameters(index = "1", arity = "0..1", paramLabel = "FROM", description = "The older one.")
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "FROM",
+        description = "The older version.")
     private @Nullable Integer from;
 
-    @Parameters(index = "2", arity = "0..1", paramLabel = "TO", description = "The newer one.")
+    @Parameters(index = "2", arity = "0..1", paramLabel = "TO", description = "The newer version.")
     private @Nullable Integer to;
 
     @Override
@@ -144,8 +148,8 @@ public final class SchemasCommand extends RitsemCommand {
 
   @Command(
       name = "check",
-      description = "Check whether a subject takes a schema, without registering it.",
-      footer = {"", "Exit codes: 0 yes; 1 no, with the reasons."})
+      description = "Check whether a schema is compatible with a subject, without registering it.",
+      footer = {"", "Exit codes: 0 compatible; 1 incompatible."})
   static final class Check extends SchemaSubcommand.WithFile {
     @Override
     int run(ToolCluster cluster) {
@@ -160,9 +164,9 @@ public final class SchemasCommand extends RitsemCommand {
       if (!printsTable()) {
         print(result);
       } else if (compatible) {
-        out().printf("%s takes this schema.%n", subject());
+        out().printf("The schema is compatible with %s.%n", subject());
       } else {
-        out().printf("%s does not take this schema:%n", subject());
+        out().printf("The schema is not compatible with %s:%n", subject());
         result.path("messages").forEach(message -> out().println("- " + message.asText()));
       }
       out().flush();
@@ -170,7 +174,9 @@ public final class SchemasCommand extends RitsemCommand {
     }
   }
 
-  @Command(name = "register", description = "Register a schema, unless the subject has it.")
+  @Command(
+      name = "register",
+      description = "Register a schema under a subject, unless it is already registered.")
   static final class Register extends SchemaSubcommand.WithFile {
     @Override
     int run(ToolCluster cluster) {
@@ -184,7 +190,7 @@ public final class SchemasCommand extends RitsemCommand {
       if (printsTable()) {
         out()
             .printf(
-                "%s has this schema as version %d, with id %d.%n",
+                "The schema is registered under %s as version %d, with id %d.%n",
                 subject(), result.path("version").asInt(), result.path("id").asInt());
         out().flush();
       } else {
@@ -197,20 +203,21 @@ public final class SchemasCommand extends RitsemCommand {
   @Command(
       name = "delete",
       description = {
-        "Delete a version, or all of a subject.",
-        "Records with them stay readable until they are deleted once more with --permanent."
+        "Delete one version or all versions of a subject.",
+        "This is a soft delete: records remain readable until you repeat it with --permanent."
       })
   static final class Delete extends SchemaSubcommand.OfSubject {
     @Parameters(
         index = "1",
         arity = "0..1",
         paramLabel = "VERSION",
-        description = "Its number (default: all).")
+        description = "The version number (default: all).")
     private @Nullable Integer version;
 
     @Option(
         names = "--permanent",
-        description = "Remove for good what was deleted before: its records become unreadable.")
+        description =
+            "Permanently delete a soft-deleted schema. Records that use it can no longer be decoded.")
     private boolean permanent;
 
     @Override
@@ -231,7 +238,7 @@ public final class SchemasCommand extends RitsemCommand {
                   parameters,
                   NullNode.instance);
       if (printsTable()) {
-        out().printf("Deleted of %s: %s%n", subject(), deleted);
+        out().printf("Deleted from %s: %s%n", subject(), deleted);
         out().flush();
       } else {
         print(deleted);

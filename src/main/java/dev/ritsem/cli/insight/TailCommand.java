@@ -30,9 +30,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "tail",
     description = {
-      "Print the newest records of a topic and those that follow, or search it from a time on.",
-      "Conditions: key=42, value~text, value.user.name=Ada for JSON, header.source!=web, or just a",
-      "text; several with 'and'."
+      "Follow the latest records of a topic, or search it from a point in time.",
+      "Filter with conditions such as key=42, value~text, value.user.name=Ada or header.source!=web."
     },
     footer = {
       "",
@@ -43,37 +42,38 @@ import picocli.CommandLine.Parameters;
       "  ritsem tail orders --where error --output json | jq .value.text",
       "",
       "Conditions compare key, value, value.NAME, header.NAME, partition, offset and timestamp",
-      "by = != < <= > >= and ~ (contains). Join them by and, or, not and brackets. Any other text",
-      "is searched in key, value and headers; put it into quotes if it has an operator."
+      "using = != < <= > >= and ~ (contains). Combine them with and, or, not and parentheses. Other",
+      "text is searched for in the key, value and headers; quote it if it contains an operator."
     })
 public final class TailCommand extends InsightCommand {
   private static final Pattern AGE = Pattern.compile("(\\d+)([smhd])");
   private static final Duration POLL = Duration.ofMillis(300);
 
-  @Parameters(paramLabel = "TOPIC", description = "Its name.")
+  @Parameters(paramLabel = "TOPIC", description = "The connector name.")
   private String topic = "";
 
   @Option(
       names = "--where",
       paramLabel = "CONDITIONS",
-      description = "Only these records; see below.")
+      description = "Print only records that match this condition; see below.")
   private String where = "";
 
   @Option(
       names = "--since",
       paramLabel = "AGE",
-      description = "Search from then on and leave at the end: 30s, 15m, 2h, 7d, or 'start'.")
+      description =
+          "Search from this long ago to the end, and then exit: 30s, 15m, 2h, 7d or 'start'.")
   private @Nullable String since;
 
-  @Option(names = "--partition", description = "Only this partition.")
+  @Option(names = "--partition", description = "Read only this partition.")
   private @Nullable Integer partition;
 
   @Option(
       names = "--latest",
-      description = "Records of each partition to begin with (default: 10).")
+      description = "Number of existing records to show per partition (default: 10).")
   private int latest = 10;
 
-  @Option(names = "--max", description = "Leave after so many records.")
+  @Option(names = "--max", description = "Exit after this number of records.")
   private int max = Integer.MAX_VALUE;
 
   /** Those that were printed. */
@@ -123,7 +123,8 @@ public final class TailCommand extends InsightCommand {
     Matcher matcher = AGE.matcher(text);
     if (!matcher.matches()) {
       throw new ToolException(
-          ExitCode.USAGE, "invalid value '%s' for --since: write for example 2h".formatted(text));
+          ExitCode.USAGE,
+          "invalid value '%s' for --since: expected a duration such as 2h".formatted(text));
     }
     try {
       long number = Long.parseLong(matcher.group(1));
@@ -155,7 +156,7 @@ public final class TailCommand extends InsightCommand {
         out().flush();
         err()
             .printf(
-                "Not decoded with schema %d: %s%n",
+                "Could not decode with schema %d: %s%n",
                 record.value().schema(), record.value().problem());
         err().flush();
       }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "top",
     description =
-        "Show the busiest topics and clients and the groups that are most behind, again and again.",
+        "Continuously show the busiest topics and clients, and the groups with the most lag.",
     footer = {"", "Examples:", "  ritsem top", "  ritsem top --count 1 --output json"})
 public final class TopCommand extends InsightCommand {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -44,10 +44,14 @@ public final class TopCommand extends InsightCommand {
 
   private static final String CLEAR = "\u001b[H\u001b[2J";
 
-  @Option(names = "--count", description = "Leave after so many times (default: until Ctrl-C).")
+  @Option(
+      names = "--count",
+      description = "Exit after this number of updates (default: run until Ctrl-C).")
   private int count = Integer.MAX_VALUE;
 
-  @Option(names = "--rows", description = "Topics, groups and clients to show (default: 10).")
+  @Option(
+      names = "--rows",
+      description = "Number of topics, groups and clients to show (default: 10).")
   private int rows = 10;
 
   /** Records per second of a topic. */
@@ -152,7 +156,7 @@ public final class TopCommand extends InsightCommand {
     }
     out().println();
     groups.print(out());
-    view.unknownGroups().forEach(reason -> out().println("Without groups of " + reason));
+    view.unknownGroups().forEach(reason -> out().println("Could not list the groups of " + reason));
     out().println();
     clients(view);
     out().flush();
@@ -175,7 +179,9 @@ public final class TopCommand extends InsightCommand {
     }
     clients.print(out());
     view.missing()
-        .forEach((node, reason) -> out().printf("Without clients of node %d: %s%n", node, reason));
+        .forEach(
+            (node, reason) ->
+                out().printf("Could not list the clients of node %d: %s%n", node, reason));
   }
 
   private static String catchUp(GroupLag group) {

@@ -21,20 +21,19 @@ import picocli.CommandLine.Parameters;
 /** Verifies the records of all replicas, and of the remote storage, now. */
 @Command(
     name = "verify",
-    description =
-        "Read all replicas and tiered segments now, and report damaged records and their repair.",
+    description = "Check all replicas and tiered segments for corruption, and report the repairs.",
     footer = {
       "",
       "Each node reads one log at a time, as fast as its disk allows, and repairs what it finds.",
-      "The nodes continue if you interrupt the command; run it again to follow them.",
+      "Verification continues if you interrupt the command; run it again to follow the progress.",
       "Requires the Alter ACL on the cluster.",
       "",
       "Examples:",
       "  ritsem verify           all topics",
       "  ritsem verify orders",
       "",
-      "Exit codes: 0 no damage is left; 1 damage is left, or something could not be verified;",
-      "5 no broker answered."
+      "Exit codes: 0 no damage remains; 1 damage remains, or some data could not be verified;",
+      "5 no broker responded."
     })
 public final class VerifyCommand extends InsightCommand {
 
@@ -52,7 +51,8 @@ public final class VerifyCommand extends InsightCommand {
     ClusterState state = cluster.state();
     if (topic != null && !state.topics().containsKey(topic)) {
       throw new ToolException(
-          ExitCode.FAILED, "there is no topic named '%s', or you may not see it".formatted(topic));
+          ExitCode.FAILED,
+          "there is no topic named '%s', or you are not authorized to see it".formatted(topic));
     }
     ClusterVerification verification = cluster.admin().prepareVerification(state, topic);
     follow(verification);
@@ -131,10 +131,10 @@ public final class VerifyCommand extends InsightCommand {
       return "Damage remains.";
     }
     if (!result.unverified().isEmpty()) {
-      return "The result is partial: what was not verified may be damaged.";
+      return "The result is partial: unverified data may be damaged.";
     }
     return result.damage().isEmpty()
         ? "No damage was found."
-        : "All damage was repaired. Check the disks that had it.";
+        : "All damage was repaired. Check the affected disks.";
   }
 }

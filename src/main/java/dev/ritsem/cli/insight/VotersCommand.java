@@ -16,24 +16,27 @@ import picocli.CommandLine.Option;
 @Command(
     name = "voters",
     description = {
-      "Show the nodes that keep the cluster's metadata, and change them one at a time.",
-      "A node can become a voter if it runs with process.roles=broker,controller, or controller alone.",
-      "A change takes a few seconds: all nodes have to learn of it."
+      "Show the voters of the controller quorum, and add or remove one at a time.",
+      "To become a voter, a node must have the controller role in process.roles.",
+      "A change takes a few seconds to reach all nodes."
     },
     footer = {
       "",
       "Examples:",
       "  ritsem voters",
-      "  ritsem voters --add 4       when node 4 runs and has the metadata",
+      "  ritsem voters --add 4       once node 4 is running and has caught up on metadata",
       "  ritsem voters --remove 3    for example before its machine is replaced",
       "",
-      "Exit codes: 0 done; 1 refused."
+      "Exit codes: 0 success; 1 rejected."
     })
 public final class VotersCommand extends InsightCommand {
-  @Option(names = "--add", paramLabel = "NODE", description = "Make a node a voter.")
+  @Option(names = "--add", paramLabel = "NODE", description = "Add this node to the voters.")
   private @Nullable Integer added;
 
-  @Option(names = "--remove", paramLabel = "NODE", description = "Make a voter an ordinary node.")
+  @Option(
+      names = "--remove",
+      paramLabel = "NODE",
+      description = "Remove this node from the voters. It remains in the cluster.")
   private @Nullable Integer removed;
 
   @Override
@@ -50,7 +53,7 @@ public final class VotersCommand extends InsightCommand {
               .filter(one -> one.id() == id && one.voter())
               .findFirst()
               .orElseThrow(
-                  () -> new ToolException(ExitCode.FAILED, "node %d is no voter".formatted(id)));
+                  () -> new ToolException(ExitCode.FAILED, "node %d is not a voter".formatted(id)));
       cluster.await(cluster.admin().removeVoter(voter));
     }
     print(cluster, cluster.await(cluster.monitor().quorumMembers()));

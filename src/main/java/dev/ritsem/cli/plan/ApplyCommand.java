@@ -34,22 +34,23 @@ import picocli.CommandLine.Option;
 @Command(
     name = "apply",
     description = {
-      "Change a cluster so that it is as files say: topics, users, quotas, ACLs,",
-      "schemas, connectors.",
-      "Shows the changes and asks first. What the files do not name stays."
+      "Apply declarative configuration files to a cluster.",
+      "The files describe topics, users, quotas, ACLs, schemas and connectors.",
+      "The command asks for confirmation first. By default, anything not in the files is kept."
     },
     footer = {
       "",
       "Examples:",
       "  ritsem apply -f cluster/",
       "  ritsem apply -f cluster/ --yes                     in a pipeline",
-      "  ritsem apply -f logs.yaml --delete records         also with a shorter retention",
+      "  ritsem apply -f logs.yaml --delete records         allow a shorter retention",
       "  ritsem apply -f cluster/ --owner team-a --delete topics",
-      "                                                     and without the topics whose files are gone",
+      "                                                     delete topics whose files were removed",
       "",
-      "It can be interrupted and repeated at any time.",
+      "You can safely interrupt the command and run it again.",
       "",
-      "Exit codes: 0 the cluster is as the files say; 1 something is missing; 5 no broker answered."
+      "Exit codes: 0 the cluster matches the files; 1 some changes were not applied; 5 no broker",
+      "responded."
     })
 public final class ApplyCommand extends FilesCommand {
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -61,14 +62,14 @@ public final class ApplyCommand extends FilesCommand {
 
   @Option(
       names = {"-y", "--yes"},
-      description = "Do not ask.")
+      description = "Do not ask for confirmation.")
   private boolean agreed;
 
   @Option(
       names = "--passwords",
       paramLabel = "DIR",
       description =
-          "Generate passwords for new users whose files name none, and keep each in a file here.")
+          "Generate passwords for new users that have none, and store them in this directory.")
   private @Nullable Path passwords;
 
   public ApplyCommand(Console console) {
@@ -82,7 +83,7 @@ public final class ApplyCommand extends FilesCommand {
     } catch (StandardOutput.ReaderGoneException e) {
       throw new ToolException(
           ExitCode.FAILED,
-          "standard output was closed before the end; '%s' shows what is left"
+          "standard output was closed early; '%s' shows the remaining changes"
               .formatted(Launcher.commandLine("plan")),
           e);
     }
@@ -107,7 +108,7 @@ public final class ApplyCommand extends FilesCommand {
       }
       failures.addAll(
           announced(
-              "the controller to make %s; it needs a majority of the voters"
+              "the controller to apply %s; it needs a majority of the voters"
                   .formatted(PlanOutput.changes(plan.changes().size())),
               () -> make(plan.changes(), new KafkaClusterWriter(services, source, false))));
       if (failures.isEmpty()) {
@@ -119,7 +120,7 @@ public final class ApplyCommand extends FilesCommand {
   }
 
   private boolean isAgreed(int changes) {
-    out().printf("Make %s? [y/N] ", PlanOutput.changes(changes));
+    out().printf("Apply %s? [y/N] ", PlanOutput.changes(changes));
     out().flush();
     try {
       String answer =
@@ -127,7 +128,8 @@ public final class ApplyCommand extends FilesCommand {
               .readLine();
       if (answer == null) {
         throw new ToolException(
-            ExitCode.USAGE, "nobody answers on standard input: give --yes. Nothing was changed");
+            ExitCode.USAGE,
+            "cannot read a confirmation from standard input: use --yes. Nothing was changed");
       }
       return YES.contains(answer.strip().toLowerCase(Locale.ROOT));
     } catch (IOException e) {
@@ -146,7 +148,7 @@ public final class ApplyCommand extends FilesCommand {
             // The changes that follow would wait as long.
             throw new ToolException(
                 ExitCode.UNREACHABLE,
-                "the cluster does not respond: %s (%s). Run the command again to continue"
+                "the cluster is not responding: %s (%s). Run the command again to continue"
                     .formatted(change.title(), failure.getMessage()),
                 failure);
           }
@@ -163,7 +165,7 @@ public final class ApplyCommand extends FilesCommand {
       left = compare(services, wanted).changes();
     }
     return left.stream()
-        .map(change -> "the cluster still does not show this: " + change.title())
+        .map(change -> "this change is still not visible in the cluster: " + change.title())
         .toList();
   }
 
@@ -176,16 +178,16 @@ public final class ApplyCommand extends FilesCommand {
       out().println("Nothing was changed. Correct the files first.");
     } else if (!failures.isEmpty()) {
       failures.forEach(failure -> out().println("Failed: " + failure));
-      out().println("The other changes are made. Remove the cause, and run the command again.");
+      out().println("The other changes were applied. Fix the cause and run the command again.");
     } else {
       if (!plan.changes().isEmpty()) {
-        out().printf("Made %s. ", PlanOutput.changes(plan.changes().size()));
+        out().printf("Applied %s. ", PlanOutput.changes(plan.changes().size()));
       }
       out()
           .println(
               plan.refused().isEmpty()
-                  ? "The cluster is as the files say."
-                  : "What is left needs --delete, as above.");
+                  ? "The cluster matches the files."
+                  : "The remaining changes require --delete, as shown above.");
     }
   }
 }

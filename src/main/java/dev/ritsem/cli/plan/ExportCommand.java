@@ -4,6 +4,7 @@ import dev.ritsem.cli.connect.WorkerOption;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.Plural;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
@@ -29,15 +30,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "export",
     description = {
-      "Write what a cluster has as files for 'plan' and 'apply': topics, users, quotas, ACLs,",
-      "schemas, connectors.",
-      "They have the form of Strimzi's KafkaTopic and KafkaUser, and no passwords."
+      "Export the configuration of a cluster as files for 'plan' and 'apply'.",
+      "The files describe topics, users, quotas, ACLs, schemas and connectors.",
+      "They use Strimzi's KafkaTopic and KafkaUser formats and contain no passwords."
     },
     footer = {
       "",
       "Examples:",
-      "  ritsem export --to cluster/     a file for each topic and user",
-      "  ritsem export > cluster.yaml    all in one"
+      "  ritsem export --to cluster/     one file per topic and user",
+      "  ritsem export > cluster.yaml    a single file"
     })
 public final class ExportCommand extends RitsemCommand {
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
@@ -46,7 +47,7 @@ public final class ExportCommand extends RitsemCommand {
   @Option(
       names = "--to",
       paramLabel = "DIR",
-      description = "An empty or new directory (default: all goes to standard output).")
+      description = "An empty or new directory to write to (default: standard output).")
   private @Nullable Path directory;
 
   @Override
@@ -60,7 +61,7 @@ public final class ExportCommand extends RitsemCommand {
       ClusterServices services =
           new ClusterServices(cluster.admin(), schemas, new ConnectCluster(worker.rest()));
       documents =
-          new AnnouncedWait(err(), "the cluster to show what it has", connection.timeout())
+          new AnnouncedWait(err(), "the cluster's configuration", connection.timeout())
               .during(
                   () ->
                       DocumentWriter.write(
@@ -75,7 +76,7 @@ public final class ExportCommand extends RitsemCommand {
         Files.createDirectories(file.getParent());
         Files.writeString(file, document.getValue(), StandardOpenOption.CREATE_NEW);
       }
-      out().printf("Wrote %d files below %s.%n", documents.documents().size(), directory);
+      out().printf("Wrote %s to %s.%n", Plural.of(documents.documents().size(), "file"), directory);
     }
     documents.notices().forEach(err()::println);
     return ExitCode.OK;
@@ -90,11 +91,11 @@ public final class ExportCommand extends RitsemCommand {
               config ->
                   err()
                       .println(
-                          "Left out: the registry's global configuration. Set it with PUT /config: "
+                          "Not exported: the registry's global configuration. Set it with PUT /config: "
                               + config));
       return schemas.specs();
     } catch (UnsupportedVersionException e) {
-      err().println("Left out: schemas, because this cluster has no registry of its own");
+      err().println("Not exported: schemas, because this cluster has no built-in registry");
       return Map.of();
     }
   }

@@ -52,8 +52,8 @@ abstract class FilesCommand extends RitsemCommand {
       paramLabel = "FILE",
       required = true,
       description =
-          "A file or directory with KafkaTopic, KafkaUser, KafkaConnector and"
-              + " SchemaRegistrySubject documents; - for standard input. Can be repeated.")
+          "A file or directory with KafkaTopic, KafkaUser, KafkaConnector and "
+              + "SchemaRegistrySubject resources, or - for standard input. May be repeated.")
   private List<String> files = new ArrayList<>();
 
   @Option(
@@ -61,16 +61,17 @@ abstract class FilesCommand extends RitsemCommand {
       paramLabel = "KIND",
       split = ",",
       description =
-          "What may be deleted (default: nothing): records (by a shorter retention), replicas, and"
-              + " what the files do not name: settings, quotas, acls, topics (with --owner).")
+          "Deletions to allow (default: none): records (through a shorter retention), "
+              + "replicas, and any settings, quotas, acls or topics (requires --owner) that are "
+              + "not in the files.")
   private Set<Deletion> deletions = EnumSet.noneOf(Deletion.class);
 
   @Option(
       names = "--owner",
       paramLabel = "NAME",
       description =
-          "A name for these files. Topics that they create get it, and no other files can change or"
-              + " delete these.")
+          "An owner name for these files. Topics that they create cannot be changed or "
+              + "deleted by files with a different owner.")
   private @Nullable String owner;
 
   @Mixin private OutputOption output = new OutputOption();
@@ -87,7 +88,7 @@ abstract class FilesCommand extends RitsemCommand {
     if (deletions.contains(Deletion.TOPICS) && owner == null) {
       throw new ToolException(
           ExitCode.USAGE,
-          "--delete topics needs --owner: only topics that were created with it are deleted");
+          "--delete topics requires --owner: only topics created with that owner are deleted");
     }
     // Perhaps of a variable that a script has not set: these would be the files of this directory.
     if (files.contains("") || "".equals(owner)) {
@@ -152,7 +153,7 @@ abstract class FilesCommand extends RitsemCommand {
     return Planner.compare(
         wanted,
         announced(
-            "the cluster to show what it has",
+            "the cluster's configuration",
             () -> new PresentClusterReader(services).comparedWith(wanted, owner != null)),
         new PlanOptions(deletions, owner, self()));
   }

@@ -49,7 +49,7 @@ final class NewPasswords implements PasswordSource {
           : null;
     }
     return directory == null
-        ? "name a secret (spec.authentication.password), or give --passwords DIR for a generated one"
+        ? "specify a secret (spec.authentication.password), or use --passwords DIR to generate one"
         : null;
   }
 

@@ -11,16 +11,16 @@ import picocli.CommandLine.Command;
 @Command(
     name = "plan",
     description = {
-      "Show what 'apply' would change so that a cluster is as files say. Changes nothing.",
-      "The files are those of Strimzi: KafkaTopic and KafkaUser. 'export' writes them."
+      "Show the changes that 'apply' would make, without making them.",
+      "The files use Strimzi's KafkaTopic and KafkaUser formats. Use 'export' to generate them."
     },
     footer = {
       "",
       "Examples:",
       "  ritsem plan -f cluster/",
-      "  ritsem plan -f cluster/ --delete acls,settings   with what the files do not name",
+      "  ritsem plan -f cluster/ --delete acls,settings   also delete those not in the files",
       "",
-      "Exit codes: 0 no change; 6 changes; 1 the files have errors, or ask for the impossible."
+      "Exit codes: 0 no changes; 6 changes are pending; 1 the files are invalid or cannot be applied."
     })
 public final class PlanCommand extends FilesCommand {
   public PlanCommand(Console console) {
@@ -34,7 +34,7 @@ public final class PlanCommand extends FilesCommand {
     if (printsText()) {
       output.print(out());
       if (plan.isFulfilled()) {
-        out().println("The cluster is as the files say.");
+        out().println("The cluster matches the files.");
       } else if (plan.problems().isEmpty()) {
         out().printf("'ritsem apply' would make %s.%n", PlanOutput.changes(plan.changes().size()));
       }

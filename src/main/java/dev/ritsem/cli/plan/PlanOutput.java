@@ -35,13 +35,13 @@ final class PlanOutput {
     byMissing(plan.refused())
         .forEach(
             (missing, changes) -> {
-              out.printf("Not made without --delete %s:%n", missing);
+              out.printf("Skipped without --delete %s:%n", missing);
               changes.forEach(change -> print(out, change, "  "));
             });
     byMissing(plan.extras())
         .forEach(
             (missing, changes) -> {
-              out.printf("Stays, because the files do not name it (--delete %s):%n", missing);
+              out.printf("Not in the files, but kept (remove with --delete %s):%n", missing);
               List<String> lines =
                   changes.stream()
                       .flatMap(

@@ -34,8 +34,8 @@ final class BackgroundStart {
 
   /** For users who start a node without settings, and then try it from another machine. */
   static final String LOCAL_ONLY =
-      "It listens on localhost only. To serve other machines, too, start it with:"
-          + " --set listeners=PLAINTEXT://0.0.0.0:9092";
+      "It listens on localhost only. To accept remote clients, start it with: --set "
+          + "listeners=PLAINTEXT://0.0.0.0:9092";
 
   /** The HTTP server starts when the node serves already. */
   private static final long CONSOLE_LIMIT_MS = 5_000;
@@ -69,7 +69,7 @@ final class BackgroundStart {
     Begun begun = begin();
     PidFile.Entry node = await(begun);
     out.printf(
-        "Node %d runs in the background (pid %d), %s.%n%s%nLog: %s%nStop it with: %s%n",
+        "Node %d is running in the background (pid %d), %s.%n%s%nLog: %s%nStop it with: %s%n",
         node.nodeId(),
         node.pid(),
         node.serves()
@@ -139,15 +139,16 @@ final class BackgroundStart {
       return exitCode > SIGNALLED
           ? new ToolException(
               ExitCode.NODE,
-              "signal %d has ended the node during its start: a user, or the system because memory is short"
+              ("signal %d terminated the node during startup; it was killed by a user or because"
+                      + " the system ran out of memory")
                   .formatted(exitCode - SIGNALLED))
-          : new ToolException(exitCode, "the node exited during its start:\n" + lastWords());
+          : new ToolException(exitCode, "the node exited during startup:\n" + lastWords());
     }
 
     private String lastWords() throws IOException {
       List<String> lines = Files.readAllLines(outputFile);
       if (lines.isEmpty()) {
-        return "It could write nothing to %s; is the disk full? Without --daemon it shows the reason"
+        return "Nothing was written to %s; is the disk full? Start without --daemon to see the error"
             .formatted(outputFile);
       }
       return String.join(
@@ -162,7 +163,7 @@ final class BackgroundStart {
             entry -> {
               throw new ToolException(
                   ExitCode.NODE,
-                  "node %d already runs with its data in %s (pid %d)"
+                  "node %d is already running with its data in %s (pid %d)"
                       .formatted(entry.nodeId(), directory, entry.pid()));
             });
   }
@@ -180,7 +181,7 @@ final class BackgroundStart {
     for (long waited = 0; waited < LIMIT_MS; waited += POLL_MS) {
       if (waited == SILENT_MS) {
         // After a crash with much data this takes minutes.
-        out.printf("Waiting for the node to serve; %s shows what it does.%n", logFile);
+        out.printf("Waiting for the node to be ready; see %s for progress.%n", logFile);
         out.flush();
       }
       Optional<PidFile.Entry> node = begun.entry();
@@ -198,7 +199,7 @@ final class BackgroundStart {
     begun.process().destroy();
     throw new ToolException(
         ExitCode.NODE,
-        "the node does not serve after %d s; see %s"
+        "the node is not ready after %d s; see %s"
             .formatted(TimeUnit.MILLISECONDS.toSeconds(LIMIT_MS), begun.logFile()));
   }
 }

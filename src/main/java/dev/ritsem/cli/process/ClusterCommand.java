@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** A cluster of several nodes on this machine. */
 @Command(
     name = "cluster",
-    description = "Start, stop and show a cluster of nodes on this machine.",
+    description = "Start and stop a multi-node cluster on this machine.",
     subcommands = {ClusterUpCommand.class, ClusterDownCommand.class},
     footer = {
       "",
@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
       "  ritsem cluster up --nodes 3      localhost:9092, 9093, 9094; data under ./data/node-N",
       "  ritsem topics --create --topic rides --partitions 6 --replication-factor 3",
       "  ritsem health --local",
-      "  ritsem stop --node-id 2          one of the nodes",
-      "  ritsem cluster up --nodes 3      starts what does not run",
+      "  ritsem stop --node-id 2          stop one node",
+      "  ritsem cluster up --nodes 3      restart any stopped nodes",
       "  ritsem cluster down"
     })
 public final class ClusterCommand extends RitsemCommand {}

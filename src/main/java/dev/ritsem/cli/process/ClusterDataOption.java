@@ -13,8 +13,8 @@ final class ClusterDataOption {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Holds the nodes' data directories (default: ./data, else that of the cluster that was"
-              + " started from this working directory).")
+          "Parent of the nodes' data directories (default: ./data, otherwise the directory "
+              + "of the cluster started from this working directory).")
   private @Nullable Path data;
 
   Path directory() {

@@ -12,12 +12,12 @@ import picocli.CommandLine.Option;
 /** Stops all nodes of a local cluster in order. */
 @Command(
     name = "down",
-    description = "Stop all nodes of the cluster, and wait until they have closed their logs.",
+    description = "Stop all nodes of the local cluster and wait for a clean shutdown.",
     footer = {
       "",
-      "The data stay; up starts the same cluster again.",
+      "The data is kept, so 'ritsem cluster up' restarts the same cluster.",
       "",
-      "Exit codes: 0 nothing runs any more; 1 a node did not stop in time."
+      "Exit codes: 0 all nodes are stopped; 1 a node did not stop in time."
     })
 final class ClusterDownCommand extends RitsemCommand {
   @Mixin private ClusterDataOption cluster = new ClusterDataOption();
@@ -34,7 +34,7 @@ final class ClusterDownCommand extends RitsemCommand {
     List<PidFile.Entry> running =
         PidFile.findCluster(data).stream().filter(entry -> entry.process().isPresent()).toList();
     if (running.isEmpty()) {
-      out().println("No node of a cluster runs with its data under " + data + ".");
+      out().println("No running cluster found under " + data + ".");
     }
     NodeStop.all(running, timeoutSeconds, out(), err());
     return ExitCode.OK;

@@ -53,10 +53,7 @@ final class ClusterHealth {
                   .orElse(null),
               timeoutSeconds));
     } catch (ApiException | ToolException e) {
-      command
-          .commandLine()
-          .getErr()
-          .println("The health of the cluster is not known: " + e.getMessage());
+      command.commandLine().getErr().println("Cluster health is unknown: " + e.getMessage());
       return null;
     }
   }

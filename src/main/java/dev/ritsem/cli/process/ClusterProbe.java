@@ -61,7 +61,7 @@ final class ClusterProbe implements AutoCloseable {
   boolean awaitBrokers(int count, long deadline, BooleanSupplier complete)
       throws InterruptedException {
     return await(
-        "all nodes being in the cluster",
+        "all nodes to join the cluster",
         deadline,
         complete,
         () -> {
@@ -81,7 +81,7 @@ final class ClusterProbe implements AutoCloseable {
     removeTopic();
     boolean created =
         await(
-            "a topic being created",
+            "a test topic to be created",
             deadline,
             complete,
             () -> {
@@ -96,7 +96,7 @@ final class ClusterProbe implements AutoCloseable {
     boolean replicated =
         created
             && await(
-                "its replicas being in sync",
+                "the test topic's replicas to be in sync",
                 deadline,
                 complete,
                 () ->
@@ -147,7 +147,7 @@ final class ClusterProbe implements AutoCloseable {
       if (System.nanoTime() > deadline) {
         throw new ToolException(
             ExitCode.UNREACHABLE,
-            "the time is over while waiting for %s%s"
+            "timed out waiting for %s%s"
                 .formatted(what, last == null ? "" : " (" + last.getMessage() + ")"));
       }
       pause();
@@ -169,7 +169,7 @@ final class ClusterProbe implements AutoCloseable {
     } catch (ExecutionException e) {
       throw ToolException.of(e);
     } catch (TimeoutException e) {
-      throw new ToolException(ExitCode.UNREACHABLE, "no broker answered", e);
+      throw new ToolException(ExitCode.UNREACHABLE, "no broker responded", e);
     }
   }
 }

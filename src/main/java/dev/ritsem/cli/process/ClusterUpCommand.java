@@ -3,6 +3,7 @@ package dev.ritsem.cli.process;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.PidFile;
+import dev.ritsem.cli.tool.Plural;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.cli.tool.ToolException;
@@ -25,15 +26,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "up",
     description =
-        "Start the nodes of a cluster on this machine, each in the background, and wait until all"
-            + " serve and a replicated topic is in sync.",
+        "Start a local cluster in the background, and wait until all nodes are ready and "
+            + "replication works.",
     footer = {
       "",
-      "Nodes that run already are left as they are, so it also brings back what was killed. Size,",
-      "ports and settings are remembered beside the data.",
+      "Running nodes are left alone, so you can also use this command to restart stopped nodes. The",
+      "cluster's size, ports and settings are saved in the data directory for later runs.",
       "",
-      "Exit codes: 0 the cluster serves; 3 a setting is unknown or not allowed; 4 a node could not",
-      "start, for example because a port is taken; 5 it did not serve in time."
+      "Exit codes: 0 the cluster is ready; 3 invalid setting; 4 a node could not start, for example",
+      "because a port is in use; 5 the cluster was not ready in time."
     })
 final class ClusterUpCommand extends RitsemCommand {
   private static final int NODES = 3;
@@ -43,36 +44,35 @@ final class ClusterUpCommand extends RitsemCommand {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "How many nodes (1 to 9; default: as many as before, at first 3).")
+      description = "Number of nodes, from 1 to 9 (default: the saved value, or 3).")
   private @Nullable Integer nodes;
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
       description =
-          "Where the first node listens; the others on the next ports (default: as before, at first"
-              + " 9092).")
+          "Client port of the first node; other nodes use the following ports (default: the"
+              + " saved value, or 9092).")
   private @Nullable Integer port;
 
   @Option(
       names = "--cluster-port",
       paramLabel = "PORT",
-      description =
-          "The same for connections between the nodes (default: as before, at first 25521).")
+      description = "Inter-node port of the first node (default: the saved value, or 25521).")
   private @Nullable Integer clusterPort;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Holds a data directory node-N for each node (default: ./data).")
+      description = "Parent of the node-N data directories (default: ./data).")
   private Path data = Path.of("data");
 
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
       description =
-          "Settings of all nodes (default: as before, at first conf/ritsem.conf beside the"
-              + " launcher).")
+          "Configuration file for all nodes (default: the saved value, or the "
+              + "installation's conf/ritsem.conf).")
   private @Nullable Path config;
 
   @Option(
@@ -81,26 +81,25 @@ final class ClusterUpCommand extends RitsemCommand {
       paramLabel = "DIR",
       fallbackValue = SecureFiles.DEFAULT_DIRECTORY,
       description =
-          "Encrypt connections and let only users in, with the keys that 'secure init' has made"
-              + " (default: as before).")
+          "Enable TLS and authentication with the keys from 'secure init' (default: the saved value).")
   private @Nullable Path secure;
 
   @Option(
       names = "--tier",
       paramLabel = "STORAGE",
-      description = "A directory, or s3://BUCKET/PREFIX, for old segments: as for 'start'.")
+      description = "Tiered storage location: a directory or s3://BUCKET/PREFIX.")
   private @Nullable String tier;
 
   @Option(
       names = {"-s", "--set"},
       paramLabel = "KEY=VALUE",
-      description = "One setting of all nodes, beside those given before. May be repeated.")
+      description = "A setting for all nodes, added to the saved settings. May be repeated.")
   private List<String> assignments = new ArrayList<>();
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long the cluster may take (default: 60).")
+      description = "How long to wait for the cluster to be ready (default: 60).")
   private int timeoutSeconds = 60;
 
   /** Whether this call is the first for its data directory. */
@@ -142,22 +141,21 @@ final class ClusterUpCommand extends RitsemCommand {
                 .allMatch(entry -> entry.filter(PidFile.Entry::runs).isPresent());
     try (ClusterProbe probe =
         ClusterProbe.open(cluster.bootstrapServers(), clientSettings(cluster))) {
-      err().printf("waiting until all nodes are in the cluster%n");
+      err().printf("waiting for all nodes to join the cluster%n");
       if (!probe.awaitBrokers(cluster.members().size(), deadline, complete)) {
         return false;
       }
       int factor = Math.min(cluster.replicationFactor(), probe.description().brokers().size());
-      err().printf("waiting until a topic with %d replicas is in sync%n", factor);
+      err().printf("waiting until a topic with %s is in sync%n", Plural.of(factor, "replica"));
       if (!probe.awaitReplication(factor, deadline, complete)) {
         return false;
       }
       out()
           .printf(
-              "The cluster serves after %.1f s: %d nodes, controller on node %d.%n"
-                  + "Clients:  bootstrap.servers=%s%nConsole:  %s%n"
-                  + "Data:     %s (logs: node-N/ritsem.log)%n",
+              "The cluster is ready after %.1f s: %s, controller on node %d.%nClients:  "
+                  + "bootstrap.servers=%s%nConsole:  %s%nData:     %s (logs: node-N/ritsem.log)%n",
               seconds(startedAt),
-              probe.description().brokers().size(),
+              Plural.of(probe.description().brokers().size(), "node"),
               probe.description().controllerId(),
               cluster.bootstrapServers(),
               PidFile.findCluster(data).stream()
@@ -209,7 +207,8 @@ final class ClusterUpCommand extends RitsemCommand {
     if (wanted.members().isEmpty()) {
       throw new ToolException(
           ExitCode.USAGE,
-          "the nodes that this command has made under %s have left. Start one that has joined with: %s"
+          ("the nodes that this command created under %s have left the cluster. Start a node"
+                  + " that joined later with: %s")
               .formatted(
                   data,
                   Launcher.commandLine(
@@ -219,7 +218,8 @@ final class ClusterUpCommand extends RitsemCommand {
     if (moves && before.isPresent() && PidFile.find(data).stream().anyMatch(PidFile.Entry::runs)) {
       throw new ToolException(
           ExitCode.USAGE,
-          "the cluster under %s runs on other ports (from %d and %d on); to move it, stop it first: %s"
+          ("the cluster under %s is running on other ports (starting at %d and %d); to "
+                  + "change them, stop it first: %s")
               .formatted(
                   data,
                   known.port(),
@@ -249,12 +249,12 @@ final class ClusterUpCommand extends RitsemCommand {
       if (running.isPresent()) {
         err()
             .printf(
-                "node %d runs already (pid %d)%s%n",
+                "node %d is already running (pid %d)%s%n",
                 node,
                 running.get().pid(),
                 config == null && assignments.isEmpty()
                     ? ""
-                    : "; it takes the settings at its next start");
+                    : "; the settings apply at its next start");
         continue;
       }
       starts.put(node, new BackgroundStart(request, settings, out()));
@@ -266,7 +266,7 @@ final class ClusterUpCommand extends RitsemCommand {
       begun.put(start.getKey(), start.getValue().begin());
       err()
           .printf(
-              "node %d starts, log in %s%n", start.getKey(), begun.get(start.getKey()).logFile());
+              "starting node %d, log in %s%n", start.getKey(), begun.get(start.getKey()).logFile());
     }
     return begun;
   }
@@ -275,7 +275,7 @@ final class ClusterUpCommand extends RitsemCommand {
       throws IOException, InterruptedException {
     Map<Integer, BackgroundStart.Begun> waiting = new LinkedHashMap<>(begun);
     if (!waiting.isEmpty()) {
-      err().printf("waiting until they serve, up to %d s (--timeout)%n", timeoutSeconds);
+      err().printf("waiting for the nodes to be ready, up to %d s (--timeout)%n", timeoutSeconds);
     }
     while (!waiting.isEmpty()) {
       for (Map.Entry<Integer, BackgroundStart.Begun> node : List.copyOf(waiting.entrySet())) {
@@ -284,20 +284,21 @@ final class ClusterUpCommand extends RitsemCommand {
           waiting.remove(node.getKey());
           err()
               .printf(
-                  "node %d serves after %.1f s on %s%n",
+                  "node %d is ready after %.1f s on %s%n",
                   node.getKey(), seconds(startedAt), String.join(", ", serving.get().endpoints()));
         }
       }
       if (System.nanoTime() > deadline) {
         throw new ToolException(
             ExitCode.UNREACHABLE,
-            "nodes %s do not serve after %d s, %s. Their logs have the reason; a busy machine may need a longer --timeout"
+            ("nodes %s are not ready after %d s, %s. Check their logs; a busy machine may need"
+                    + " a longer --timeout")
                 .formatted(
                     waiting.keySet(),
                     timeoutSeconds,
                     isNew
-                        ? "so those that this call has started stop again"
-                        : "and go on with their start: 'ritsem health --local' shows them"));
+                        ? "so the nodes started by this command are being stopped"
+                        : "but are still starting: see 'ritsem health --local'"));
       }
       if (!waiting.isEmpty()) {
         waiting.values().iterator().next().pause();
@@ -325,7 +326,8 @@ final class ClusterUpCommand extends RitsemCommand {
       if (Files.exists(settings)) {
         throw new ToolException(
             ExitCode.USAGE,
-            "the nodes under %s were not made by this command. Start the first one as before, and each that has joined like this: %s"
+            ("the nodes under %s were not created by this command. Start the first node as "
+                    + "before, and each node that joined later with: %s")
                 .formatted(
                     data,
                     Launcher.commandLine("start", "--daemon", "--config", settings.toString())));

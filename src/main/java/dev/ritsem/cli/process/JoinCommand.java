@@ -35,22 +35,23 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "join",
     description = {
-      "Start a further node of a cluster, in the background. It finds its number, its port and the",
-      "other nodes by itself, takes their settings for replication and tiered storage, and keeps",
-      "all these in a file for its next starts."
+      "Start a new node in the background and add it to a cluster.",
+      "The node chooses its ID and port, discovers the other nodes, copies their replication and",
+      "tiered storage settings, and saves all of this in a file for later restarts."
     },
     footer = {
       "",
-      "The node gets its share of the partitions by itself, after a minute; 'ritsem balance' shows it.",
-      "With three nodes, the cluster grows its voters and the replicas of its internal topics to three.",
-      "'ritsem leave' takes a node out.",
+      "After a minute, the balancer moves partitions to the node; follow it with 'ritsem balance'.",
+      "Once there are three nodes, the quorum grows to three voters and internal topics to three",
+      "replicas.",
+      "Use 'ritsem leave' to remove a node.",
       "",
       "Examples:",
       "  ritsem join 10.0.0.1:9092",
       "  ritsem join localhost:9092 --data /srv/ritsem --set broker.rack=north",
       "",
-      "Exit codes: 0 the node serves; 3 a setting is unknown or not allowed; 4 the node could not",
-      "start; 5 the cluster did not answer."
+      "Exit codes: 0 the node is ready; 3 invalid setting; 4 the node could not start; 5 no broker",
+      "responded."
     })
 public final class JoinCommand extends RitsemCommand {
   private static final int PORT_MAX = 65_535;
@@ -59,13 +60,15 @@ public final class JoinCommand extends RitsemCommand {
 
   @Spec private CommandSpec command = CommandSpec.create();
 
-  @Parameters(paramLabel = "HOST:PORT", description = "Any node of the cluster, as for clients.")
+  @Parameters(
+      paramLabel = "HOST:PORT",
+      description = "The client address of any node in the cluster.")
   private String server = "";
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Keep the data in this directory (default: ./data/node-N).")
+      description = "The data directory (default: ./data/node-N).")
   private @Nullable Path data;
 
   @Option(
@@ -73,19 +76,19 @@ public final class JoinCommand extends RitsemCommand {
       arity = "0..1",
       paramLabel = "DIR",
       fallbackValue = SecureFiles.DEFAULT_DIRECTORY,
-      description = "The keys of a cluster that 'secure init' has made (default: ./secure).")
+      description = "The directory with the cluster's keys from 'secure init' (default: ./secure).")
   private @Nullable Path secure;
 
   @Option(
       names = {"-s", "--set"},
       paramLabel = "KEY=VALUE",
-      description = "A setting of the node. May be repeated.")
+      description = "A node setting. May be repeated.")
   private List<String> assignments = new ArrayList<>();
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long to wait for a response of the cluster (default: 30).")
+      description = "How long to wait for the cluster to respond (default: 30).")
   private int timeoutSeconds = 30;
 
   @Override
@@ -134,7 +137,7 @@ public final class JoinCommand extends RitsemCommand {
             .map(one -> one.getKey() + "=" + one.getValue())
             .toList();
     if (!taken.isEmpty()) {
-      err().printf("As the other nodes: %s%n", String.join(" ", taken));
+      err().printf("Copied from the other nodes: %s%n", String.join(" ", taken));
     }
     others.secrets().stream()
         .filter(name -> !given.contains(name))
@@ -142,7 +145,7 @@ public final class JoinCommand extends RitsemCommand {
             name ->
                 err()
                     .printf(
-                        "The other nodes do not show their %s. If this one needs it: --set %1$s=…%n",
+                        "Cannot read %s from the other nodes. If this node needs it, use --set %1$s=…%n",
                         name));
     err().flush();
     return taken;
@@ -206,7 +209,7 @@ public final class JoinCommand extends RitsemCommand {
             () ->
                 new ToolException(
                     ExitCode.NODE,
-                    "the ports from %d on are taken; choose one with --set listeners=PLAINTEXT://%s:PORT"
+                    "no free port found from %d upwards; choose one with --set listeners=PLAINTEXT://%s:PORT"
                         .formatted(first, host)));
   }
 

@@ -53,7 +53,7 @@ record JoinSettingsFile(Path directory) {
     if (ids.contains(node)) {
       throw new ToolException(
           ExitCode.USAGE,
-          "%s belongs to node %d, which is in the cluster. Start it%s, or let it leave first: %s"
+          "%s belongs to node %d, which is in the cluster. Start it%s, or remove it first: %s"
               .formatted(
                   directory,
                   node,
@@ -63,7 +63,8 @@ record JoinSettingsFile(Path directory) {
     if (PidFile.read(directory).filter(PidFile.Entry::runs).isPresent()) {
       throw new ToolException(
           ExitCode.USAGE,
-          "node %d runs there and is not in the cluster: it has just started, or has left. To stop it: %s"
+          ("node %d is running there but is not in the cluster: it has just started, or has "
+                  + "left. To stop it: %s")
               .formatted(node, Launcher.commandLine("stop", "--data", directory.toString())));
     }
     delete();
@@ -73,7 +74,7 @@ record JoinSettingsFile(Path directory) {
 
   private String startCommand() {
     return Launcher.commandLine("start", "--daemon", "--config", path().toString())
-        + " (and --secure, if it has joined with that)";
+        + " (add --secure if it joined with that option)";
   }
 
   /**
@@ -96,7 +97,7 @@ record JoinSettingsFile(Path directory) {
       if (running != null) {
         throw new ToolException(
             ExitCode.NODE,
-            "node %d already runs or starts with its data in %s (pid %d). See it with: %s"
+            "node %d is already running or starting with its data in %s (pid %d). Check it with: %s"
                 .formatted(
                     running.nodeId(),
                     directory,
@@ -106,7 +107,7 @@ record JoinSettingsFile(Path directory) {
       }
       throw new ToolException(
           ExitCode.USAGE,
-          "%s has the settings of a node already. Start it with: %s"
+          "%s already contains a node's settings. Start it with: %s"
               .formatted(directory, startCommand()),
           e);
     } catch (IOException e) {

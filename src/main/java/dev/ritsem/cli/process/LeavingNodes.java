@@ -80,7 +80,7 @@ public final class LeavingNodes implements LeaveCommand.LocalNodes {
       new JoinSettingsFile(directory).delete();
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "Cannot note in %s that its node has left".formatted(directory), e);
+          "Cannot record in %s that its node has left".formatted(directory), e);
     }
     err.printf("Its directory %s is no longer needed.%n", directory);
     err.flush();

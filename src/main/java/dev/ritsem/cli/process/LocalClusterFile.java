@@ -61,7 +61,7 @@ final class LocalClusterFile {
     } catch (IllegalArgumentException e) {
       throw new ToolException(
           ExitCode.FAILED,
-          "%s is damaged (%s): remove it, and give cluster up its --nodes and --port again"
+          "%s is damaged (%s): delete it and run 'cluster up' with the original --nodes and --port"
               .formatted(file, e.getMessage()),
           e);
     }
@@ -88,7 +88,7 @@ final class LocalClusterFile {
       Files.createFile(fresh);
       PrivateFiles.closeToOthers(fresh);
       try (Writer writer = Files.newBufferedWriter(fresh)) {
-        values.store(writer, "The options of 'cluster up'; later calls use them again.");
+        values.store(writer, "The options of 'cluster up', saved for later runs.");
       }
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {

@@ -31,7 +31,7 @@ public final class LocalNodes {
     List<Integer> stopped = nodes.stopped();
     if (output.isTable()) {
       if (states.isEmpty() && stopped.isEmpty()) {
-        out.println("No node has its data " + nodes.place() + ".");
+        out.println("No node found " + nodes.place() + ".");
       }
       states.forEach((node, state) -> print(out, node, state));
       stopped.forEach(id -> out.printf("Node %d: stopped%n", id));

@@ -94,7 +94,7 @@ public final class NodeProcess {
       return ExitCode.OK;
     }
     // For example after an OutOfMemoryError. Service managers must see a failure to start it again.
-    logger.error("The node has ended, although nobody stopped it");
+    logger.error("The node terminated unexpectedly");
     return ExitCode.NODE;
   }
 
@@ -105,7 +105,8 @@ public final class NodeProcess {
       LoggerFactory.getLogger("Node")
           .error(
               full
-                  ? "The heap is full, so the node ends now. RITSEM_HEAP_OPTS=-Xmx2g gives it more"
+                  ? "Out of heap memory; terminating the node. Increase the heap, for example with "
+                      + "RITSEM_HEAP_OPTS=-Xmx2g"
                   : "Thread " + thread.getName() + " has ended",
               error);
     } finally {

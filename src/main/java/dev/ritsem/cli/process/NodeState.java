@@ -91,11 +91,11 @@ enum NodeState {
   /** What to do; empty if there is nothing. */
   String next(PidFile.Entry node) {
     return switch (this) {
-      case DEAD -> "start it again; the end of its log says why it has ended";
-      case CLOSED -> "its log says what it waits for, mostly a majority of the voters";
+      case DEAD -> "start it again, and check the end of its log for the cause";
+      case CLOSED -> "check its log; it is usually waiting for a majority of the voters";
       case SILENT ->
-          ("look again if the machine is busy; 'kill -CONT %1$d' continues a paused process; one that"
-                  + " hangs ends with 'kill -9 %1$d', and its next start keeps what was acknowledged")
+          ("retry if the machine is busy; 'kill -CONT %1$d' resumes a paused process; if it "
+                  + "hangs, use 'kill -9 %1$d' and restart it, which preserves acknowledged records")
               .formatted(node.pid());
       case STARTING, WAITING, RUNNING -> "";
     };

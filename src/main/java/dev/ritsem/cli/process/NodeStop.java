@@ -44,8 +44,9 @@ final class NodeStop {
     } catch (TimeoutException | ExecutionException e) {
       throw new ToolException(
           ExitCode.FAILED,
-          ("node %d (pid %d) has not stopped within %d s. If its log shows no progress, it hangs:"
-                  + " 'kill -9 %d' ends it. Its next start checks the logs, and keeps what was acknowledged")
+          ("node %d (pid %d) did not stop within %d s. If its log shows no progress, "
+                  + "terminate it with 'kill -9 %d'. The next start recovers the logs and preserves "
+                  + "acknowledged records")
               .formatted(entry.nodeId(), entry.pid(), timeoutSeconds, entry.pid()),
           e);
     }

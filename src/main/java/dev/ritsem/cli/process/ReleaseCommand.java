@@ -21,17 +21,15 @@ import picocli.CommandLine.Option;
 /** Gives the disks of a node to Apache Kafka, the rollback from {@link TakeoverCommand}. */
 @Command(
     name = "release-to-kafka",
-    description = "Give the data of a stopped node to Apache Kafka, without copying a record.",
+    description = "Hand the data of a stopped node over to Apache Kafka, without copying records.",
     footer = {
       "",
-      "Afterwards Apache Kafka 4.3 or later starts on the same log.dirs, with everything that the"
-          + " node",
-      "had: topics, records, groups, transactions, users, ACLs and quotas. What Kafka cannot keep"
-          + " is",
-      "listed, and so is what its settings lack.",
+      "Apache Kafka 4.3 or later can then start on the same log.dirs with the node's topics, records,",
+      "groups, transactions, users, ACLs and quotas. The command lists anything that Kafka cannot",
+      "preserve, and any settings that you must add to Kafka's configuration.",
       "",
-      "In a cluster, stop all nodes first, and run this on each. If several of them keep the",
-      "metadata, the first one writes a file for the others: copy it there, and name it with",
+      "In a cluster, stop all nodes first and then run this command on each. If there are several",
+      "voters, the first run writes a metadata file. Copy it to the other voters and pass it with",
       "--metadata.",
       "",
       "Examples:",
@@ -39,27 +37,25 @@ import picocli.CommandLine.Option;
       "  ritsem release-to-kafka --config /opt/kafka/config/server.properties",
       "  bin/kafka-server-start.sh config/server.properties",
       "",
-      "Exit codes: 0 done; 1 it is not possible; 3 a setting is unknown or not allowed."
+      "Exit codes: 0 success; 1 the data cannot be handed over; 3 invalid setting."
     })
 public final class ReleaseCommand extends RitsemCommand {
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
-      description = "The settings of the node (default: conf/ritsem.conf beside the launcher).")
+      description = "The node's configuration file (default: the installation's conf/ritsem.conf).")
   private @Nullable Path config;
 
   @Option(
       names = {"-s", "--set"},
       paramLabel = "KEY=VALUE",
-      description = "One setting; overrides the file. May be repeated.")
+      description = "A setting that overrides the configuration file. May be repeated.")
   private List<String> assignments = new ArrayList<>();
 
   @Option(
       names = {"-m", "--metadata"},
       paramLabel = "FILE",
-      description =
-          "The file that this command has written on the first of several nodes that keep the"
-              + " cluster's metadata.")
+      description = "The metadata file that this command wrote on the first voter.")
   private @Nullable Path metadata;
 
   @Override
@@ -76,17 +72,15 @@ public final class ReleaseCommand extends RitsemCommand {
     if (forOthers != null) {
       out()
           .printf(
-              "Before you start Apache Kafka, copy this file to %s, and run there%n"
-                  + "'ritsem release-to-kafka' with --metadata FILE:%n  %s%n%n",
+              "Before you start Apache Kafka, copy this file to %s, and run%n'ritsem "
+                  + "release-to-kafka' there with --metadata FILE:%n  %s%n%n",
               MissingNodes.named(release.otherVoters()), forOthers);
     }
     List<String> missing = release.missingSettings();
     if (missing.isEmpty()) {
       out().println("Apache Kafka can now start on the same directories.");
     } else {
-      out()
-          .println(
-              "Apache Kafka can start on the same directories when its settings also have this:");
+      out().println("Apache Kafka can start on the same directories once you add these settings:");
       missing.forEach(line -> out().println("  " + line));
     }
     if (!released.findings().isEmpty()) {

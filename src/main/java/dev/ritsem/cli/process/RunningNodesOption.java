@@ -15,17 +15,17 @@ final class RunningNodesOption {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Data directory, or a directory of data directories (default: ./data, and the directories"
-              + " of all nodes that were started from this working directory).")
+          "A data directory, or the parent of several (default: ./data and the directories "
+              + "of all nodes started from this working directory).")
   private @Nullable Path data;
 
-  @Option(names = "--node-id", paramLabel = "N", description = "Only the node with this number.")
+  @Option(names = "--node-id", paramLabel = "N", description = "Select only the node with this ID.")
   private @Nullable Integer nodeId;
 
   /** Where it looks, for messages. */
   String place() {
     return data == null
-        ? "under %s or was started from here".formatted(StartedNodes.DATA)
+        ? "under %s or started from this directory".formatted(StartedNodes.DATA)
         : "under " + data;
   }
 

@@ -13,11 +13,12 @@ import picocli.CommandLine.Parameters;
 /** Runs a node until it is stopped. */
 @Command(
     name = StartRequest.COMMAND,
-    description = "Start a node: by default alone on localhost:9092, with its data in data/single.",
+    description =
+        "Start a node. By default, it runs standalone on localhost:9092 with its data in data/single.",
     footer = {
       "",
-      "In the foreground the process is the node: it logs to standard error and stops cleanly on",
-      "SIGTERM or Ctrl-C. With --daemon the command returns once the node serves.",
+      "In the foreground, the node logs to standard error and shuts down cleanly on SIGTERM or",
+      "Ctrl-C. With --daemon, the command returns once the node is ready.",
       "",
       "Examples:",
       "  ritsem start",
@@ -26,23 +27,22 @@ import picocli.CommandLine.Parameters;
       "  ritsem start --config conf/single-node.properties",
       "  ritsem secure init && ritsem start --secure",
       "",
-      "Exit codes: 0 started with --daemon; 3 a setting is unknown or not allowed; 4 the node"
-          + " could",
-      "not start, or has ended by itself; 143 or 130 stopped cleanly by SIGTERM or Ctrl-C."
+      "Exit codes: 0 started with --daemon; 3 invalid setting; 4 the node could not start or",
+      "terminated unexpectedly; 143 or 130 stopped cleanly by SIGTERM or Ctrl-C."
     })
 public final class StartCommand extends RitsemCommand {
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
       description =
-          "Settings: a HOCON file, or a Java properties file such as Kafka's server.properties if"
-              + " its name ends so (default: conf/ritsem.conf beside the launcher).")
+          "A HOCON configuration file, or a .properties file such as Kafka's "
+              + "server.properties (default: the installation's conf/ritsem.conf).")
   private @Nullable Path config;
 
   @Option(
       names = {"-s", "--set"},
       paramLabel = "KEY=VALUE",
-      description = "One setting; overrides the file. May be repeated.")
+      description = "A setting that overrides the configuration file. May be repeated.")
   private List<String> assignments = new ArrayList<>();
 
   @Option(
@@ -55,15 +55,15 @@ public final class StartCommand extends RitsemCommand {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Keep the data in this directory; short for --set log.dirs=DIR.")
+      description = "The data directory; short for --set log.dirs=DIR.")
   private @Nullable Path data;
 
   @Option(
       names = "--tier",
       paramLabel = "STORAGE",
       description =
-          "A directory that all nodes share, or s3://BUCKET/PREFIX: old segments of topics with"
-              + " remote.storage.enable=true are copied there. Short for --set ritsem.tier=STORAGE.")
+          "Tiered storage location for topics with remote.storage.enable=true: a directory "
+              + "shared by all nodes, or s3://BUCKET/PREFIX. Short for --set ritsem.tier=STORAGE.")
   private @Nullable String tier;
 
   @Option(
@@ -72,13 +72,12 @@ public final class StartCommand extends RitsemCommand {
       paramLabel = "DIR",
       fallbackValue = SecureFiles.DEFAULT_DIRECTORY,
       description =
-          "Encrypt connections and let only users in, with the keys that 'secure init' has made"
-              + " (default directory: ./secure).")
+          "Enable TLS and authentication with the keys from 'secure init' (default directory: ./secure).")
   private @Nullable Path secure;
 
   @Option(
       names = {"-d", "--daemon"},
-      description = "Start in the background; return once the node serves.")
+      description = "Start in the background and return once the node is ready.")
   private boolean daemon;
 
   @Option(
@@ -94,7 +93,7 @@ public final class StartCommand extends RitsemCommand {
       arity = "0..1",
       paramLabel = "FILE",
       hidden = true,
-      description = "Settings, as --config.")
+      description = "The configuration file; an alternative to --config.")
   private @Nullable Path configArgument;
 
   @Override

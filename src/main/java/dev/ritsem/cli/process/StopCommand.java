@@ -12,17 +12,16 @@ import picocli.CommandLine.Option;
 /** Stops the nodes of this machine that were started from a data directory. */
 @Command(
     name = "stop",
-    description =
-        "Stop the nodes with data in this directory, and wait until they have closed their logs.",
+    description = "Stop local nodes and wait for a clean shutdown.",
     footer = {
       "",
-      "A node is found by the file ritsem.pid in its data directory.",
+      "Nodes are found through the ritsem.pid file in their data directories.",
       "",
       "Examples:",
       "  ritsem stop",
       "  ritsem stop --data /var/lib/ritsem --node-id 2",
       "",
-      "Exit codes: 0 stopped; 1 no node runs there, or it did not stop in time."
+      "Exit codes: 0 stopped; 1 no node is running, or a node did not stop in time."
     })
 public final class StopCommand extends RitsemCommand {
   private static final int TIMEOUT_SECONDS = 60;
@@ -40,7 +39,7 @@ public final class StopCommand extends RitsemCommand {
     List<PidFile.Entry> running =
         nodes.find().stream().filter(entry -> entry.process().isPresent()).toList();
     if (running.isEmpty()) {
-      throw new ToolException(ExitCode.FAILED, "no node runs that has its data " + nodes.place());
+      throw new ToolException(ExitCode.FAILED, "no running node found " + nodes.place());
     }
     NodeStop.all(running, timeoutSeconds, out(), err());
     return ExitCode.OK;

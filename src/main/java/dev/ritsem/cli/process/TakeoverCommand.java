@@ -34,14 +34,12 @@ import picocli.CommandLine.Option;
 /** Lets a node continue on the disks of an Apache Kafka node. */
 @Command(
     name = "takeover",
-    description = "Take over an Apache Kafka node on its own disks, without copying a record.",
+    description = "Take over the data of an Apache Kafka node in place, without copying records.",
     footer = {
       "",
-      "With --check nothing is changed, and Kafka may be running. Without it, the next start on"
-          + " these",
-      "settings takes over topics, records, groups, transactions, users, ACLs and quotas; until"
-          + " then",
-      "Kafka can start again as if nothing had happened.",
+      "With --check, nothing is changed and Kafka may keep running. Otherwise, the next 'ritsem start'",
+      "with this configuration takes over topics, records, groups, transactions, users, ACLs and",
+      "quotas. Until then, you can still restart Kafka on the same data.",
       "",
       "Examples:",
       "  ritsem takeover --check --config /opt/kafka/config/server.properties",
@@ -49,20 +47,20 @@ import picocli.CommandLine.Option;
       "  ritsem takeover --config /opt/kafka/config/server.properties",
       "  ritsem start --config /opt/kafka/config/server.properties",
       "",
-      "Exit codes: 0 it can be taken over; 1 it cannot; 3 a setting is unknown or not allowed."
+      "Exit codes: 0 the node can be taken over; 1 it cannot; 3 invalid setting."
     })
 public final class TakeoverCommand extends RitsemCommand {
   @Option(
       names = {"-c", "--config"},
       required = true,
       paramLabel = "FILE",
-      description = "The settings of the Kafka node, for example its server.properties.")
+      description = "The Kafka node's configuration file, such as server.properties.")
   private Path config = Path.of("");
 
   @Option(
       names = {"-s", "--set"},
       paramLabel = "KEY=VALUE",
-      description = "One setting; overrides the file. May be repeated.")
+      description = "A setting that overrides the configuration file. May be repeated.")
   private List<String> assignments = new ArrayList<>();
 
   @Option(names = "--check", description = "Only show what would be taken over.")

@@ -25,13 +25,13 @@ final class AclSelection {
   /** The only cluster that an ACL can name. */
   static final String CLUSTER = "kafka-cluster";
 
-  @Option(names = "--user", paramLabel = "USER", description = "The user, or '*' for everybody.")
+  @Option(names = "--user", paramLabel = "USER", description = "The user, or '*' for all users.")
   private @Nullable String user;
 
   @Option(
       names = "--host",
       paramLabel = "ADDRESS",
-      description = "Only from this address or range, such as 10.1.0.0/16 (default: anywhere).")
+      description = "A client address or range, such as 10.1.0.0/16 (default: any host).")
   private @Nullable String host;
 
   @Option(names = "--read", paramLabel = "TOPIC", description = "Read a topic.")
@@ -52,22 +52,19 @@ final class AclSelection {
       description = "Change a topic's partitions and settings.")
   private List<String> alter = new ArrayList<>();
 
-  @Option(names = "--describe", paramLabel = "TOPIC", description = "See that a topic exists.")
+  @Option(names = "--describe", paramLabel = "TOPIC", description = "Describe a topic.")
   private List<String> describe = new ArrayList<>();
 
   @Option(
       names = "--group",
       paramLabel = "GROUP",
-      description = "Be a member of a consumer group and commit its offsets.")
+      description = "Join a consumer group and commit its offsets.")
   private List<String> groups = new ArrayList<>();
 
   @Option(names = "--delete-group", paramLabel = "GROUP", description = "Delete a group.")
   private List<String> deletedGroups = new ArrayList<>();
 
-  @Option(
-      names = "--transactional-id",
-      paramLabel = "ID",
-      description = "Write transactions under an id.")
+  @Option(names = "--transactional-id", paramLabel = "ID", description = "Use a transactional ID.")
   private List<String> transactionalIds = new ArrayList<>();
 
   @Option(
@@ -93,7 +90,7 @@ final class AclSelection {
   List<AclBinding> bindings(AclPermissionType permission) {
     String principal = principal();
     if (principal == null) {
-      throw new ToolException(ExitCode.USAGE, "name the user: --user");
+      throw new ToolException(ExitCode.USAGE, "--user is required");
     }
     List<AclBinding> bindings = new ArrayList<>();
     permissions()

@@ -18,7 +18,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Explains what the cluster's ACLs decide. */
-@Command(name = "why", description = "Say whether a user may do something, and which ACL decides.")
+@Command(
+    name = "why",
+    description = "Check whether a user is authorized for an operation, and show the deciding ACL.")
 final class AclWhyCommand extends SecuritySubcommand {
   @Option(names = "--user", paramLabel = "USER", required = true, description = "The user.")
   private String user = "";
@@ -27,7 +29,7 @@ final class AclWhyCommand extends SecuritySubcommand {
       names = "--operation",
       paramLabel = "OPERATION",
       required = true,
-      description = "What the user does: read, write, describe, alter-configs, ...")
+      description = "The operation, such as read, write, describe or alter-configs.")
   private String operation = "";
 
   @Option(names = "--host", paramLabel = "ADDRESS", description = "The client's address.")
@@ -37,16 +39,19 @@ final class AclWhyCommand extends SecuritySubcommand {
   private Resource resource = new Resource();
 
   static final class Resource {
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "On a topic.")
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "Check access to this topic.")
     private @Nullable String topic;
 
-    @Option(names = "--group", paramLabel = "GROUP", description = "On a group.")
+    @Option(names = "--group", paramLabel = "GROUP", description = "Check access to this group.")
     private @Nullable String group;
 
-    @Option(names = "--transactional-id", paramLabel = "ID", description = "On a transactional id.")
+    @Option(
+        names = "--transactional-id",
+        paramLabel = "ID",
+        description = "Check access to this transactional ID.")
     private @Nullable String transactionalId;
 
-    @Option(names = "--cluster", description = "On the cluster.")
+    @Option(names = "--cluster", description = "Check access to the cluster.")
     private boolean cluster;
 
     ResourcePattern pattern() {
@@ -94,7 +99,7 @@ final class AclWhyCommand extends SecuritySubcommand {
     try {
       return InetAddress.getByName(host);
     } catch (UnknownHostException e) {
-      throw new ToolException(ExitCode.USAGE, "'%s' is no address".formatted(host), e);
+      throw new ToolException(ExitCode.USAGE, "'%s' is not a valid address".formatted(host), e);
     }
   }
 }

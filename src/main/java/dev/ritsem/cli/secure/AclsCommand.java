@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 /** Who may do what. */
 @Command(
     name = "acls",
-    description = "Allow and deny users what they do, and explain decisions.",
+    description = "Manage ACLs and explain authorization decisions.",
     subcommands = {
       AclsCommand.Allow.class,
       AclsCommand.Deny.class,
@@ -31,7 +31,7 @@ import picocli.CommandLine.Mixin;
     },
     footer = {
       "",
-      "A name that ends with an asterisk stands for all that begin so: quote it for the shell.",
+      "A name that ends in an asterisk matches a prefix. Quote it to prevent shell expansion.",
       "",
       "Examples:",
       "  ritsem acls allow --user billing --read orders --group billing",
@@ -53,7 +53,8 @@ public final class AclsCommand extends RitsemCommand {
       selection.checkHost();
       List<AclBinding> bindings = selection.bindings(permission);
       if (bindings.isEmpty()) {
-        throw new ToolException(ExitCode.USAGE, "name what it is about, such as --read TOPIC");
+        throw new ToolException(
+            ExitCode.USAGE, "specify an operation and a resource, such as --read TOPIC");
       }
       get(admin.createAcls(bindings));
       bindings.forEach(
@@ -61,7 +62,7 @@ public final class AclsCommand extends RitsemCommand {
     }
   }
 
-  @Command(name = "allow", description = "Allow a user something.")
+  @Command(name = "allow", description = "Add ACLs that allow operations.")
   static final class Allow extends OfSelection {
     @Override
     void run(Admin admin) {
@@ -69,7 +70,9 @@ public final class AclsCommand extends RitsemCommand {
     }
   }
 
-  @Command(name = "deny", description = "Deny a user something, whatever else allows it.")
+  @Command(
+      name = "deny",
+      description = "Add ACLs that deny operations, overriding any ACLs that allow them.")
   static final class Deny extends OfSelection {
     @Override
     void run(Admin admin) {
@@ -77,7 +80,7 @@ public final class AclsCommand extends RitsemCommand {
     }
   }
 
-  @Command(name = "list", description = "List what users are allowed and denied.")
+  @Command(name = "list", description = "List ACLs.")
   static final class ListAcls extends OfSelection {
     @Override
     void run(Admin admin) {
@@ -101,7 +104,7 @@ public final class AclsCommand extends RitsemCommand {
 
   @Command(
       name = "remove",
-      description = "Remove what was allowed or denied; with a user alone, all of it.")
+      description = "Remove matching ACLs, or all of a user's ACLs if you specify only --user.")
   static final class Remove extends OfSelection {
     @Override
     void run(Admin admin) {

@@ -189,7 +189,7 @@ final class CertificateAuthority implements AutoCloseable {
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.waitFor() != 0) {
       throw new ToolException(
-          ExitCode.FAILED, "keytool cannot make a certificate: " + output.trim());
+          ExitCode.FAILED, "keytool could not create a certificate: " + output.trim());
     }
   }
 

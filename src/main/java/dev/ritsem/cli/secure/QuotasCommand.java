@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 /** How much clients may do. */
 @Command(
     name = "quotas",
-    description = "Limit what clients may send, receive and request.",
+    description = "Manage client quotas.",
     subcommands = {
       QuotasCommand.SetQuotas.class,
       QuotasCommand.ListQuotas.class,
@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "",
-      "A quota counts on each node. Clients that exceed one wait; nothing is refused.",
+      "Quotas apply per node. Clients that exceed a quota are throttled, not rejected.",
       "",
       "Examples:",
       "  ritsem quotas set --user billing --produce 10M --fetch 20M",
@@ -45,22 +45,22 @@ public final class QuotasCommand extends RitsemCommand {
 
   /** A subcommand for the clients that its options name. */
   abstract static class OfClients extends SecuritySubcommand {
-    @Option(names = "--user", paramLabel = "USER", description = "Clients of this user.")
+    @Option(names = "--user", paramLabel = "USER", description = "Select this user.")
     private @Nullable String user;
 
-    @Option(names = "--user-defaults", description = "Every user without quotas of its own.")
+    @Option(names = "--user-defaults", description = "Select the default quotas for users.")
     private boolean userDefaults;
 
-    @Option(names = "--client-id", paramLabel = "ID", description = "Clients with this client.id.")
+    @Option(names = "--client-id", paramLabel = "ID", description = "Select this client ID.")
     private @Nullable String clientId;
 
-    @Option(names = "--client-defaults", description = "Every client.id without quotas of its own.")
+    @Option(names = "--client-defaults", description = "Select the default quotas for client IDs.")
     private boolean clientDefaults;
 
-    @Option(names = "--ip", paramLabel = "ADDRESS", description = "Connections of this address.")
+    @Option(names = "--ip", paramLabel = "ADDRESS", description = "Select this IP address.")
     private @Nullable String address;
 
-    @Option(names = "--ip-defaults", description = "Every address without quotas of its own.")
+    @Option(names = "--ip-defaults", description = "Select the default quotas for IP addresses.")
     private boolean addressDefaults;
 
     final ClientQuotaEntity entity() {
@@ -70,7 +70,7 @@ public final class QuotasCommand extends RitsemCommand {
       add(names, ClientQuotaEntity.IP, address, addressDefaults);
       if (names.isEmpty()) {
         throw new ToolException(
-            ExitCode.USAGE, "name the clients: --user, --client-id or --ip, or their defaults");
+            ExitCode.USAGE, "specify --user, --client-id or --ip, or one of their defaults");
       }
       return new ClientQuotaEntity(names);
     }
@@ -84,36 +84,36 @@ public final class QuotasCommand extends RitsemCommand {
     }
   }
 
-  @Command(name = "set", description = "Set quotas of clients; others that they have stay.")
+  @Command(name = "set", description = "Set the specified quotas, leaving other quotas unchanged.")
   static final class SetQuotas extends OfClients {
     @Option(
         names = "--produce",
         paramLabel = "BYTES",
-        description = "Bytes a second that they may write, as in 500k or 10M.")
+        description = "Produce limit in bytes per second, such as 500k or 10M.")
     private @Nullable String produce;
 
     @Option(
         names = "--fetch",
         paramLabel = "BYTES",
-        description = "Bytes a second that they may read.")
+        description = "Fetch limit in bytes per second.")
     private @Nullable String fetch;
 
     @Option(
         names = "--request-percent",
         paramLabel = "PERCENT",
-        description = "Share of one processor's time for their requests.")
+        description = "Limit on request processing time, as a percentage of one CPU.")
     private @Nullable String requests;
 
     @Option(
         names = "--mutations",
         paramLabel = "N",
-        description = "Partitions a second that they may create or delete.")
+        description = "Limit on partitions created or deleted per second.")
     private @Nullable String mutations;
 
     @Option(
         names = "--connections",
         paramLabel = "N",
-        description = "New connections a second, of addresses only.")
+        description = "Limit on new connections per second. Applies only to IP addresses.")
     private @Nullable String connections;
 
     @Override
@@ -132,7 +132,7 @@ public final class QuotasCommand extends RitsemCommand {
             }
           });
       if (changes.isEmpty()) {
-        throw new ToolException(ExitCode.USAGE, "name a quota, such as --produce 10M");
+        throw new ToolException(ExitCode.USAGE, "specify a quota, such as --produce 10M");
       }
       alter(this, admin, entity(), changes);
       output()
@@ -142,7 +142,7 @@ public final class QuotasCommand extends RitsemCommand {
     }
   }
 
-  @Command(name = "remove", description = "Remove all quotas of clients.")
+  @Command(name = "remove", description = "Remove all quotas of the selected clients.")
   static final class Remove extends OfClients {
     @Override
     void run(Admin admin) {
@@ -206,7 +206,8 @@ public final class QuotasCommand extends RitsemCommand {
     Matcher matcher = AMOUNT.matcher(text);
     if (!matcher.matches()) {
       throw new ToolException(
-          ExitCode.USAGE, "'%s' is no amount; write 500, 500k, 10M or 1G".formatted(text));
+          ExitCode.USAGE,
+          "'%s' is not a valid amount; use a value such as 500, 500k, 10M or 1G".formatted(text));
     }
     return Double.parseDouble(matcher.group(1)) * FACTORS.getOrDefault(matcher.group(2), 1.0);
   }

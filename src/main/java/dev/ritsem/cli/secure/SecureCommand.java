@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** Prepares secured nodes. */
 @Command(
     name = "secure",
-    description = "Make certificates, a first user and settings files for secured nodes.",
+    description = "Set up TLS and authentication, and manage certificates.",
     subcommands = {SecureInitCommand.class, SecureRenewCommand.class, SecureStatusCommand.class},
     footer = {
       "",

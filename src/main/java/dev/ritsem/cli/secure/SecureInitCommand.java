@@ -22,15 +22,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "init",
     description =
-        "Make certificates, a first user and settings files for a secured node or cluster.",
+        "Generate certificates, an admin user and configuration files for a secured node or cluster.",
     footer = {
       "",
-      "Everything is written below ./secure, readable by you alone. Keys that exist are kept, so a",
-      "later call with more hosts adds nodes to the same cluster.",
+      "All files are written to ./secure and are readable only by you. Existing keys are kept, so you",
+      "can run the command again with more hosts to add nodes to the same cluster.",
       "",
       "Examples:",
       "  ritsem secure init                            for this machine",
-      "  ritsem secure init a.example b.example        and for nodes on these two"
+      "  ritsem secure init a.example b.example        also for nodes on these two hosts"
     })
 final class SecureInitCommand extends RitsemCommand {
   private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
@@ -44,20 +44,21 @@ final class SecureInitCommand extends RitsemCommand {
   @Option(
       names = "--directory",
       paramLabel = "DIR",
-      description = "Where to write (default: ./secure).")
+      description = "The output directory (default: ./secure).")
   private Path directory = Path.of(SecureFiles.DEFAULT_DIRECTORY);
 
   @Option(
       names = "--admin",
       paramLabel = "NAME",
-      description = "The name of the first user, who may do everything (default: admin).")
+      description = "The name of the initial superuser (default: admin).")
   private String admin = "admin";
 
   @Override
   public Integer call() throws IOException, GeneralSecurityException, InterruptedException {
     if (!admin.matches("[A-Za-z0-9._-]+")) {
       throw new ToolException(
-          ExitCode.USAGE, "--admin takes letters, digits, dots, underscores and hyphens");
+          ExitCode.USAGE,
+          "--admin may contain only letters, digits, dots, underscores and hyphens");
     }
     SecureFiles files = new SecureFiles(directory);
     boolean first = !Files.exists(files.authorityKey());
@@ -71,7 +72,7 @@ final class SecureInitCommand extends RitsemCommand {
         writeShared(files, authority);
       }
       if (makeNodeKey(files, authority, CertificateAuthority.namesOfThisMachine())) {
-        out().printf("Made %s for this machine.%n", files.nodeKey());
+        out().printf("Created %s for this machine.%n", files.nodeKey());
       }
       for (String host : hosts) {
         SecureFiles ofHost = files.node(checked(host));
@@ -82,10 +83,10 @@ final class SecureInitCommand extends RitsemCommand {
           }
           out()
               .printf(
-                  "Made %s: copy it to %s as %s.%n",
+                  "Created %s: copy it to %s as %s.%n",
                   ofHost.directory(), host, SecureFiles.DEFAULT_DIRECTORY);
         } else {
-          out().printf("Kept %s, which exists.%n", ofHost.directory());
+          out().printf("Kept the existing %s.%n", ofHost.directory());
         }
       }
     }
@@ -99,7 +100,8 @@ final class SecureInitCommand extends RitsemCommand {
 
   private static String checked(String host) {
     if (!host.matches("[A-Za-z0-9.:-]+") || host.startsWith(".")) {
-      throw new ToolException(ExitCode.USAGE, "'%s' is no host name or address".formatted(host));
+      throw new ToolException(
+          ExitCode.USAGE, "'%s' is not a valid host name or address".formatted(host));
     }
     return host;
   }
@@ -121,7 +123,7 @@ final class SecureInitCommand extends RitsemCommand {
     if (Files.exists(files.authority()) || Files.exists(files.nodeSettings())) {
       throw new ToolException(
           ExitCode.USAGE,
-          "%s has files, but not %s, which makes certificates: bring it back, or use another --directory"
+          "%s is not empty, but the CA key %s is missing: restore it, or use another --directory"
               .formatted(directory, files.authorityKey().getFileName()));
     }
     String password = SecureFiles.secret();
@@ -168,12 +170,12 @@ final class SecureInitCommand extends RitsemCommand {
     ssl.truststore.type=PEM
     sasl.enabled.mechanisms=%1$s,PLAIN
 
-    # Who the nodes are to each other.
+    # Inter-node authentication.
     sasl.mechanism.inter.broker.protocol=PLAIN
     listener.name.sasl_ssl.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required \\
       username="node" password="%2$s" user_node="%2$s";
 
-    # Users may do what ACLs allow: ritsem acls.
+    # Authorization; manage ACLs with ritsem acls.
     authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
     super.users=User:%3$s;User:node
 
@@ -197,13 +199,13 @@ final class SecureInitCommand extends RitsemCommand {
     out()
         .printf(
             """
-            Made a certificate authority and the user %s.
+            Created a certificate authority and the user %s.
 
             Start a node:  %s
             or a cluster:  %s
-            The tools here use %s by themselves. Java clients use the same file, kcat and
-            others with librdkafka %s.
-            Keep %s in a safe place: with it anybody can make nodes of this cluster.
+            Commands run from here use %s automatically. Java clients use the same file;
+            kcat and other librdkafka clients use %s.
+            Keep %s in a safe place: anyone who has it can issue node certificates for this cluster.
             """,
             admin,
             Launcher.commandLine("start", "--secure", "--daemon"),

@@ -18,10 +18,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "renew",
     description =
-        "Make new keys and certificates for all nodes. Running nodes use them within seconds.",
+        "Generate new keys and certificates for all nodes. Running nodes reload them within seconds.",
     footer = {
       "",
-      "Connections that are open stay open. 'ritsem secure status' shows when certificates expire.",
+      "Existing connections remain open. 'ritsem secure status' shows when certificates expire.",
       "",
       "Examples:",
       "  ritsem secure renew",
@@ -31,7 +31,7 @@ final class SecureRenewCommand extends RitsemCommand {
   @Option(
       names = "--directory",
       paramLabel = "DIR",
-      description = "Where 'secure init' has written (default: ./secure).")
+      description = "The directory created by 'secure init' (default: ./secure).")
   private Path directory = Path.of(SecureFiles.DEFAULT_DIRECTORY);
 
   @Override
@@ -40,7 +40,7 @@ final class SecureRenewCommand extends RitsemCommand {
     if (!Files.exists(files.authorityKey())) {
       throw new ToolException(
           ExitCode.USAGE,
-          "%s is missing, which makes certificates: bring it back, or run this where 'secure init' ran"
+          "the CA key %s is missing: restore it, or run this command where you ran 'secure init'"
               .formatted(files.authorityKey()));
     }
     try (CertificateAuthority authority =
@@ -76,7 +76,8 @@ final class SecureRenewCommand extends RitsemCommand {
 
   private static ToolException damaged(Path nodeKey, @Nullable Throwable cause) {
     String text =
-        "%s has no certificate of a node. Delete it, and call 'secure init' as at first, which makes a new one"
+        ("%s contains no node certificate. Delete it and repeat the original 'secure init'"
+                + " to create a new one")
             .formatted(nodeKey);
     return cause == null
         ? new ToolException(ExitCode.FAILED, text)

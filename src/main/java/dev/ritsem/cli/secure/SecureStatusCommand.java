@@ -20,13 +20,12 @@ import picocli.CommandLine.Option;
 /** Shows when certificates expire. */
 @Command(
     name = "status",
-    description =
-        "Show when certificates expire. The exit code is 1 if one does so within 30 days.")
+    description = "Show when certificates expire. Exits with 1 if any expires within 30 days.")
 final class SecureStatusCommand extends RitsemCommand {
   @Option(
       names = "--directory",
       paramLabel = "DIR",
-      description = "Where 'secure init' has written (default: ./secure).")
+      description = "The directory created by 'secure init' (default: ./secure).")
   private Path directory = Path.of(SecureFiles.DEFAULT_DIRECTORY);
 
   @Mixin private OutputOption output = new OutputOption();

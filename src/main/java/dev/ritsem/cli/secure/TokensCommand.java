@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "",
-      "A client logs in with the token's id as user name, its HMAC as password, and tokenauth=true",
+      "A client authenticates with the token ID as username, the HMAC as password, and tokenauth=true",
       "in sasl.jaas.config.",
       "",
       "Examples:",
@@ -38,21 +38,24 @@ import picocli.CommandLine.Parameters;
       "  ritsem tokens remove TOKEN-ID"
     })
 public final class TokensCommand extends RitsemCommand {
-  @Command(name = "create", description = "Create a token, and show its password.")
+  @Command(name = "create", description = "Create a token and show its HMAC.")
   static final class Create extends SecuritySubcommand {
     @Option(
         names = "--owner",
         paramLabel = "USER",
-        description = "As whom the token acts (default: the caller).")
+        description = "The user that the token authenticates as (default: you).")
     private @Nullable String owner;
 
-    @Option(names = "--renewer", paramLabel = "USER", description = "Who else may renew it.")
+    @Option(
+        names = "--renewer",
+        paramLabel = "USER",
+        description = "Another user who may renew the token.")
     private List<String> renewers = new ArrayList<>();
 
     @Option(
         names = "--days",
         paramLabel = "N",
-        description = "After which it ends for good (default: as the cluster's settings say).")
+        description = "Maximum lifetime in days (default: the cluster's maximum).")
     private @Nullable Integer days;
 
     @Override
@@ -76,7 +79,7 @@ public final class TokensCommand extends RitsemCommand {
     }
   }
 
-  @Command(name = "list", description = "List the tokens that the caller may see.")
+  @Command(name = "list", description = "List the tokens that you are authorized to see.")
   static final class ListTokens extends SecuritySubcommand {
     @Override
     void run(Admin admin) {
@@ -101,7 +104,7 @@ public final class TokensCommand extends RitsemCommand {
 
   /** A subcommand for one token. */
   abstract static class OfToken extends SecuritySubcommand {
-    @Parameters(paramLabel = "ID", description = "The token's id, as in 'tokens list'.")
+    @Parameters(paramLabel = "ID", description = "The token ID, as shown by 'tokens list'.")
     private String id = "";
 
     /** The key with which requests name the token. */
@@ -114,7 +117,7 @@ public final class TokensCommand extends RitsemCommand {
     }
   }
 
-  @Command(name = "renew", description = "Renew a token, as long as it may last at most.")
+  @Command(name = "renew", description = "Renew a token, up to its maximum lifetime.")
   static final class Renew extends OfToken {
     @Override
     void run(Admin admin) {
@@ -126,7 +129,7 @@ public final class TokensCommand extends RitsemCommand {
     }
   }
 
-  @Command(name = "remove", description = "Remove a token at once.")
+  @Command(name = "remove", description = "Expire a token immediately.")
   static final class Remove extends OfToken {
     @Override
     void run(Admin admin) {

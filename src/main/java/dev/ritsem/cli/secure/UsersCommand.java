@@ -30,10 +30,9 @@ import picocli.CommandLine.ParentCommand;
     },
     footer = {
       "",
-      "Passwords are asked for, or read from standard input. Clients log in by SCRAM-SHA-256 or",
-      "SCRAM-SHA-512. Those with librdkafka before 2.6.1, like Debian's kcat, fail with SCRAM:"
-          + " where",
-      "the listener has TLS and enables PLAIN, they use sasl.mechanisms=PLAIN.",
+      "Passwords are prompted for or read from standard input. Clients authenticate with SCRAM-SHA-256",
+      "or SCRAM-SHA-512. SCRAM fails with librdkafka before 2.6.1, as in Debian's kcat; such clients",
+      "can use sasl.mechanisms=PLAIN on a TLS listener that enables PLAIN.",
       "",
       "Examples:",
       "  ritsem users add billing",
@@ -84,7 +83,7 @@ public final class UsersCommand extends RitsemCommand {
     void run(Admin admin) {
       if (exists(admin)) {
         throw new ToolException(
-            ExitCode.FAILED, "user %s exists; see 'users password'".formatted(user()));
+            ExitCode.FAILED, "user %s already exists; see 'users password'".formatted(user()));
       }
       setPassword(admin);
       output()
@@ -107,12 +106,12 @@ Added user %s. Clients authenticate with SCRAM. Clients built on librdkafka befo
       setPassword(admin);
       output()
           .report(
-              "Changed the password of %s; connections that are open stay.".formatted(user()),
+              "Changed the password of %s. Existing connections remain open.".formatted(user()),
               new JsonObject().with("user", user()).with("result", "altered"));
     }
   }
 
-  @Command(name = "remove", description = "Remove a user, whose ACLs and quotas stay.")
+  @Command(name = "remove", description = "Remove a user, keeping the user's ACLs and quotas.")
   static final class Remove extends OfUser {
     @Override
     void run(Admin admin) {
@@ -121,7 +120,7 @@ Added user %s. Clients authenticate with SCRAM. Clients built on librdkafka befo
       }
       output()
           .report(
-              "Removed user %s; connections that are open stay.".formatted(user()),
+              "Removed user %s. Existing connections remain open.".formatted(user()),
               new JsonObject().with("user", user()).with("result", "removed"));
     }
   }
@@ -161,7 +160,7 @@ Added user %s. Clients authenticate with SCRAM. Clients built on librdkafka befo
   private static String ask(java.io.Console terminal, String user) {
     String password = new String(terminal.readPassword("Password for %s: ", user));
     if (!password.equals(new String(terminal.readPassword("Again: ")))) {
-      throw new ToolException(ExitCode.USAGE, "the passwords differ");
+      throw new ToolException(ExitCode.USAGE, "the passwords do not match");
     }
     return password;
   }

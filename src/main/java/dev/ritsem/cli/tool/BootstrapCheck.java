@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class BootstrapCheck {
   /** Why nodes that run may not serve a command. */
   public static final String MAJORITY =
-      "Nodes that do not reach a majority of the voters serve no clients: check that the others run";
+      "Nodes cannot serve clients without a majority of the voters: check that the "
+          + "other nodes are running";
 
   private static final String PROTOCOL = CommonClientConfigs.SECURITY_PROTOCOL_CONFIG;
 
@@ -66,7 +67,7 @@ public final class BootstrapCheck {
     if (!SecurityProtocol.names().contains(name)) {
       throw new ToolException(
           ExitCode.USAGE,
-          "%s=%s is none of %s".formatted(PROTOCOL, name, SecurityProtocol.names()));
+          "%s=%s is not one of %s".formatted(PROTOCOL, name, SecurityProtocol.names()));
     }
     options.preferServer(
         run(servers, SecurityProtocol.forName(name), options.timeout(), options.err()));
@@ -122,7 +123,7 @@ public final class BootstrapCheck {
             return;
           }
           missing = demanded;
-          reason = "it demands " + demanded;
+          reason = "it requires " + demanded;
         } catch (SocketTimeoutException e) {
           reason = "no answer";
         } catch (IOException e) {
@@ -156,13 +157,13 @@ public final class BootstrapCheck {
 
   private String refusal(String demanded) {
     Path administrator = new SecureFiles(Path.of(SecureFiles.DEFAULT_DIRECTORY)).clientSettings();
-    return "%s demands %s, and the settings of this client have none%nName those of a user: %s"
+    return "%s requires %s, which this client is not configured for%nProvide a user's client settings: %s"
         .formatted(
             servers.stream().map(Object::toString).collect(Collectors.joining(", ")),
             demanded,
             Files.exists(administrator)
                 ? "--command-config " + administrator
-                : "--command-config FILE. 'secure init' has made %s for the administrator, on the"
+                : "--command-config FILE. 'secure init' created %s for the administrator, on the"
                         .formatted(administrator)
                     + " node's machine");
   }
@@ -183,7 +184,7 @@ public final class BootstrapCheck {
       text.append("%n%s".formatted(MAJORITY));
     }
     return text.append(
-            "%nStart one with: %s%nor name another%s"
+            "%nStart one with: %s%nor specify another%s"
                 .formatted(
                     Launcher.commandLine("start", "--daemon"),
                     // Else the command line has an address, not always as this option.

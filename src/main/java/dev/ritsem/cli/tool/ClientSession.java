@@ -87,7 +87,7 @@ public final class ClientSession implements AutoCloseable {
   <T> T await(CompletionStage<T> response) {
     Duration limit = options.timeout();
     try {
-      return new AnnouncedWait(options.err(), "a response of " + servers, limit.plus(REPORT_TIME))
+      return new AnnouncedWait(options.err(), "a response from " + servers, limit.plus(REPORT_TIME))
           .get(response);
     } catch (ExecutionException e) {
       throw ToolException.of(e);
@@ -127,7 +127,8 @@ public final class ClientSession implements AutoCloseable {
         if (partition != null && (partition < 0 || partition >= count)) {
           throw new ToolException(
               ExitCode.FAILED,
-              "topic '%s' has no partition %d, but 0 to %d".formatted(name, partition, count - 1));
+              "topic '%s' has no partition %d; the valid range is 0 to %d"
+                  .formatted(name, partition, count - 1));
         }
         return true;
       } catch (UnknownTopicOrPartitionException e) {
@@ -163,7 +164,7 @@ public final class ClientSession implements AutoCloseable {
     try {
       CompletableFuture<Object> begun =
           CompletableFuture.anyOf(notices.connected(), end.toCompletableFuture());
-      new AnnouncedWait(options.err(), "a response of " + servers, options.timeout()).get(begun);
+      new AnnouncedWait(options.err(), "a response from " + servers, options.timeout()).get(begun);
     } catch (ExecutionException | TimeoutException e) {
       // The stream itself ends for that reason, and names it.
     } catch (InterruptedException e) {

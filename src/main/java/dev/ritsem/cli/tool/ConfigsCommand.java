@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 /** Shows and changes settings in the cluster's metadata; option names are those of Kafka's tool. */
 @Command(
     name = "configs",
-    description = "Show and change the settings of topics, brokers, groups and client metrics.",
+    description = "Describe and alter the configs of topics, brokers, groups and client metrics.",
     footer = {
       "",
       "Examples:",
@@ -32,9 +32,9 @@ import picocli.CommandLine.Option;
       "  ritsem configs --alter --group workers --add-config share.auto.offset.reset=earliest",
       "  ritsem configs --alter --broker-logger 1 --add-config root=WARN",
       "",
-      "Clients and users have no settings, but quotas and passwords: ritsem quotas, ritsem users.",
+      "For client quotas and user credentials, use 'ritsem quotas' and 'ritsem users'.",
       "",
-      "Exit codes: 0 done; 1 refused; 2 wrong usage; 5 no broker answered."
+      "Exit codes: 0 success; 1 rejected; 2 invalid usage; 5 no broker responded."
     })
 public final class ConfigsCommand extends RitsemCommand {
   private static final Map<String, ConfigResource.Type> TYPES =
@@ -63,18 +63,18 @@ public final class ConfigsCommand extends RitsemCommand {
   @Option(
       names = "--entity-name",
       paramLabel = "NAME",
-      description = "The name of a topic, group or subscription, or the id of a broker.")
+      description = "The name of a topic, group or subscription, or a broker ID.")
   private @Nullable String entityName;
 
   @Option(
       names = "--entity-default",
-      description = "With --entity-type brokers: what counts where a broker has no value.")
+      description = "With --entity-type brokers: select the cluster-wide defaults.")
   private boolean entityDefault;
 
-  @Option(names = "--topic", paramLabel = "NAME", description = "The settings of this topic.")
+  @Option(names = "--topic", paramLabel = "NAME", description = "Select this topic.")
   private @Nullable String topic;
 
-  @Option(names = "--broker", paramLabel = "ID", description = "The settings of this broker.")
+  @Option(names = "--broker", paramLabel = "ID", description = "Select this broker.")
   private @Nullable String broker;
 
   @Option(
@@ -85,16 +85,16 @@ public final class ConfigsCommand extends RitsemCommand {
   @Option(
       names = "--broker-logger",
       paramLabel = "ID",
-      description = "The log levels of this broker, until it restarts.")
+      description = "Select the log levels of this broker. Changes last until it restarts.")
   private @Nullable String brokerLogger;
 
-  @Option(names = "--group", paramLabel = "NAME", description = "The settings of this group.")
+  @Option(names = "--group", paramLabel = "NAME", description = "Select this group.")
   private @Nullable String group;
 
   @Option(
       names = "--client-metrics",
       paramLabel = "NAME",
-      description = "This subscription to metrics of clients.")
+      description = "Select this client metrics subscription.")
   private @Nullable String clientMetrics;
 
   @Option(names = "--all", description = "With --describe: include defaults.")
@@ -105,7 +105,7 @@ public final class ConfigsCommand extends RitsemCommand {
       paramLabel = "KEY=VALUE,...",
       split = ",(?=[^,\\[\\]]*=)",
       hideParamSyntax = true,
-      description = "Set these values; a value with commas needs square brackets.")
+      description = "Set these configs. Enclose a value that contains commas in square brackets.")
   private Map<String, String> additions = new LinkedHashMap<>();
 
   @Option(
@@ -117,10 +117,10 @@ public final class ConfigsCommand extends RitsemCommand {
   private List<String> deletions = new ArrayList<>();
 
   static final class Action {
-    @Option(names = "--describe", description = "Show the settings.")
+    @Option(names = "--describe", description = "Show the configs.")
     private boolean describe;
 
-    @Option(names = "--alter", description = "Change the settings.")
+    @Option(names = "--alter", description = "Change the configs.")
     private boolean alter;
   }
 
@@ -153,7 +153,7 @@ public final class ConfigsCommand extends RitsemCommand {
     }
     if (named.size() != 1) {
       throw new ToolException(
-          ExitCode.USAGE, "name one topic (--topic), broker (--broker) or group (--group)");
+          ExitCode.USAGE, "specify one topic (--topic), broker (--broker) or group (--group)");
     }
     return named.get(0);
   }
@@ -163,7 +163,7 @@ public final class ConfigsCommand extends RitsemCommand {
     if (known == null) {
       throw new ToolException(
           ExitCode.USAGE,
-          "--entity-type is one of %s, and not '%s'; clients and users have: ritsem quotas"
+          "--entity-type must be one of %s, not '%s'; for clients and users, use: ritsem quotas"
               .formatted(new TreeSet<>(TYPES.keySet()), type));
     }
     if (name == null) {
@@ -171,7 +171,8 @@ public final class ConfigsCommand extends RitsemCommand {
     }
     // An empty name, perhaps of a variable that a script has not set, would mean all brokers.
     if (name.isEmpty() || (type.startsWith("broker") && !isBrokerId(name))) {
-      throw new ToolException(ExitCode.USAGE, "'%s' is no name in %s".formatted(name, type));
+      throw new ToolException(
+          ExitCode.USAGE, "'%s' is not a valid name for %s".formatted(name, type));
     }
     named.add(new ConfigResource(known, name));
   }
@@ -200,7 +201,7 @@ public final class ConfigsCommand extends RitsemCommand {
             operations.add(
                 new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
     if (operations.isEmpty()) {
-      throw new ToolException(ExitCode.USAGE, "--alter needs --add-config or --delete-config");
+      throw new ToolException(ExitCode.USAGE, "--alter requires --add-config or --delete-config");
     }
     session.request(admin -> admin.incrementalAlterConfig(resource, operations));
     output.report(

@@ -31,7 +31,7 @@ final class ConnectionNotices implements Consumer<ConnectionEvent> {
     if (event instanceof ConnectionEvent.Connected) {
       connected.complete(null);
       if (lost.remove(event.broker())) {
-        tell("connected to %s again".formatted(event.broker()));
+        tell("reconnected to %s".formatted(event.broker()));
       }
     } else if (event instanceof ConnectionEvent.Disconnected end) {
       tellLoss(end.broker(), end.reason());
@@ -42,7 +42,7 @@ final class ConnectionNotices implements Consumer<ConnectionEvent> {
 
   private void tellLoss(BrokerAddress broker, String reason) {
     if (lost.add(broker)) {
-      tell("no connection to %s (%s); trying again".formatted(broker, reason));
+      tell("no connection to %s (%s); retrying".formatted(broker, reason));
     }
   }
 

@@ -28,8 +28,8 @@ public final class ConnectionOptions {
       names = "--bootstrap-server",
       paramLabel = "HOST:PORT",
       description =
-          "Bootstrap servers, separated by commas (default: $RITSEM_BOOTSTRAP_SERVERS, else the"
-              + " nodes that were started from here, else localhost:9092).")
+          "Comma-separated bootstrap servers (default: $RITSEM_BOOTSTRAP_SERVERS, then the "
+              + "nodes started from this directory, then localhost:9092).")
   private @Nullable String servers;
 
   private @Nullable ChosenBootstrapServers chosen;
@@ -41,8 +41,8 @@ public final class ConnectionOptions {
       names = "--command-config",
       paramLabel = "FILE",
       description =
-          "A properties file with settings of the client (default: for a node that was started from"
-              + " here with --secure, the administrator's).")
+          "A client properties file (default: the admin's file, if a node was started from "
+              + "this directory with --secure).")
   private @Nullable Path config;
 
   /** The names that Kafka's console tools had for it until 4.2. */

@@ -35,14 +35,14 @@ import picocli.CommandLine.Option;
 /** Prints records; option names are those of Kafka's console consumer. */
 @Command(
     name = "consume",
-    description = "Print the records of a topic, from now on or from an offset or time.",
+    description = "Print the records of a topic, starting at the end, an offset or a timestamp.",
     footer = {
       "",
       "Properties: print.key, print.value, print.timestamp, print.partition, print.offset,",
       "print.headers (true or false), key.separator, line.separator, headers.separator,",
-      "null.literal; key.deserializer and value.deserializer, classes of Kafka's clients; and the",
-      "settings of a schema registry: schema.registry.url, basic.auth.user.info and others.",
-      "Ctrl-C ends a consumer that has no other end.",
+      "null.literal; key.deserializer and value.deserializer (Kafka deserializer classes); and",
+      "schema registry settings such as schema.registry.url and basic.auth.user.info.",
+      "Unless you set a limit, the consumer runs until you press Ctrl-C.",
       "",
       "Examples:",
       "  ritsem consume --topic rides --from-beginning --max-messages 10",
@@ -50,7 +50,7 @@ import picocli.CommandLine.Option;
       "  ritsem consume --topic rides --partition 0 --offset 42 --property print.key=true",
       "  ritsem consume --topic rides --from-time 2026-11-20T08:00:00Z --until-end --output json",
       "",
-      "Exit codes: 0 the requested records were read; 1 failed; 5 no broker answered."
+      "Exit codes: 0 the requested records were read; 1 failed; 5 no broker responded."
     })
 public final class ConsumeCommand extends RitsemCommand {
   private static final String LAST_COMMIT_TIMEOUT_MS = "2000";
@@ -76,7 +76,8 @@ public final class ConsumeCommand extends RitsemCommand {
   @Option(
       names = "--group",
       paramLabel = "NAME",
-      description = "Read as a member of this group, from its committed offsets on, and commit.")
+      description =
+          "Join this consumer group, start at its committed offsets, and commit progress.")
   private @Nullable String group;
 
   @Option(names = "--from-beginning", description = "Start with the oldest record.")
@@ -88,18 +89,18 @@ public final class ConsumeCommand extends RitsemCommand {
   @Option(
       names = "--offset",
       paramLabel = "N|earliest|latest",
-      description = "Start at this offset; a number needs --partition.")
+      description = "Start at this offset. A numeric offset requires --partition.")
   private @Nullable String offset;
 
   @Option(
       names = "--from-time",
       paramLabel = "TIME",
-      description =
-          "Start with the first record at or after this time: 2026-11-20T08:00:00Z or"
-              + " milliseconds.")
+      description = "Start at this time, given as 2026-11-20T08:00:00Z or in epoch milliseconds.")
   private @Nullable String fromTime;
 
-  @Option(names = "--until-end", description = "Stop at the records that exist at the start.")
+  @Option(
+      names = "--until-end",
+      description = "Stop after reading the records that existed when the command started.")
   private boolean untilEnd;
 
   @Option(
@@ -125,13 +126,14 @@ public final class ConsumeCommand extends RitsemCommand {
   @Option(
       names = "--isolation-level",
       paramLabel = "read_committed|read_uncommitted",
-      description = "Whether to leave out records of open and aborted transactions (default: no).")
+      description =
+          "Use read_committed to hide open and aborted transactions (default: read_uncommitted).")
   private @Nullable String isolationLevel;
 
   @Option(
       names = {"--property", "--formatter-property"},
       paramLabel = "KEY=VALUE",
-      description = "The output of records; see below.")
+      description = "A formatter property; see below.")
   private Map<String, String> properties = new LinkedHashMap<>();
 
   @Option(
@@ -149,7 +151,7 @@ public final class ConsumeCommand extends RitsemCommand {
   @Option(
       names = {"--consumer-property", "--command-property"},
       paramLabel = "KEY=VALUE",
-      description = "A setting of the consumer, for instance fetch.max.wait.ms=100.")
+      description = "A consumer config, such as fetch.max.wait.ms=100.")
   private Map<String, String> consumerProperties = new LinkedHashMap<>();
 
   public ConsumeCommand(Console console) {
@@ -225,7 +227,7 @@ public final class ConsumeCommand extends RitsemCommand {
       throw new ToolException(ExitCode.FAILED, missing);
     }
     err().println(missing);
-    err().println("Waiting until it is created; Ctrl-C ends.");
+    err().println("Waiting until it is created; press Ctrl-C to exit.");
     err().flush();
     Duration limit =
         idleTimeoutMs == null ? ChronoUnit.FOREVER.getDuration() : Duration.ofMillis(idleTimeoutMs);
@@ -237,8 +239,9 @@ public final class ConsumeCommand extends RitsemCommand {
     if (hasPlace()) {
       throw new ToolException(
           ExitCode.USAGE,
-          "--group does not go with --partition, --offset, --from-time and --until-end: the group"
-              + " says what is read, and from where (ritsem groups --reset-offsets moves it)");
+          "--group cannot be combined with --partition, --offset, --from-time or "
+              + "--until-end. To change where a group starts reading, use: ritsem groups "
+              + "--reset-offsets");
     }
     new GroupReading(
             GroupReading.member(settings(session), name, fromBeginning || !exists),
@@ -321,13 +324,13 @@ public final class ConsumeCommand extends RitsemCommand {
 
   private long number(String text) {
     if (partition == null) {
-      throw new ToolException(ExitCode.USAGE, "--offset with a number needs --partition");
+      throw new ToolException(ExitCode.USAGE, "a numeric --offset requires --partition");
     }
     try {
       return Long.parseLong(text);
     } catch (NumberFormatException e) {
       throw new ToolException(
-          ExitCode.USAGE, "--offset is a number, earliest or latest, and not '" + text + "'", e);
+          ExitCode.USAGE, "--offset must be a number, earliest or latest, not '" + text + "'", e);
     }
   }
 
@@ -339,7 +342,9 @@ public final class ConsumeCommand extends RitsemCommand {
     } catch (NumberFormatException | DateTimeParseException e) {
       throw new ToolException(
           ExitCode.USAGE,
-          "--from-time is like 2026-11-20T08:00:00Z or milliseconds, and not '" + text + "'",
+          "--from-time must be a time such as 2026-11-20T08:00:00Z or epoch milliseconds, not '"
+              + text
+              + "'",
           e);
     }
   }

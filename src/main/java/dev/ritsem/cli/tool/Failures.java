@@ -55,7 +55,7 @@ public final class Failures {
       return FileFaults.find(failure).orElse(failure.toString());
     }
     if (failure instanceof UnknownServerException) {
-      return "%s%nThe node's log has the cause; '%s' may name it, too"
+      return "%s%nFor the cause, check the node's log or run '%s'"
           .formatted(message, Launcher.commandLine("health", "TOPIC-PARTITION"));
     }
     return message == null || message.isBlank() ? failure.toString() : message;

@@ -26,7 +26,7 @@ public final class GroupScope {
   @Option(names = "--group", paramLabel = "NAME", description = "The group. May be repeated.")
   private List<String> groups = new ArrayList<>();
 
-  @Option(names = "--all-groups", description = "All groups.")
+  @Option(names = "--all-groups", description = "Select all groups.")
   private boolean allGroups;
 
   @Option(
@@ -35,7 +35,9 @@ public final class GroupScope {
       description = "A topic or some of its partitions. May be repeated.")
   private List<String> topics = new ArrayList<>();
 
-  @Option(names = "--all-topics", description = "All topics with offsets of the group.")
+  @Option(
+      names = "--all-topics",
+      description = "Select all topics for which the group has committed offsets.")
   private boolean allTopics;
 
   boolean namesTopics() {
@@ -45,7 +47,7 @@ public final class GroupScope {
   /** The groups that are meant, by name. */
   Collection<String> groups(ClientSession session) {
     if (allGroups == !groups.isEmpty()) {
-      throw new ToolException(ExitCode.USAGE, "name the groups (--group), or --all-groups");
+      throw new ToolException(ExitCode.USAGE, "specify --group or --all-groups");
     }
     return allGroups
         ? session.request(admin -> admin.listGroups()).stream()
@@ -106,7 +108,7 @@ public final class GroupScope {
   /** The one group that is meant. */
   String onlyGroup() {
     if (groups.size() != 1 || allGroups) {
-      throw new ToolException(ExitCode.USAGE, "name one --group");
+      throw new ToolException(ExitCode.USAGE, "specify exactly one --group");
     }
     return groups.get(0);
   }
@@ -118,7 +120,7 @@ public final class GroupScope {
    */
   Set<TopicPartition> partitions(ClientSession session, Collection<TopicPartition> committed) {
     if (allTopics == !topics.isEmpty()) {
-      throw new ToolException(ExitCode.USAGE, "name the topics (--topic), or --all-topics");
+      throw new ToolException(ExitCode.USAGE, "specify --topic or --all-topics");
     }
     return allTopics
         ? lookUp(session, committed.stream().map(TopicPartition::topic).distinct().toList())
@@ -128,7 +130,7 @@ public final class GroupScope {
   /** The partitions that are named. */
   Set<TopicPartition> namedPartitions(ClientSession session) {
     if (topics.isEmpty()) {
-      throw new ToolException(ExitCode.USAGE, "name the topics (--topic)");
+      throw new ToolException(ExitCode.USAGE, "--topic is required");
     }
     return lookUp(session, topics);
   }
@@ -173,7 +175,7 @@ public final class GroupScope {
       return Integer.parseInt(text.trim());
     } catch (NumberFormatException e) {
       throw new ToolException(
-          ExitCode.USAGE, "--topic is like rides or rides:0,2, and not '" + name + "'", e);
+          ExitCode.USAGE, "--topic must have the form rides or rides:0,2, not '" + name + "'", e);
     }
   }
 }

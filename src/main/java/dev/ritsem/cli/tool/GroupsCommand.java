@@ -27,10 +27,11 @@ import picocli.CommandLine.Option;
 /** Lists, describes and deletes consumer groups, and moves their offsets; Kafka's option names. */
 @Command(
     name = "groups",
-    description = "List, describe and delete consumer groups, reset offsets, remove members.",
+    description =
+        "List, describe and delete consumer groups, reset their offsets and remove members.",
     footer = {
       "",
-      "Offsets are reset while a group has no members. Without --execute nothing is changed.",
+      "Offsets can be reset only while a group is inactive. Without --execute, a reset is a dry run.",
       "",
       "Examples:",
       "  ritsem groups --list --state",
@@ -44,8 +45,8 @@ import picocli.CommandLine.Option;
       "  ritsem groups --delete --group billing",
       "  ritsem groups --remove-member ID --group billing",
       "",
-      "Exit codes: 0 done; 1 refused, at least for one group, or a node did not respond; 2 wrong",
-      "usage; 5 no broker answered."
+      "Exit codes: 0 success; 1 failed for at least one group, or a node did not respond; 2 invalid",
+      "usage; 5 no broker responded."
     })
 public final class GroupsCommand extends RitsemCommand {
   @ArgGroup(multiplicity = "1", exclusive = true)
@@ -63,7 +64,7 @@ public final class GroupsCommand extends RitsemCommand {
       fallbackValue = "",
       paramLabel = "STATE,STATE",
       description =
-          "With --list: show states, or filter by these. With --describe: show the state.")
+          "With --list: show states, or filter by the given states. With --describe: show the state.")
   private @Nullable String state;
 
   @Option(
@@ -72,7 +73,7 @@ public final class GroupsCommand extends RitsemCommand {
       fallbackValue = "",
       paramLabel = "TYPE,TYPE",
       description =
-          "With --list: show types, or filter by these (classic, consumer, share, streams).")
+          "With --list: show types, or filter by the given types (classic, consumer, share, streams).")
   private @Nullable String type;
 
   @Option(names = "--members", description = "With --describe: show the members.")
@@ -87,7 +88,7 @@ public final class GroupsCommand extends RitsemCommand {
   @ArgGroup(multiplicity = "0..1", exclusive = true)
   private @Nullable ResetEffect effect;
 
-  @Option(names = "--export", description = "Print the new offsets for --from-file.")
+  @Option(names = "--export", description = "Print the new offsets as CSV for --from-file.")
   private boolean export;
 
   static final class Action {
@@ -99,10 +100,12 @@ public final class GroupsCommand extends RitsemCommand {
         description = "Show offsets and lag, members or state. --verbose adds columns.")
     private boolean describe;
 
-    @Option(names = "--reset-offsets", description = "Change the offsets of groups.")
+    @Option(names = "--reset-offsets", description = "Reset committed offsets.")
     private boolean resetOffsets;
 
-    @Option(names = "--delete-offsets", description = "Delete a group's offsets in topics.")
+    @Option(
+        names = "--delete-offsets",
+        description = "Delete a group's offsets for the given topics.")
     private boolean deleteOffsets;
 
     @Option(names = "--delete", description = "Delete groups and their offsets.")
@@ -111,7 +114,8 @@ public final class GroupsCommand extends RitsemCommand {
     @Option(
         names = "--remove-member",
         paramLabel = "ID",
-        description = "Remove a member that has ended without leaving; --members shows the ids.")
+        description =
+            "Remove a member that terminated without leaving the group. --members shows member IDs.")
     private @Nullable String removedMember;
   }
 
@@ -143,12 +147,12 @@ public final class GroupsCommand extends RitsemCommand {
     if (!action.resetOffsets
         && (reset != null || export || (effect != null && effect.isDryRun()))) {
       throw new ToolException(
-          ExitCode.USAGE, "--dry-run, --export and new offsets are options of --reset-offsets");
+          ExitCode.USAGE, "--dry-run, --export and reset targets require --reset-offsets");
     }
     if (action.delete && scope.namesTopics()) {
       throw new ToolException(
           ExitCode.USAGE,
-          "--delete deletes the offsets of all topics; for some use --delete-offsets");
+          "--delete deletes the offsets of all topics; for individual topics, use --delete-offsets");
     }
   }
 
@@ -202,7 +206,8 @@ public final class GroupsCommand extends RitsemCommand {
     if (states.contains(GroupState.UNKNOWN)) {
       throw new ToolException(
           ExitCode.USAGE,
-          "unknown state in '%s'; known are %s".formatted(state, known(GroupState.values())));
+          "unknown state in '%s'; valid states are %s"
+              .formatted(state, known(GroupState.values())));
     }
     return states;
   }
@@ -213,7 +218,7 @@ public final class GroupsCommand extends RitsemCommand {
     if (types.contains(GroupType.UNKNOWN)) {
       throw new ToolException(
           ExitCode.USAGE,
-          "unknown type in '%s'; known are %s".formatted(type, known(GroupType.values())));
+          "unknown type in '%s'; valid types are %s".formatted(type, known(GroupType.values())));
     }
     return types;
   }
@@ -262,7 +267,7 @@ public final class GroupsCommand extends RitsemCommand {
   private GroupReport.View view() {
     if (Stream.of(members, offsets, state != null).filter(chosen -> chosen).count() > 1) {
       throw new ToolException(
-          ExitCode.USAGE, "--describe shows one of --offsets, --members and --state");
+          ExitCode.USAGE, "--describe accepts only one of --offsets, --members and --state");
     }
     if (members) {
       return GroupReport.View.MEMBERS;
@@ -293,7 +298,8 @@ public final class GroupsCommand extends RitsemCommand {
         String name = type.toString().toLowerCase(Locale.ROOT);
         err()
             .printf(
-                "Error: '%s' is a %s group, which kafka-%s-groups describes.%n", group, name, name);
+                "Error: '%s' is a %s group; describe it with kafka-%s-groups.%n",
+                group, name, name);
       } else {
         tellMissing(group);
       }
@@ -324,8 +330,7 @@ public final class GroupsCommand extends RitsemCommand {
     if (!failures.isEmpty()) {
       err()
           .printf(
-              "Offsets of topics to which a member subscribes stay: stop the members of '%s'"
-                  + " first.%n",
+              "Offsets of subscribed topics cannot be deleted: stop the members of '%s' first.%n",
               group);
     }
     return failures.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
@@ -335,7 +340,8 @@ public final class GroupsCommand extends RitsemCommand {
     String group = scope.onlyGroup();
     session.request(admin -> admin.removeGroupMember(group, member));
     output.report(
-        "Removed the member from group '%s'. If it still runs, it joins again.".formatted(group),
+        "Removed the member from group '%s'. If it is still running, it will rejoin."
+            .formatted(group),
         new JsonObject().with("group", group).with("member", member).with("result", "removed"));
     return ExitCode.OK;
   }
@@ -352,8 +358,7 @@ public final class GroupsCommand extends RitsemCommand {
         err()
             .printf(
                 "Error: Group '%s' could not be deleted: it has members. Stop them (ritsem groups"
-                    + " --describe %s --members shows them), or wait until their session is"
-                    + " over.%n",
+                    + " --describe %s --members shows them), or wait until their sessions expire.%n",
                 group, ShellWords.option("--group", group));
       } catch (GroupIdNotFoundException e) {
         refused = true;

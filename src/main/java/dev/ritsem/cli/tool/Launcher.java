@@ -23,8 +23,7 @@ public final class Launcher {
         .orElseThrow(
             () ->
                 new ToolException(
-                    ExitCode.USAGE,
-                    "--daemon works only through the launcher script, scripts/ritsem"));
+                    ExitCode.USAGE, "--daemon works only through the ritsem launcher script"));
   }
 
   /** A command line of the launcher, quoted for a shell. */

@@ -47,7 +47,7 @@ record LineFormat(
     if (!unknown.isEmpty()) {
       throw new ToolException(
           ExitCode.USAGE,
-          "unknown property %s; known are %s".formatted(unknown, new TreeSet<>(KNOWN)));
+          "unknown property %s; valid properties are %s".formatted(unknown, new TreeSet<>(KNOWN)));
     }
     return new LineFormat(
         is(properties, "parse.key") ? properties.getOrDefault("key.separator", "\t") : null,
@@ -104,7 +104,7 @@ record LineFormat(
     if (!ignoreErrors) {
       throw new ToolException(
           ExitCode.FAILED,
-          "there is no %s in '%s'; ignore.error=true takes such lines as they are"
+          "there is no %s in '%s'; set ignore.error=true to send such lines unchanged"
               .formatted(separator, new String(line, StandardCharsets.UTF_8)));
     }
   }

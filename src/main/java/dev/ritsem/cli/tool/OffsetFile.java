@@ -67,7 +67,9 @@ final class OffsetFile {
               Long.parseLong(fields[first + 2].trim()));
     } catch (NumberFormatException e) {
       throw new ToolException(
-          ExitCode.USAGE, "%s: partition and offset are numbers: '%s'".formatted(place, line), e);
+          ExitCode.USAGE,
+          "%s: partition and offset must be numbers: '%s'".formatted(place, line),
+          e);
     }
   }
 

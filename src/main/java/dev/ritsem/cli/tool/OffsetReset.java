@@ -20,43 +20,44 @@ import picocli.CommandLine.Option;
 
 /** The target of an offset reset: exactly one of Kafka's options. */
 final class OffsetReset {
-  @Option(names = "--to-earliest", description = "To the oldest record.")
+  @Option(names = "--to-earliest", description = "Reset to the earliest offset.")
   private boolean toEarliest;
 
-  @Option(names = "--to-latest", description = "To the end.")
+  @Option(names = "--to-latest", description = "Reset to the latest offset.")
   private boolean toLatest;
 
   @Option(
       names = "--to-current",
-      description = "To the committed offsets; to the end if there are none.")
+      description = "Reset to the committed offset, or to the latest offset if there is none.")
   private boolean toCurrent;
 
-  @Option(names = "--to-offset", paramLabel = "N", description = "To this offset.")
+  @Option(names = "--to-offset", paramLabel = "N", description = "Reset to this offset.")
   private @Nullable Long toOffset;
 
   @Option(
       names = "--shift-by",
       paramLabel = "N",
-      description = "Forward by this number of records; back if it is negative.")
+      description = "Shift the offsets by this number, which may be negative.")
   private @Nullable Long shiftBy;
 
   @Option(
       names = "--to-datetime",
       paramLabel = "TIME",
       description =
-          "To the first record at or after this time: 2026-11-20T08:00:00.000, by default in UTC.")
+          "Reset to the first record at or after this time, such as 2026-11-20T08:00:00.000"
+              + " (default time zone: UTC).")
   private @Nullable String toDatetime;
 
   @Option(
       names = "--by-duration",
       paramLabel = "PnDTnHnMnS",
-      description = "To the first record within this time before now, for example PT2H30M.")
+      description = "Reset to this long ago, such as PT2H30M.")
   private @Nullable String byDuration;
 
   @Option(
       names = "--from-file",
       paramLabel = "FILE",
-      description = "To the offsets in a file that --export has written.")
+      description = "Reset to the offsets in a CSV file written by --export.")
   private @Nullable Path fromFile;
 
   /** The file of {@code --from-file}, if given. */
@@ -95,7 +96,7 @@ final class OffsetReset {
       return Duration.parse(text);
     } catch (DateTimeParseException e) {
       throw new ToolException(
-          ExitCode.USAGE, "--by-duration is like PT2H30M or P1D, and not '" + text + "'", e);
+          ExitCode.USAGE, "--by-duration must have the form PT2H30M or P1D, not '" + text + "'", e);
     }
   }
 
@@ -110,7 +111,7 @@ final class OffsetReset {
     } catch (DateTimeParseException e) {
       throw new ToolException(
           ExitCode.USAGE,
-          "--to-datetime is like 2026-11-20T08:00:00.000 or 2026-11-20T08:00:00Z, and not '"
+          "--to-datetime must have the form 2026-11-20T08:00:00.000 or 2026-11-20T08:00:00Z, not '"
               + text
               + "'",
           e);

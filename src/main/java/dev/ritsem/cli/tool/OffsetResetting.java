@@ -54,8 +54,8 @@ final class OffsetResetting {
     if (to == null) {
       throw new ToolException(
           ExitCode.USAGE,
-          "--reset-offsets needs one of --to-earliest, --to-latest, --to-current, --to-offset,"
-              + " --shift-by, --to-datetime, --by-duration and --from-file");
+          "--reset-offsets requires one of --to-earliest, --to-latest, --to-current, "
+              + "--to-offset, --shift-by, --to-datetime, --by-duration and --from-file");
     }
     Map<String, Map<TopicPartition, Long>> file =
         to.file() == null
@@ -81,7 +81,7 @@ final class OffsetResetting {
       export(offsetsByGroup);
     } else {
       if (effect == null || effect.isDryRun()) {
-        err.println("This is a dry run: nothing is changed. --execute sets these offsets.");
+        err.println("This is a dry run. Add --execute to apply these offsets.");
       }
       show(offsetsByGroup);
     }
@@ -97,7 +97,8 @@ final class OffsetResetting {
       if (target instanceof OffsetTarget.Shift && !committed.containsKey(partition)) {
         throw new ToolException(
             ExitCode.FAILED,
-            "cannot shift the offset of %s: the group has none there".formatted(partition));
+            "cannot shift the offset of %s: the group has no committed offset"
+                .formatted(partition));
       }
     }
     return planned(group, partitions, target);
@@ -115,10 +116,12 @@ final class OffsetResetting {
         session.request(admin -> admin.planOffsetReset(group, partitions, target))) {
       if (change.wanted() != change.to()) {
         err.printf(
-            "offset %d of %s is %s; taking %d%n",
+            "offset %d of %s is %s; using %d%n",
             change.wanted(),
             change.partition(),
-            change.wanted() < change.to() ? "below the log's start" : "above the log's end",
+            change.wanted() < change.to()
+                ? "below the log start offset"
+                : "above the log end offset",
             change.to());
       }
       offsets.put(change.partition(), change.to());
@@ -139,9 +142,9 @@ final class OffsetResetting {
       return true;
     }
     err.printf(
-        "Error: Assignments can only be reset if the group '%s' is inactive, but the current state"
-            + " is %s. Stop its members (ritsem groups --describe %s --members shows"
-            + " them), or wait until their session is over.%n",
+        "Error: Assignments can only be reset if the group '%s' is inactive, but the "
+            + "current state is %s. Stop its members (ritsem groups --describe %s --members "
+            + "shows them), or wait until their sessions expire.%n",
         group, now, ShellWords.option("--group", group));
     return false;
   }

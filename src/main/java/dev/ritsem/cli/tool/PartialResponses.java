@@ -30,8 +30,7 @@ public final class PartialResponses {
   /** How long the others may take once one broker has responded. */
   private static final long OTHERS_MS_MAX = 3_000;
 
-  private static final String SILENT =
-      "it does not respond ('ritsem health --checks' checks the nodes)";
+  private static final String SILENT = "it does not respond (see 'ritsem health --checks')";
 
   private final ClientSession session;
   private final PrintWriter err;
@@ -121,7 +120,7 @@ public final class PartialResponses {
 
   /** Names what is missing in the output. */
   public void lack(String what, String reason) {
-    String line = "Without %s: %s".formatted(what, reason);
+    String line = "Could not list %s: %s".formatted(what, reason);
     if (missing.add(line)) {
       err.println(line);
       err.flush();
@@ -151,8 +150,8 @@ public final class PartialResponses {
       if (!leaderless.isEmpty()) {
         lack(
             what,
-            "%d partitions of %s have no leader ('ritsem health' names the cause)"
-                .formatted(leaderless.size(), topic));
+            "no leader for %s of %s (see 'ritsem health')"
+                .formatted(Plural.of(leaderless.size(), "partition"), topic));
       }
       return leaderless.isEmpty();
     } catch (TopicAuthorizationException e) {

@@ -37,9 +37,9 @@ import picocli.CommandLine.Option;
     description = "Send each line of standard input, or of a file, as a record.",
     footer = {
       "",
-      "The lines' bytes are sent as they are. Properties: parse.key=true takes the key from before",
-      "key.separator (default: a tab); null.marker=TEXT means no key or no value;",
-      "parse.headers=true takes headers (a:1,b:2) from before headers.delimiter (default: a tab).",
+      "Lines are sent byte for byte. Properties: parse.key=true reads the key up to",
+      "key.separator (default: a tab); null.marker=TEXT represents a null key or value;",
+      "parse.headers=true reads headers (a:1,b:2) up to headers.delimiter (default: a tab).",
       "",
       "Examples:",
       "  echo 42:hello | ritsem produce --topic rides --property parse.key=true \\",
@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
       "  ritsem produce --topic lines --file access.log --compression-type zstd",
       "  echo '{\"id\":42}' | ritsem produce --topic orders --with-schema",
       "",
-      "Exit codes: 0 all records are acknowledged; 1 a record was refused; 5 no broker answered."
+      "Exit codes: 0 all records were acknowledged; 1 a record was rejected; 5 no broker responded."
     })
 public final class ProduceCommand extends RitsemCommand {
   /** Set by the launcher script if standard input is a terminal. */
@@ -61,10 +61,13 @@ public final class ProduceCommand extends RitsemCommand {
       names = "--topic",
       paramLabel = "NAME",
       required = true,
-      description = "The topic to write.")
+      description = "The topic to write to.")
   private String topic = "";
 
-  @Option(names = "--file", paramLabel = "FILE", description = "Send this file's lines.")
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Read lines from this file instead of standard input.")
   private @Nullable Path file;
 
   @Option(names = "--partition", paramLabel = "N", description = "Write only to this partition.")
@@ -73,31 +76,31 @@ public final class ProduceCommand extends RitsemCommand {
   @Option(
       names = {"--acks", "--request-required-acks"},
       paramLabel = "all|1|0",
-      description = "Acknowledgements: 0, 1 or all replicas in sync (default: all).")
+      description = "Required acknowledgements: 0, 1 or all (default: all).")
   private @Nullable String acks;
 
   @Option(
       names = {"--compression-type", "--compression-codec"},
       paramLabel = "none|gzip|snappy|lz4|zstd",
-      description = "The compression of batches (default: none).")
+      description = "Compression codec (default: none).")
   private @Nullable String compression;
 
   @Option(
       names = {"--property", "--reader-property"},
       paramLabel = "KEY=VALUE",
-      description = "The format of lines; see below.")
+      description = "A property that controls how lines are parsed; see below.")
   private Map<String, String> properties = new LinkedHashMap<>();
 
   @Option(
       names = {"--producer-property", "--command-property"},
       paramLabel = "KEY=VALUE",
-      description = "A setting of the producer, for instance linger.ms=20.")
+      description = "A producer config, such as linger.ms=20.")
   private Map<String, String> producerProperties = new LinkedHashMap<>();
 
   @Option(
       names = "--with-schema",
       description =
-          "Values are JSON, and are written with the topic's latest schema in the cluster's registry.")
+          "Parse values as JSON and serialize them with the topic's latest schema in the cluster's registry.")
   private boolean withSchema;
 
   @Option(names = "--quiet", description = "Do not show progress.")
@@ -117,12 +120,12 @@ public final class ProduceCommand extends RitsemCommand {
       if (!session.hasTopic(topic, partition)) {
         err()
             .printf(
-                "there is no topic '%s': the brokers create it with their defaults, if"
-                    + " auto.create.topics.enable allows it%s%n",
+                "there is no topic '%s': it will be created with default configs if "
+                    + "auto.create.topics.enable allows it%s%n",
                 topic, session.suggestion(topic));
       }
       if (file == null && TYPING) {
-        err().println("Type records, one a line; Ctrl-D ends.");
+        err().println("Enter one record per line; press Ctrl-D to finish.");
       }
       err().flush();
       LineReader lines = new LineReader(input);

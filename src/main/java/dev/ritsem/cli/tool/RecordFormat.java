@@ -74,7 +74,7 @@ final class RecordFormat {
     if (!unknown.isEmpty()) {
       throw new ToolException(
           ExitCode.USAGE,
-          "unknown property %s; known are %s".formatted(unknown, new TreeSet<>(KNOWN)));
+          "unknown property %s; valid properties are %s".formatted(unknown, new TreeSet<>(KNOWN)));
     }
     this.properties = Map.copyOf(properties);
     this.format = format;
@@ -93,7 +93,7 @@ final class RecordFormat {
     } catch (ClassNotFoundException | ClassCastException | KafkaException e) {
       throw new ToolException(
           ExitCode.USAGE,
-          "%s is no deserializer of Kafka's clients; --schema-registry decodes Avro, Protobuf and JSON"
+          "%s is not a Kafka deserializer; use --schema-registry to decode Avro, Protobuf and JSON"
               .formatted(className),
           e);
     }
@@ -166,7 +166,7 @@ final class RecordFormat {
       return field;
     }
     if (decoded.json() == null) {
-      String problem = "Not decoded with schema %d: ".formatted(decoded.schema());
+      String problem = "Could not decode with schema %d: ".formatted(decoded.schema());
       if (problems.add(problem + decoded.problem())) {
         err.println(problem + decoded.problem());
         err.flush();

@@ -7,7 +7,7 @@ final class ResetEffect {
   @Option(names = "--dry-run", description = "Only show the new offsets.")
   private boolean dryRun;
 
-  @Option(names = "--execute", description = "Set the offsets.")
+  @Option(names = "--execute", description = "Apply the new offsets.")
   private boolean execute;
 
   boolean isDryRun() {

@@ -18,10 +18,10 @@ public final class SchemaOption {
       names = "--schema-registry",
       paramLabel = "URL",
       description =
-          "Show values of Avro, Protobuf and JSON Schema as JSON, with the schemas of this registry"
-              + " (default: schema.registry.url in --command-config, else $"
+          "Decode Avro, Protobuf and JSON Schema values to JSON using this registry "
+              + "(default: schema.registry.url in --command-config, then $"
               + VARIABLE
-              + ", else that of the cluster).")
+              + ", then the cluster's registry).")
   private @Nullable String url;
 
   /**

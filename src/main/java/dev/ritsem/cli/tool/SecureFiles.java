@@ -41,7 +41,7 @@ public record SecureFiles(Path directory) {
     if (!Files.isReadable(files.nodeSettings()) || !Files.isReadable(files.nodeKey())) {
       throw new ToolException(
           ExitCode.USAGE,
-          "there are no keys in %s; make them with: %s"
+          "there are no keys in %s; create them with: %s"
               .formatted(directory, Launcher.commandLine("secure", "init")));
     }
     return files;
@@ -103,7 +103,7 @@ public record SecureFiles(Path directory) {
         Files.createDirectory(directory, ownedBy(OWNERS_DIRECTORY));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot make " + directory, e);
+      throw new UncheckedIOException("Cannot create " + directory, e);
     }
   }
 

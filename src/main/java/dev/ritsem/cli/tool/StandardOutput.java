@@ -48,7 +48,7 @@ public final class StandardOutput extends OutputStream {
     private static final long serialVersionUID = 1L;
 
     ReaderGoneException(IOException cause) {
-      super("nothing reads standard output any more", cause);
+      super("standard output was closed", cause);
     }
   }
 }

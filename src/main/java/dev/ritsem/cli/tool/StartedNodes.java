@@ -117,7 +117,7 @@ public final class StartedNodes {
     if (clusters.size() > 1) {
       throw new ToolException(
           ExitCode.USAGE,
-          "several clusters run here; choose one with --bootstrap-server: "
+          "several clusters are running here; choose one with --bootstrap-server: "
               + clusters.values().stream()
                   .map(Cluster::bootstrapServers)
                   .collect(Collectors.joining(" or ")));

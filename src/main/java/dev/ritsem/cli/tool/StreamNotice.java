@@ -50,8 +50,7 @@ final class StreamNotice {
                 subject
                     + first(found, one -> TopicReport.leader(one).isEmpty())
                         .or(() -> first(found, one -> one.isr().size() < one.replicas().size()))
-                        .orElse(
-                            "the leader does not respond ('ritsem health --checks' checks the nodes)")));
+                        .orElse("the leader does not respond (see 'ritsem health --checks')")));
   }
 
   /**
@@ -101,7 +100,7 @@ final class StreamNotice {
         .findFirst()
         .map(
             one ->
-                "%1$s-%2$d %3$s ('ritsem health %1$s-%2$d' names the cause)"
+                "%1$s-%2$d %3$s (see 'ritsem health %1$s-%2$d')"
                     .formatted(
                         topic,
                         one.partition(),

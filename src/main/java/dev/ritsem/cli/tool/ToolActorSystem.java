@@ -38,7 +38,7 @@ public final class ToolActorSystem {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
       throw new ToolException(
-          ExitCode.FAILED, "streams have not ended within " + STOP_SECONDS + " s", e);
+          ExitCode.FAILED, "streams did not terminate within " + STOP_SECONDS + " s", e);
     }
   }
 }

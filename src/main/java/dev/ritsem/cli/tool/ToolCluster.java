@@ -32,7 +32,7 @@ public final class ToolCluster implements AutoCloseable {
     this.timeout = options.timeout();
     this.wait =
         new AnnouncedWait(
-            options.err(), "a response of " + options.servers().list(), options.timeout());
+            options.err(), "a response from " + options.servers().list(), options.timeout());
     this.connections = new ToolBrokers(options);
     this.brokers = connections.brokers();
     this.monitor = connections.admin().newMonitor();
@@ -111,7 +111,7 @@ public final class ToolCluster implements AutoCloseable {
    * @throws org.apache.kafka.common.errors.TimeoutException if there is no response in time
    */
   public <T> T awaitAttempt(CompletionStage<T> response) {
-    return await(response, cause -> retriable("the request has no response", cause));
+    return await(response, cause -> retriable("the request received no response", cause));
   }
 
   private <T> T await(CompletionStage<T> response, Function<Exception, RuntimeException> late) {

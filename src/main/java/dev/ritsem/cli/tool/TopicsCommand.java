@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "topics",
-    description = "Create, list, describe, extend, empty and delete topics.",
+    description = "Create, list, describe, alter, empty and delete topics.",
     footer = {
       "",
       "Examples:",
@@ -45,11 +45,11 @@ import picocli.CommandLine.Option;
       "  ritsem topics --delete --topic rides",
       "  ritsem topics --list --topic 'rides-.*'",
       "",
-      "Except with --create, a --topic with characters that no name has, as in 'rides-.*', is a",
-      "regular expression.",
+      "Except with --create, --topic is treated as a regular expression if it contains characters",
+      "that are not valid in a topic name, as in 'rides-.*'.",
       "",
-      "Exit codes: 0 done; 1 refused, or a node did not respond; 2 wrong usage; 5 no broker",
-      "answered."
+      "Exit codes: 0 success; 1 rejected, or a node did not respond; 2 invalid usage; 5 no broker",
+      "responded."
     })
 public final class TopicsCommand extends RitsemCommand {
   /** The response has a kilobyte or two for each. */
@@ -78,7 +78,7 @@ public final class TopicsCommand extends RitsemCommand {
   @Option(
       names = "--partitions",
       paramLabel = "N",
-      description = "Number of partitions; with --alter the new total.")
+      description = "Number of partitions; with --alter, the new total.")
   private @Nullable Integer partitions;
 
   @Option(
@@ -91,13 +91,15 @@ public final class TopicsCommand extends RitsemCommand {
       names = "--replica-assignment",
       paramLabel = "LIST",
       description =
-          "With --create: the brokers of each partition, the preferred leader first. 1:2,2:3 are two partitions with two replicas.")
+          "With --create or --alter: the broker IDs for each partition, preferred leader "
+              + "first. For example, 1:2,2:3 describes two partitions with two replicas each. "
+              + "With --alter, list the existing partitions too; they are not moved.")
   private @Nullable String assignment;
 
   @Option(
       names = "--config",
       paramLabel = "KEY=VALUE",
-      description = "A setting of the new topic. May be repeated.")
+      description = "A config for the new topic. May be repeated.")
   private Map<String, String> configs = new LinkedHashMap<>();
 
   @Option(names = "--if-not-exists", description = "With --create: succeed if the topic exists.")
@@ -132,14 +134,12 @@ public final class TopicsCommand extends RitsemCommand {
 
   @Option(
       names = "--topics-with-overrides",
-      description = "With --describe: only topics with settings, without their partitions.")
+      description = "With --describe: only topics with config overrides, without their partitions.")
   private boolean withOverrides;
 
   @Option(
       names = "--offsets",
-      description =
-          "With --describe: also show where each partition begins, and the offset of its next"
-              + " record.")
+      description = "With --describe: also show the start and end offset of each partition.")
   private boolean offsets;
 
   @Option(names = "--exclude-internal", description = "Exclude internal topics.")
@@ -149,10 +149,10 @@ public final class TopicsCommand extends RitsemCommand {
     @Option(names = "--create", description = "Create the topic.")
     private boolean create;
 
-    @Option(names = "--list", description = "List the topics' names.")
+    @Option(names = "--list", description = "List topic names.")
     private boolean list;
 
-    @Option(names = "--describe", description = "Show partitions, leaders, replicas and settings.")
+    @Option(names = "--describe", description = "Show partitions, leaders, replicas and configs.")
     private boolean describe;
 
     @Option(names = "--alter", description = "Add partitions.")
@@ -161,7 +161,7 @@ public final class TopicsCommand extends RitsemCommand {
     @Option(names = "--empty", description = "Delete all records of the topic.")
     private boolean empty;
 
-    @Option(names = "--delete", description = "Delete the topic with its records.")
+    @Option(names = "--delete", description = "Delete the topic and its records.")
     private boolean delete;
   }
 
@@ -189,18 +189,19 @@ public final class TopicsCommand extends RitsemCommand {
   /** An option that seems to limit a deletion, or to change something, must not be ignored. */
   private void checkOptions() {
     boolean filters = underReplicated || unavailable || underMinIsr || atMinIsr || withOverrides;
-    requireAction(assignment != null, "--replica-assignment needs --create", action.create);
-    requireAction(replicationFactor != null, "--replication-factor needs --create", action.create);
+    requireAction(
+        assignment != null, "--replica-assignment requires --create or --alter", action.create);
+    requireAction(
+        replicationFactor != null, "--replication-factor requires --create", action.create);
     requireAction(
         !configs.isEmpty(),
-        "--config needs --create; 'configs --alter' changes settings",
+        "--config requires --create; use 'configs --alter' for an existing topic",
         action.create);
     requireAction(
         partitions != null,
-        "--partitions needs --create or --alter",
+        "--partitions requires --create or --alter",
         action.create || action.alter);
-    requireAction(
-        filters, "options that choose partitions or overrides need --describe", action.describe);
+    requireAction(filters, "partition and override filters require --describe", action.describe);
   }
 
   private static void requireAction(boolean isGiven, String message, boolean fitsAction) {
@@ -226,7 +227,7 @@ public final class TopicsCommand extends RitsemCommand {
         throw e;
       }
       output.report(
-          "Topic %s exists already.".formatted(named()),
+          "Topic %s already exists.".formatted(named()),
           new JsonObject().with("topic", named()).with("result", "exists"));
     }
   }
@@ -235,7 +236,7 @@ public final class TopicsCommand extends RitsemCommand {
     if (partitions != null || replicationFactor != null) {
       throw new ToolException(
           ExitCode.USAGE,
-          "--replica-assignment says how many partitions and replicas there are: leave out --partitions and --replication-factor");
+          "with --create, --replica-assignment cannot be combined with --partitions or --replication-factor");
     }
     Map<Integer, List<Integer>> replicas = new LinkedHashMap<>();
     for (String partition : text.split(",", -1)) {
@@ -243,8 +244,7 @@ public final class TopicsCommand extends RitsemCommand {
       if (!brokers.stream().allMatch(BROKER_ID.asMatchPredicate())) {
         throw new ToolException(
             ExitCode.USAGE,
-            "--replica-assignment has '%s' in place of broker ids such as 1:2"
-                .formatted(partition));
+            "--replica-assignment expects broker IDs such as 1:2, not '%s'".formatted(partition));
       }
       replicas.put(replicas.size(), brokers.stream().map(Integer::valueOf).toList());
     }
@@ -286,7 +286,7 @@ public final class TopicsCommand extends RitsemCommand {
       return Pattern.compile(topic.replace(',', '|')).asMatchPredicate();
     } catch (PatternSyntaxException e) {
       throw new ToolException(
-          ExitCode.USAGE, "--topic is no regular expression: " + e.getDescription(), e);
+          ExitCode.USAGE, "--topic is not a valid regular expression: " + e.getDescription(), e);
     }
   }
 
@@ -374,7 +374,7 @@ public final class TopicsCommand extends RitsemCommand {
     if (total == null) {
       throw new ToolException(
           ExitCode.USAGE,
-          "--alter needs --partitions; settings of a topic are changed by: ritsem configs");
+          "--alter requires --partitions; to change topic configs, use: ritsem configs");
     }
     change(
         session,
@@ -441,7 +441,7 @@ public final class TopicsCommand extends RitsemCommand {
 
   private String named() {
     if (topic == null) {
-      throw new ToolException(ExitCode.USAGE, "--topic is needed");
+      throw new ToolException(ExitCode.USAGE, "--topic is required");
     }
     return topic;
   }

@@ -52,7 +52,7 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
   @Option(
       names = "--max-transaction-timeout",
       paramLabel = "MINUTES",
-      description = "Only transactions that are open for longer (default: 15).")
+      description = "Show only transactions open for longer than this (default: 15).")
   private int maxTimeoutMinutes = 15;
 
   @Option(names = "--topic", paramLabel = "NAME", description = "Search this topic.")
@@ -87,10 +87,10 @@ final class HangingTransactionsCommand extends TransactionsSubcommand {
   @Override
   int run(ClientSession session) {
     if (topic == null && brokerId == null) {
-      throw new ToolException(ExitCode.USAGE, "--topic or --broker-id is missing");
+      throw new ToolException(ExitCode.USAGE, "--topic or --broker-id is required");
     }
     if (partition != null && topic == null) {
-      throw new ToolException(ExitCode.USAGE, "--partition needs --topic");
+      throw new ToolException(ExitCode.USAGE, "--partition requires --topic");
     }
     PartialResponses responses = new PartialResponses(session, err());
     List<Open> hanging = hanging(session, responses, open(session, responses));

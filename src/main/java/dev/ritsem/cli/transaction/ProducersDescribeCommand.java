@@ -38,7 +38,7 @@ final class ProducersDescribeCommand extends TransactionsSubcommand {
       names = "--partition",
       paramLabel = "P",
       required = true,
-      description = "The partition's number.")
+      description = "The partition number.")
   private int partition;
 
   @Option(

@@ -26,7 +26,7 @@ final class TransactionAbortCommand extends TransactionsSubcommand {
       names = "--partition",
       paramLabel = "P",
       required = true,
-      description = "The partition's number.")
+      description = "The partition number.")
   private int partition;
 
   @Option(
@@ -38,7 +38,7 @@ final class TransactionAbortCommand extends TransactionsSubcommand {
   @Option(
       names = "--producer-id",
       paramLabel = "ID",
-      description = "Producer id of the transaction.")
+      description = "Producer ID of the transaction.")
   private @Nullable Long producerId;
 
   @Option(names = "--producer-epoch", paramLabel = "EPOCH", description = "The producer's epoch.")
@@ -78,8 +78,8 @@ final class TransactionAbortCommand extends TransactionsSubcommand {
     if (producerId == null || producerEpoch == null || coordinatorEpoch == null) {
       throw new ToolException(
           ExitCode.USAGE,
-          "name the transaction by --start-offset, or by --producer-id, --producer-epoch and"
-              + " --coordinator-epoch");
+          "select the transaction by --start-offset, or by --producer-id, --producer-epoch "
+              + "and --coordinator-epoch");
     }
     return new AbortTransactionSpec(where, producerId, producerEpoch, known(coordinatorEpoch));
   }

@@ -14,7 +14,9 @@ import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 
 /** Describes one transactional id and its transaction. */
-@Command(name = "describe", description = "Show a transactional id and its transaction.")
+@Command(
+    name = "describe",
+    description = "Show the state of a transactional ID and its current transaction.")
 final class TransactionDescribeCommand extends TransactionalIdSubcommand {
   @Override
   int run(ClientSession session, String transactionalId, TransactionDescription found) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Lists the transactional ids. */
-@Command(name = "list", description = "List transactional ids and their states.")
+@Command(name = "list", description = "List transactional IDs and their states.")
 final class TransactionListCommand extends TransactionsSubcommand {
   /** What is missing if a coordinator does not respond, or has no leader. */
   static final String LISTED = "the transactional ids of node %s";
@@ -40,7 +40,7 @@ final class TransactionListCommand extends TransactionsSubcommand {
       paramLabel = "STATE,STATE",
       split = ",",
       hideParamSyntax = true,
-      description = "Only ids in these states (Ongoing, PrepareCommit, ...).")
+      description = "List only transactions in these states, such as Ongoing or PrepareCommit.")
   private List<String> states = new ArrayList<>();
 
   @Option(
@@ -48,19 +48,19 @@ final class TransactionListCommand extends TransactionsSubcommand {
       paramLabel = "ID,ID",
       split = ",",
       hideParamSyntax = true,
-      description = "Only ids of these producers.")
+      description = "List only transactions with these producer IDs.")
   private List<Long> producerIds = new ArrayList<>();
 
   @Option(
       names = "--duration-filter",
       paramLabel = "MS",
-      description = "Only transactions that have been open for longer.")
+      description = "List only transactions open for longer than this.")
   private @Nullable Long durationMs;
 
   @Option(
       names = "--transactional-id-pattern",
       paramLabel = "REGEX",
-      description = "Only transactional ids that match this regular expression as a whole.")
+      description = "List only transactional IDs that fully match this regular expression.")
   private @Nullable String pattern;
 
   @Override
@@ -86,7 +86,7 @@ final class TransactionListCommand extends TransactionsSubcommand {
     if (parsed.contains(TransactionState.UNKNOWN)) {
       throw new ToolException(
           ExitCode.USAGE,
-          "unknown state in '%s'; known are %s"
+          "unknown state in '%s'; valid states are %s"
               .formatted(
                   String.join(",", states),
                   Stream.of(TransactionState.values())

@@ -11,9 +11,7 @@ import picocli.CommandLine.Command;
 /** Ends the open transaction of a producer that is gone. */
 @Command(
     name = "terminate",
-    description =
-        "Abort the open transaction of a transactional id, and fence its producer if it still"
-            + " runs.")
+    description = "Abort the open transaction of a transactional ID and fence its producer.")
 final class TransactionTerminateCommand extends TransactionalIdSubcommand {
   @Override
   int run(ClientSession session, String transactionalId, TransactionDescription found) {

@@ -13,7 +13,7 @@ abstract class TransactionalIdSubcommand extends TransactionsSubcommand {
       names = "--transactional-id",
       paramLabel = "NAME",
       required = true,
-      description = "The transactional id.")
+      description = "The transactional ID.")
   private String transactionalId = "";
 
   abstract int run(ClientSession session, String transactionalId, TransactionDescription found);

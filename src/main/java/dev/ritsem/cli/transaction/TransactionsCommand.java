@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 /** Shows transactions and aborts hanging ones; Kafka's subcommands and option names. */
 @Command(
     name = "transactions",
-    description = "List and describe transactions, find those that hang, and abort them.",
+    description = "List, describe and abort transactions, and find hanging transactions.",
     subcommands = {
       TransactionListCommand.class,
       TransactionDescribeCommand.class,
@@ -19,8 +19,8 @@ import picocli.CommandLine.Mixin;
     },
     footer = {
       "",
-      "Readers that see only what is committed stop at the first open transaction of a partition.",
-      "One hangs if its coordinator does not know of it, and so will never end it.",
+      "Consumers with read_committed cannot read past the first open transaction in a partition.",
+      "A hanging transaction is unknown to its coordinator, so it never completes.",
       "",
       "Examples:",
       "  ritsem transactions list --state Ongoing",
@@ -30,8 +30,8 @@ import picocli.CommandLine.Mixin;
       "  ritsem transactions abort --topic rides --partition 0 --start-offset 42",
       "  ritsem transactions terminate --transactional-id billing-1",
       "",
-      "Exit codes: 0 done; 1 refused, not found, or a node did not respond; 2 wrong usage; 5 no",
-      "broker answered."
+      "Exit codes: 0 success; 1 rejected, not found, or a node did not respond; 2 invalid usage;",
+      "5 no broker responded."
     })
 public final class TransactionsCommand extends RitsemCommand {
   @Mixin private ConnectionOptions connection = new ConnectionOptions();

@@ -47,7 +47,7 @@ class BackgroundWorkerTest {
                       List.of("sh", "-c", "echo 'ritsem connect start: it already runs'; exit 4")))
           .withMessage("it already runs")
           .satisfies(failure -> assertThat(failure.exitCode()).isEqualTo(4));
-      assertThat(out.toString()).doesNotContain("responds at");
+      assertThat(out.toString()).doesNotContain("running in the background");
     } finally {
       earlier.stop(0);
     }

@@ -22,7 +22,7 @@ class BackgroundStartTest {
             () ->
                 new BackgroundStart.Begun(ended, directory, output, directory.resolve("ritsem.log"))
                     .serving())
-        .hasMessageContainingAll(output.toString(), "is the disk full?", "Without --daemon");
+        .hasMessageContainingAll(output.toString(), "is the disk full?", "without --daemon");
   }
 
   @Test
@@ -35,6 +35,6 @@ class BackgroundStartTest {
 
     assertThatThrownBy(
             () -> new BackgroundStart.Begun(killed, directory, directory, directory).serving())
-        .hasMessageContaining("signal 9 has ended the node");
+        .hasMessageContaining("signal 9 terminated the node");
   }
 }

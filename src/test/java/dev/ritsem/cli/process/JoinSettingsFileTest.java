@@ -80,7 +80,7 @@ class JoinSettingsFileTest {
 
     assertThatThrownBy(() -> file.create(List.of("node.id=4")))
         .isInstanceOf(ToolException.class)
-        .hasMessageContaining("node 4 already runs or starts");
+        .hasMessageContaining("node 4 is already running or starting");
   }
 
   @Test

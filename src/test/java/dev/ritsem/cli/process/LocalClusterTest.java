@@ -87,7 +87,7 @@ class LocalClusterTest {
 
     assertThatThrownBy(() -> LocalClusterFile.read(data))
         .isInstanceOf(ToolException.class)
-        .hasMessageContaining("remove it");
+        .hasMessageContaining("delete it");
   }
 
   @Test

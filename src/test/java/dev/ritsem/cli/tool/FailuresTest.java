@@ -22,6 +22,6 @@ class FailuresTest {
     assertThat(exitCode).isEqualTo(ExitCode.FAILED);
     assertThat(text.toString())
         .startsWith("ritsem consume: old-0 at offset 0: unexpected")
-        .contains("The node's log has the cause", "health TOPIC-PARTITION");
+        .contains("check the node's log", "health TOPIC-PARTITION");
   }
 }

@@ -196,12 +196,28 @@ public final class Admin implements AutoCloseable {
    * @param totalCount the number of partitions afterwards
    */
   public CompletionStage<Done> createPartitions(String topic, int totalCount) {
-    return topics.createPartitions(topic, totalCount, /* validateOnly= */ false);
+    return topics.createPartitions(topic, totalCount, List.of(), /* validateOnly= */ false);
   }
 
-  /** Fails as {@link #createPartitions} would, and changes nothing. */
+  /**
+   * Adds partitions to a topic on the given brokers.
+   *
+   * @param totalCount the number of partitions afterwards
+   * @param assignments the broker IDs of each new partition, preferred leader first; empty to let
+   *     the controller choose
+   */
+  public CompletionStage<Done> createPartitions(
+      String topic, int totalCount, List<List<Integer>> assignments) {
+    return topics.createPartitions(
+        topic,
+        totalCount,
+        assignments.stream().map(List::copyOf).toList(),
+        /* validateOnly= */ false);
+  }
+
+  /** Fails as {@link #createPartitions(String, int)} would, and changes nothing. */
   public CompletionStage<Done> validatePartitions(String topic, int totalCount) {
-    return topics.createPartitions(topic, totalCount, /* validateOnly= */ true);
+    return topics.createPartitions(topic, totalCount, List.of(), /* validateOnly= */ true);
   }
 
   /** The configuration of a topic, broker or group, with the source of each value. */

@@ -51,6 +51,22 @@ class ToolsTest {
   }
 
   @Test
+  void addedPartitionsUseTheirPartOfTheReplicaAssignment() {
+    client("topics", "--create", "--topic", "grown", "--partitions", "1");
+    String[] alter = {"--alter", "--topic", "grown", "--partitions", "2", "--replica-assignment"};
+
+    assertThat(client("topics", with(alter, "1")).err()).contains("must list 2 partitions");
+    assertThat(client("topics", with(alter, "1,7")).exitCode())
+        .as("there is no broker 7")
+        .isEqualTo(ExitCode.FAILED);
+    assertThat(client("topics", with(alter, "7,1")).exitCode())
+        .as("the entry of the existing partition is ignored")
+        .isEqualTo(ExitCode.OK);
+    assertThat(client("topics", "--describe", "--topic", "grown").out())
+        .contains("PartitionCount: 2");
+  }
+
+  @Test
   void aTopicIsCreatedDescribedExtendedAndDeleted() {
     assertThat(
             client("topics", "--create", "--topic", "life", "--config", "retention.ms=5000").out())

@@ -190,7 +190,9 @@ public final class TopicsCommand extends RitsemCommand {
   private void checkOptions() {
     boolean filters = underReplicated || unavailable || underMinIsr || atMinIsr || withOverrides;
     requireAction(
-        assignment != null, "--replica-assignment requires --create or --alter", action.create);
+        assignment != null,
+        "--replica-assignment requires --create or --alter",
+        action.create || action.alter);
     requireAction(
         replicationFactor != null, "--replication-factor requires --create", action.create);
     requireAction(
@@ -233,7 +235,7 @@ public final class TopicsCommand extends RitsemCommand {
   }
 
   private Map<Integer, List<Integer>> assigned(String text) {
-    if (partitions != null || replicationFactor != null) {
+    if (action.create && (partitions != null || replicationFactor != null)) {
       throw new ToolException(
           ExitCode.USAGE,
           "with --create, --replica-assignment cannot be combined with --partitions or --replication-factor");
@@ -379,7 +381,8 @@ public final class TopicsCommand extends RitsemCommand {
     change(
         session,
         name -> {
-          session.request(admin -> admin.createPartitions(name, total));
+          List<List<Integer>> added = addedReplicas(session, name, total);
+          session.request(admin -> admin.createPartitions(name, total, added));
           output.report(
               "Topic %s has %d partitions.".formatted(name, total),
               new JsonObject()
@@ -387,6 +390,22 @@ public final class TopicsCommand extends RitsemCommand {
                   .with("partitions", total)
                   .with("result", "altered"));
         });
+  }
+
+  /** As in Kafka's tool, the assignment lists all partitions and the existing ones are ignored. */
+  private List<List<Integer>> addedReplicas(ClientSession session, String name, int total) {
+    if (assignment == null) {
+      return List.of();
+    }
+    Map<Integer, List<Integer>> all = assigned(assignment);
+    if (all.size() != total) {
+      throw new ToolException(
+          ExitCode.USAGE,
+          "--replica-assignment must list %s, including the existing ones"
+              .formatted(Plural.of(total, "partition")));
+    }
+    int existing = session.request(admin -> admin.describeTopic(name)).partitions().size();
+    return all.values().stream().skip(existing).toList();
   }
 
   private void empty(ClientSession session) {

@@ -4,6 +4,7 @@ import java.util.List;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopicCollection;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -72,10 +73,18 @@ final class AdminRequests {
         .setTimeoutMs(timeoutMs);
   }
 
-  CreatePartitionsRequestData createPartitions(String topic, int totalCount) {
+  CreatePartitionsRequestData createPartitions(
+      String topic, int totalCount, List<List<Integer>> assignments) {
+    List<CreatePartitionsAssignment> brokers =
+        assignments.stream()
+            .map(ids -> new CreatePartitionsAssignment().setBrokerIds(ids))
+            .toList();
     CreatePartitionsTopicCollection topics = new CreatePartitionsTopicCollection();
     topics.add(
-        new CreatePartitionsTopic().setName(topic).setCount(totalCount).setAssignments(null));
+        new CreatePartitionsTopic()
+            .setName(topic)
+            .setCount(totalCount)
+            .setAssignments(brokers.isEmpty() ? null : brokers));
     return new CreatePartitionsRequestData().setTopics(topics).setTimeoutMs(timeoutMs);
   }
 }

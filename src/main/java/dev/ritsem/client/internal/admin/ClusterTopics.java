@@ -157,7 +157,7 @@ public final class ClusterTopics {
   }
 
   public CompletionStage<Done> createPartitions(
-      String topic, int totalCount, boolean validateOnly) {
+      String topic, int totalCount, List<List<Integer>> assignments, boolean validateOnly) {
     return retries
         .run(
             "Adding partitions to topic " + topic,
@@ -165,7 +165,9 @@ public final class ClusterTopics {
                 cluster
                     .atController(
                         ApiKeys.CREATE_PARTITIONS,
-                        requests.createPartitions(topic, totalCount).setValidateOnly(validateOnly),
+                        requests
+                            .createPartitions(topic, totalCount, assignments)
+                            .setValidateOnly(validateOnly),
                         CreatePartitionsResponseData.class)
                     .thenApply(
                         response -> {

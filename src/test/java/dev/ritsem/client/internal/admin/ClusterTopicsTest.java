@@ -57,7 +57,7 @@ class ClusterTopicsTest {
 
     TopicDescription described =
         topics
-            .createPartitions("rides", 5, false)
+            .createPartitions("rides", 5, List.of(), false)
             .thenCompose(done -> topics.describe("rides"))
             .toCompletableFuture()
             .get();

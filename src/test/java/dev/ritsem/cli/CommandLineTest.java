@@ -76,6 +76,20 @@ class CommandLineTest {
     assertThat(run.out()).startsWith("ritsem ").contains("Java");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "orders --checks",
+        "--local --watch",
+        "--node-id 1",
+        "--local --bootstrap-server a:1",
+        "--exit-when-healthy"
+      })
+  void healthRejectsOptionsThatItWouldIgnore(String options) {
+    assertThat(ToolRun.of(("health " + options).split(" ", -1)).exitCode())
+        .isEqualTo(ExitCode.USAGE);
+  }
+
   @Test
   void aClusterCannotShrink() throws IOException {
     Files.writeString(

@@ -2,6 +2,7 @@ package dev.ritsem.cli.demo;
 
 import dev.ritsem.cli.demo.FileChunks.DemoFile;
 import dev.ritsem.cli.tool.Latencies;
+import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.Plural;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -99,18 +100,21 @@ final class DemoReport {
     segments.stream().limit(SEGMENTS_SHOWN).forEach(segment -> row("", "%s", segment));
   }
 
+  private void suggest(String arguments) {
+    line("  " + Launcher.commandLine() + " " + arguments);
+  }
+
   private void tryNext(DemoNode node) {
     line("");
     line("@|bold Try next|@");
-    line("  scripts/ritsem demo --file YOUR-FILE        any size, text or binary");
+    suggest("demo --file YOUR-FILE        any size, text or binary");
     if (node.temporary()) {
-      line("  scripts/ritsem demo --data demo-data        and then:");
-      line("  scripts/ritsem log dump demo-data/demo-0 --print-data-log");
+      suggest("demo --data demo-data        and then:");
+      suggest("log dump demo-data/demo-0 --print-data-log");
     } else {
-      line("  scripts/ritsem log dump " + node.data() + "/demo-0 --print-data-log");
+      suggest("log dump " + node.data() + "/demo-0 --print-data-log");
     }
-    line(
-        "  scripts/ritsem start --daemon               a node for any Kafka client on localhost:9092");
+    suggest("start --daemon               a node for any Kafka client on localhost:9092");
     line("");
   }
 

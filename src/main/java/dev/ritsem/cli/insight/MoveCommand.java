@@ -1,6 +1,7 @@
 package dev.ritsem.cli.insight;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolCluster;
@@ -117,7 +118,13 @@ public final class MoveCommand extends InsightCommand {
       return toNodes(cluster, state, partitions);
     }
     limit(cluster, partitions);
-    return cancel ? cancel(cluster, partitions) : ExitCode.OK;
+    if (cancel) {
+      return cancel(cluster, partitions);
+    }
+    if (!printsTable()) {
+      print(new JsonObject().with("throttle", throttle).with("dryRun", dryRun));
+    }
+    return ExitCode.OK;
   }
 
   /**

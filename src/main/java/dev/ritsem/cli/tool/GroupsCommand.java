@@ -121,6 +121,10 @@ public final class GroupsCommand extends RitsemCommand {
 
   @Override
   public Integer call() {
+    if (export && !output.isTable()) {
+      throw new ToolException(
+          ExitCode.USAGE, "--export prints CSV and cannot be combined with --output");
+    }
     checkOptions();
     try (ClientSession session = ClientSession.open(connection)) {
       if (action.list) {

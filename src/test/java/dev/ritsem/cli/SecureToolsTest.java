@@ -117,7 +117,7 @@ class SecureToolsTest {
             "health hidden-0",
             "or you are not authorized to see it",
             "tail hidden",
-            "or you are not authorized to see it",
+            "or you may not see it",
             "topics --describe --topic hidden",
             "Authorization failed")
         .forEach(

@@ -101,7 +101,7 @@ record LocalCluster(
     if (!taken.isEmpty()) {
       throw new ToolException(
           ExitCode.NODE,
-          ("%s is in use: stop the program that uses it, or choose other ports with --port and --cluster-port")
+          "%s is in use: stop the program that uses it, or choose other ports with --port and --cluster-port"
               .formatted(String.join(", ", taken)));
     }
   }

@@ -62,6 +62,7 @@ public final class BootstrapCheck {
    * begin with the one that has responded first: others may stand still.
    */
   public static void run(ConnectionOptions options) {
+    options.awaitStartingNodes();
     ChosenBootstrapServers servers = options.servers();
     String name = options.properties().getOrDefault(PROTOCOL, SecurityProtocol.PLAINTEXT.name);
     if (!SecurityProtocol.names().contains(name)) {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 public record ChosenBootstrapServers(String list, String origin) {
   static final String VARIABLE = "RITSEM_BOOTSTRAP_SERVERS";
 
-  private static final String DEFAULT = "localhost:9092";
+  static final ChosenBootstrapServers DEFAULT =
+      new ChosenBootstrapServers("localhost:9092", "the default");
 
   /** The same servers in another order. */
   ChosenBootstrapServers beginningWith(BrokerAddress first) {
@@ -54,7 +55,7 @@ public record ChosenBootstrapServers(String list, String origin) {
     }
     return running
         .get()
-        .map(servers -> new ChosenBootstrapServers(servers, "the local nodes"))
-        .orElseGet(() -> new ChosenBootstrapServers(DEFAULT, "the default"));
+        .map(servers -> new ChosenBootstrapServers(servers, "the nodes that run here"))
+        .orElse(DEFAULT);
   }
 }

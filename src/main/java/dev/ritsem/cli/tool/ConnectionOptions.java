@@ -114,6 +114,14 @@ public final class ConnectionOptions {
     return chosen;
   }
 
+  /** Waits for nodes that are starting on this machine, if no other address is known. */
+  void awaitStartingNodes() {
+    if (servers().equals(ChosenBootstrapServers.DEFAULT)) {
+      StartedNodes.ofLauncher().awaitStart(err(), timeout());
+      chosen = null;
+    }
+  }
+
   /** Makes one of the servers the first one. */
   void preferServer(BrokerAddress server) {
     chosen = servers().beginningWith(server);

@@ -1,15 +1,20 @@
 package dev.ritsem.cli.tool;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -99,15 +104,8 @@ public final class StartedNodes {
    * @throws ToolException if there are several, which it names
    */
   public Optional<Cluster> cluster() {
-    List<PidFile.Entry> nodes = running(PidFile.find(workingDirectory.resolve(DATA)));
-    if (nodes.isEmpty()) {
-      nodes = recorded(true);
-    }
-    if (nodes.isEmpty()) {
-      nodes = recorded(false);
-    }
     Map<String, Cluster> clusters = new LinkedHashMap<>();
-    for (PidFile.Entry node : withOthers(nodes)) {
+    for (PidFile.Entry node : withOthers(nearest())) {
       node.address()
           .ifPresent(
               address ->
@@ -123,6 +121,57 @@ public final class StartedNodes {
                   .collect(Collectors.joining(" or ")));
     }
     return clusters.values().stream().findFirst();
+  }
+
+  /**
+   * Waits while nodes run here and none of them serves clients yet, so that {@link #cluster} finds
+   * their addresses.
+   *
+   * @throws ToolException if they are still starting after the limit
+   */
+  void awaitStart(PrintWriter err, Duration limit) {
+    AtomicBoolean abandoned = new AtomicBoolean();
+    try {
+      new AnnouncedWait(err, "a node on this machine to finish starting", limit)
+          .get(ProcessEnd.when(() -> abandoned.get() || starting().isEmpty()));
+    } catch (TimeoutException e) {
+      Optional<PidFile.Entry> node = starting();
+      if (node.isPresent()) {
+        throw new ToolException(ExitCode.UNREACHABLE, stillStarting(node.get()), e);
+      }
+    } catch (ExecutionException e) {
+      throw new ToolException(ExitCode.FAILED, String.valueOf(e.getCause()), e);
+    } catch (InterruptedException e) {
+      throw ToolException.interrupted(e);
+    } finally {
+      abandoned.set(true);
+    }
+  }
+
+  private static String stillStarting(PidFile.Entry node) {
+    return "node %d is still starting%s. Check its log, or wait longer with --timeout"
+        .formatted(
+            node.nodeId(),
+            node.waitingFor().isEmpty() ? "" : " and is waiting for " + node.waitingFor());
+  }
+
+  /** A node that is starting; empty if another one already serves clients. */
+  private Optional<PidFile.Entry> starting() {
+    List<PidFile.Entry> nodes = nearest();
+    return nodes.stream().anyMatch(PidFile.Entry::serves)
+        ? Optional.empty()
+        : nodes.stream().findFirst();
+  }
+
+  private List<PidFile.Entry> nearest() {
+    List<PidFile.Entry> nodes = running(PidFile.find(workingDirectory.resolve(DATA)));
+    if (nodes.isEmpty()) {
+      nodes = recorded(true);
+    }
+    if (nodes.isEmpty()) {
+      nodes = recorded(false);
+    }
+    return nodes;
   }
 
   /** Adds the nodes of the same clusters that have their data elsewhere. */

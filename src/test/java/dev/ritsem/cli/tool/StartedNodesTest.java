@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.cli.tool.StartedNodes.Cluster;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +90,36 @@ class StartedNodesTest {
 
     assertThat(new StartedNodes(records, here).cluster()).isEmpty();
     assertThat(stale).doesNotExist();
+  }
+
+  @Test
+  void aStartingNodeIsAwaited() throws IOException {
+    Path data = Files.createDirectories(here.resolve("data"));
+    PidFile.writeStarting(data, 1, "node 2");
+    PrintWriter servesOnceAwaited =
+        new PrintWriter(Writer.nullWriter()) {
+          @Override
+          public void flush() {
+            PidFile.write(data, 1, "cluster-a", List.of("PLAINTEXT://localhost:9192"), "", null);
+          }
+        };
+    StartedNodes nodes = new StartedNodes(records, here);
+
+    nodes.awaitStart(servesOnceAwaited, Duration.ofMinutes(1));
+
+    assertThat(nodes.cluster()).contains(new Cluster("localhost:9192", null));
+  }
+
+  @Test
+  void aNodeThatDoesNotFinishStartingIsNamedWithWhatItWaitsFor() throws IOException {
+    StartedNodes nodes = new StartedNodes(records, here);
+    PrintWriter err = new PrintWriter(Writer.nullWriter());
+    nodes.awaitStart(err, Duration.ofMillis(1));
+    PidFile.writeStarting(Files.createDirectories(here.resolve("data")), 1, "node 2");
+
+    assertThatThrownBy(() -> nodes.awaitStart(err, Duration.ofMillis(1)))
+        .isInstanceOf(ToolException.class)
+        .hasMessageContaining("node 1 is still starting and is waiting for node 2");
   }
 
   private Path node(String name, String clusterId, String endpoints) throws IOException {

@@ -7,6 +7,8 @@ import dev.ritsem.cli.tool.ProcessEnd;
 import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;
+import dev.ritsem.config.SettingsLoader;
+import dev.ritsem.http.HttpAddress;
 import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.metadata.access.AclsImage;
 import dev.ritsem.metadata.access.ScramImage;
@@ -74,7 +76,8 @@ public final class TakeoverCommand extends RitsemCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Settings settings = new StartRequest(config, null, assignments, false, null).load().settings();
+    SettingsLoader.Loaded loaded = new StartRequest(config, null, assignments, false, null).load();
+    Settings settings = loaded.settings();
     KafkaTakeover takeover = new KafkaTakeover(NioDisk.INSTANCE, settings);
     if (!takeover.isKafkas() && takeover.isReleased()) {
       throw new ToolException(
@@ -102,6 +105,7 @@ public final class TakeoverCommand extends RitsemCommand {
           ExitCode.FAILED, "Kafka's metadata cannot be read: " + e.getMessage(), e);
     }
     show(takeover, kafka);
+    showSettings(loaded);
     if (!kafka.possible()) {
       out().println("\nNothing was changed. Fix what prevents the takeover, and try again.");
       return ExitCode.FAILED;
@@ -109,7 +113,8 @@ public final class TakeoverCommand extends RitsemCommand {
     if (checkOnly) {
       out()
           .println(
-              "\nNothing was changed. To take it over, stop Kafka and run this without --check.");
+              "\nThis node can be taken over. Nothing was changed: stop Kafka, then run this command"
+                  + " without --check.");
       return ExitCode.OK;
     }
     takeover.approve();
@@ -162,6 +167,21 @@ public final class TakeoverCommand extends RitsemCommand {
     show(
         "What will be different:",
         kafka.findings().stream().filter(one -> !one.prevents()).toList());
+  }
+
+  private void showSettings(SettingsLoader.Loaded loaded) {
+    loaded.notes().forEach(note -> out().printf("%n%s%n", note));
+    loaded.warnings().forEach(warning -> out().printf("%nWarning: %s%n", warning));
+    HttpAddress.of(loaded.settings())
+        .ifPresent(
+            address ->
+                out()
+                    .printf(
+                        "%nRitsem opens HTTP ports that Kafka does not have:%n"
+                            + "  %s:%d for metrics and the console, which can change the cluster%n"
+                            + "  ritsem.registry.port (default 8081) and ritsem.rest.port (default 8082) on the same host%n"
+                            + "They require authentication if a client listener does. An empty ritsem.http.address closes them.%n",
+                        address.host(), address.port()));
   }
 
   private void line(String what, int count, @Nullable String more) {

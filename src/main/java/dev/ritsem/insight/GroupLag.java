@@ -213,7 +213,7 @@ public record GroupLag(
     return type.equalsIgnoreCase("share");
   }
 
-  private boolean isEmpty() {
+  boolean isEmpty() {
     return state.equalsIgnoreCase("Empty");
   }
 }

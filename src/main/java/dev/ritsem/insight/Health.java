@@ -369,10 +369,11 @@ public record Health(
   private static void groups(List<Problem> problems, List<GroupLag> groups) {
     Map<HoldingTransaction, List<String>> held = new LinkedHashMap<>();
     List<String> behind = new ArrayList<>();
+    List<String> idle = new ArrayList<>();
     for (GroupLag group : groups) {
       if (group.seconds() != null && group.seconds() >= BEHIND_S) {
         if (group.heldBy() == null) {
-          behind.add(group.group());
+          (group.isEmpty() ? idle : behind).add(group.group());
         } else {
           held.computeIfAbsent(group.heldBy(), key -> new ArrayList<>()).add(group.group());
         }
@@ -389,6 +390,18 @@ public record Health(
                             count(names.size(), "group is", "groups are"), transaction.describe()),
                     names,
                     sentence(transaction.next()))));
+    if (!idle.isEmpty()) {
+      problems.add(
+          problem(
+              Status.HEALTHY,
+              "groups-idle",
+              "%s behind by more than %s"
+                  .formatted(
+                      count(idle.size(), "group without members is", "groups without members are"),
+                      Quantities.duration(BEHIND_S)),
+              idle,
+              "Start the consumers, or delete groups that you no longer need"));
+    }
     if (!behind.isEmpty()) {
       problems.add(
           problem(

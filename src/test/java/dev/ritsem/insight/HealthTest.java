@@ -99,6 +99,22 @@ class HealthTest {
   }
 
   @Test
+  void oldLagDegradesTheClusterOnlyIfTheGroupHasMembers() {
+    assertThat(withLaggingGroup("Stable").status()).isEqualTo(Status.DEGRADED);
+
+    Health idle = withLaggingGroup("Empty");
+    assertThat(idle.status()).isEqualTo(Status.HEALTHY);
+    assertThat(idle.problems()).flatExtracting(Problem::examples).containsExactly("billing");
+  }
+
+  private static Health withLaggingGroup(String state) {
+    GroupLag group =
+        new GroupLag("billing", state, "classic", 1, 9L, 3_600L, null, List.of(), null, null);
+    return Health.of(
+        cluster(ALL, partition(1, 1, 2, 3)), EMPTY_DISKS, new GroupLags(List.of(group), List.of()));
+  }
+
+  @Test
   void neitherAnObserverNorABrokerThatIsDownIsALaggingVoter() {
     PartitionData observed = quorum(5_010, voter(3)).setObservers(List.of(voter(4)));
     assertThat(health(ALL, observed).status()).isEqualTo(Status.HEALTHY);

@@ -209,8 +209,8 @@ public final class ClusterClient {
    */
   public static BrokerId leader(MetadataResponseData metadata, TopicPartition partition) {
     MetadataResponseTopic topic = metadata.topics().find(partition.topic());
-    if (topic == null) {
-      throw new UnknownTopicOrPartitionException("Topic " + partition.topic() + " is unknown");
+    if (topic == null || topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
+      throw new UnknownTopicOrPartitionException("Topic " + partition.topic() + " does not exist");
     }
     throwIfFailed(topic.errorCode(), "Topic " + partition.topic(), null);
     MetadataResponsePartition found =

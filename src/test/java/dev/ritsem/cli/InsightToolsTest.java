@@ -246,6 +246,22 @@ class InsightToolsTest {
   }
 
   @Test
+  void aMisspeltTopicIsReportedAsMissing() {
+    assertThat(client("resend", "orders", "--records", "0:0", "--to", "ordrs-retry").err())
+        .contains("Topic ordrs-retry does not exist");
+  }
+
+  @Test
+  void aRejectedRecordIsReportedWithItsReasonOnly() {
+    client("topics", "--create", "--topic", "keyed", "--config", "cleanup.policy=compact");
+
+    ToolRun run = ToolRun.at(servers, "no key\n", "produce", "--topic", "keyed");
+
+    client("topics", "--delete", "--topic", "keyed");
+    assertThat(run.err()).contains("without key").doesNotContain("RecordError");
+  }
+
+  @Test
   void onlyCommittedRecordsAreResent() throws Exception {
     for (String topic : List.of("payments", "dlq.payments")) {
       client("topics", "--create", "--topic", topic);

@@ -159,7 +159,17 @@ final class ProduceResponses {
       ErrorCode error, PendingProducerBatch batch, PartitionProduceResponse result) {
     Errors kafka = Errors.forCode(error.code());
     String message = result.errorMessage() == null ? kafka.message() : result.errorMessage();
-    return kafka.exception(batch.partition() + ": " + message);
+    // The broker's summary of rejected records is a dump of Java objects, as in Apache Kafka.
+    String reason =
+        result.recordErrors().stream()
+            .filter(record -> record.batchIndexErrorMessage() != null)
+            .findFirst()
+            .map(
+                record ->
+                    "the batch was rejected because of its record at index %d: %s"
+                        .formatted(record.batchIndex(), record.batchIndexErrorMessage()))
+            .orElse(message);
+    return kafka.exception(batch.partition() + ": " + reason);
   }
 
   /** Sends a batch again after a pause: it may not be stored. */

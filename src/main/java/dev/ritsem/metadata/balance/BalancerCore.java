@@ -350,10 +350,19 @@ public final class BalancerCore {
       @Nullable ControlBalancer command,
       MeasuredLoads loads,
       long nowMs) {
-    if (command == null) {
-      return plan(image, settings, settings.scope(), loads, nowMs);
+    BalanceImage state = BalanceImage.of(image);
+    if (state.settled().isEmpty()) {
+      // The balancer's first step does the same. Until then, every node would count as new.
+      List<BrokerId> settled =
+          new ClusterView(image, times, settings.lostAfter(), nowMs).firstSettled();
+      state =
+          new BalanceImage(
+              state.paused(), state.requested(), settled, state.leaving(), state.moving());
     }
-    BalanceImage after = BalanceControl.after(BalanceImage.of(image), command);
+    if (command == null) {
+      return plan(image.with(BalanceImage.PART, state), settings, settings.scope(), loads, nowMs);
+    }
+    BalanceImage after = BalanceControl.after(state, command);
     return plan(
         image.with(BalanceImage.PART, after),
         settings,

@@ -2,6 +2,7 @@ package dev.ritsem.metadata.balance;
 
 import dev.ritsem.calls.BalancePlan.Obstacle;
 import dev.ritsem.metadata.balance.BalancedBroker.Standing;
+import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.placement.PlacedBroker;
 import dev.ritsem.placement.PlacedPartition;
@@ -59,7 +60,10 @@ final class RemainingImbalance {
                 new Obstacle(
                     name(broker),
                     little + ", and no partition fits into the gap",
-                    "add partitions to the largest topics"));
+                    draft.placement().partitions().stream()
+                        .max(Comparator.comparingDouble(one -> one.load(resource, true)))
+                        .map(one -> remedyFor(draft.present(one).id().topic()))
+                        .orElseThrow()));
   }
 
   private static Obstacle kept(PlacedBroker broker, String deviation, Obstacle why) {
@@ -97,13 +101,22 @@ final class RemainingImbalance {
           "%s; %s alone is %d %% of a share"
               .formatted(
                   much, largest, Math.round(most / shares.share(resource, broker) * PERCENT)),
-          "add partitions to topic %s, unless a few keys have most of its records"
-              .formatted(largest.topic()));
+          remedyFor(largest.topic()));
     }
     return new Obstacle(
         name(broker),
         much + ", and the other nodes have no room, a replica already, or one in their rack",
         "add a node: 'ritsem join'");
+  }
+
+  /**
+   * More partitions in an internal topic would separate groups and transactions from their state.
+   */
+  private static String remedyFor(String topic) {
+    return SystemTopics.isManagedByBrokers(topic)
+        ? "nothing; the largest load is in the internal topic %s, which cannot be split"
+            .formatted(topic)
+        : "add partitions to topic %s, unless a few keys have most of its records".formatted(topic);
   }
 
   private static String name(PlacedBroker broker) {

@@ -263,6 +263,30 @@ class BalancePlannerTest {
             });
   }
 
+  @Test
+  void neverAdvisesAddingPartitionsToAnInternalTopic() {
+    Random random = Seeds.random(1);
+    RandomCluster cluster = RandomCluster.of(random, 3, 3, 0, 40, 1, 0);
+    List<BalancedPartition> partitions = new ArrayList<>(cluster.partitions());
+    BalancedPartition first = partitions.get(0);
+    partitions.add(
+        new BalancedPartition(
+            new TopicPartition("__consumer_offsets", 0),
+            first.replicas(),
+            first.inSync(),
+            first.motion(),
+            1L << 40,
+            0,
+            0));
+
+    BalancePlan plan =
+        new RandomCluster(cluster.brokers(), partitions).plan(BalanceScope.LOAD, random);
+
+    assertThat(plan.obstacles())
+        .anyMatch(obstacle -> obstacle.reason().contains("__consumer_offsets-0"))
+        .noneMatch(obstacle -> obstacle.remedy().contains("add partitions"));
+  }
+
   /** Every five minutes there is a plan, and the load of each partition has its own hours. */
   @Test
   void doesNotFollowTheLoadOfTheDay() {

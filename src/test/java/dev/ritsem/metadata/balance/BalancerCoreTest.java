@@ -2,6 +2,7 @@ package dev.ritsem.metadata.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.calls.BalancePlan;
 import dev.ritsem.calls.BalancerCommand.Command;
 import dev.ritsem.calls.BalancerStatus;
 import dev.ritsem.calls.BalancerStatus.Phase;
@@ -88,6 +89,23 @@ class BalancerCoreTest {
     long version = cluster.image.version();
     pass(Duration.ofHours(1));
     assertThat(cluster.image.version()).isEqualTo(version);
+  }
+
+  @Test
+  void thePreviewInTheFirstMinuteOfAClusterTreatsOnlyTheEmptyNodeAsNew() {
+    pass(TICK);
+    MeasuredLoads measured = loads();
+    MeasuredLoads oneSmallLog =
+        new MeasuredLoads(
+            measured.freeBytes(),
+            Map.of(new TopicPartition("t0", 0), 800L),
+            measured.traffic(),
+            missing);
+
+    BalancePlan plan = core.preview(cluster.image, settings, null, oneSmallLog, now);
+
+    assertThat(plan.moves()).isNotEmpty();
+    assertThat(plan.obstacles()).allMatch(obstacle -> obstacle.subject().equals("node 3"));
   }
 
   @Test

@@ -223,7 +223,7 @@ public final class HttpServer {
     place =
         address.port() == 0 || address.port() == bound.getPort()
             ? url
-            : "%s (port %d is in use by another program)".formatted(url, address.port());
+            : "%s (port %d is in use)".formatted(url, address.port());
     log.info("console: {}", place);
     if (login.isOpen() && !bound.getAddress().isLoopbackAddress()) {
       log.warn(

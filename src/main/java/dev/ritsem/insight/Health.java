@@ -334,7 +334,9 @@ public record Health(
               "nodes-down",
               "N" + nodes(down, "is down", "are down").substring(1),
               down,
-              "Start it again. The end of its log says why it has stopped"
+              (down.size() == 1
+                      ? "Start it again. The end of its log says why it has stopped"
+                      : "Start them again. Their logs say why they stopped")
                   + (voters.isEmpty() ? "" : ". " + replacement(voters, state.controller()))));
     }
   }

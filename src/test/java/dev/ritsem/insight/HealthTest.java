@@ -99,6 +99,12 @@ class HealthTest {
   }
 
   @Test
+  void theAdviceForSeveralStoppedNodesIsInThePlural() {
+    assertThat(Health.of(cluster(List.of(1)), EMPTY_DISKS, GroupLags.NONE).problems())
+        .anyMatch(problem -> problem.next().startsWith("Start them again"));
+  }
+
+  @Test
   void oldLagDegradesTheClusterOnlyIfTheGroupHasMembers() {
     assertThat(withLaggingGroup("Stable").status()).isEqualTo(Status.DEGRADED);
 

@@ -1,6 +1,6 @@
 # What Prometheus asks a Ritsem cluster for. Replace the addresses; each node serves HTTP at its ritsem.http.address.
 # With a login at the listeners, add basic_auth (and scheme: https, tls_config) with a user who may describe the cluster, topics and
-# groups: docs/operations.md has the command.
+# groups: docs/guides/operate/monitor.md has the command.
 global:
   scrape_interval: 15s
 

@@ -13,8 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -27,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every command of docs/from-kafka.md does its work, in the order of the document, beside an Apache
- * Kafka node with its scripts.
+ * Every command of the Kafka guides in docs/guides/migrate does its work, in the order of the
+ * document, beside an Apache Kafka node with its scripts.
  */
 @Tag("nightly")
 @Timeout(600)
@@ -65,7 +63,6 @@ class FromKafkaGuideIT {
             log.retention.hours=-1
             """
                 .formatted(kafkaPort, FreePorts.next(), data.resolve("a"), data.resolve("b")));
-    Files.createSymbolicLink(directory.resolve("scripts"), Checkout.root().resolve("scripts"));
     Files.createDirectory(directory.resolve("bin"));
     program("kafka-server-start.sh", "kafka-tools-4.4.0", "kafka.Kafka");
     // As Kafka's own script, it does not wait for the end.
@@ -96,29 +93,25 @@ class FromKafkaGuideIT {
 
   @AfterEach
   void endAll() {
-    ExternalProgram.command(
-        "",
-        "bash",
-        "-c",
+    GuideShell.run(
+        directory,
         """
-        cd '%s'
+        set +e
         kill $(sed -n '1s/ .*//p' connect/mirror.pid)
-        scripts/ritsem stop --data kafka-logs/a
-        scripts/ritsem stop --data ritsem
+        ritsem stop --data kafka-logs/a
+        ritsem stop --data ritsem
         kill -9 $(cat *.pid)
-        """
-            .formatted(directory));
+        """);
   }
 
   @Test
   void everyCommandOfTheWayThereAndBackSucceeds() throws Exception {
     List<String> before = contents(kafkaPort);
 
-    commandsOf("Take over").forEach(this::run);
+    commandsOf("from-kafka").forEach(this::run);
     assertThat(contents(kafkaPort)).containsAll(ofKafka(before));
-    commandsOf("The first day").forEach(this::run);
 
-    commandsOf("Go back").forEach(this::run);
+    commandsOf("back-to-kafka").forEach(this::run);
     assertThat(contents(kafkaPort)).containsExactlyElementsOf(before);
   }
 
@@ -133,7 +126,7 @@ class FromKafkaGuideIT {
   void mirrorMakerCopiesTopicsAndGroups() throws Exception {
     List<String> there = records(contents(kafkaPort));
     Map<TopicPartition, OffsetAndMetadata> read = readEverything();
-    commandsOf("A cluster that must not stop").forEach(this::run);
+    commandsOf("mirror").forEach(this::run);
 
     Deadline.in(LIMIT)
         .await(
@@ -192,27 +185,10 @@ class FromKafkaGuideIT {
         .toString();
   }
 
-  /** The commands for a single node, which come first. */
-  private static List<String> commandsOf(String title) throws IOException {
-    return blocks("sh", section(title)).get(0).lines().toList();
-  }
-
-  /** The text between a heading and the next one. */
-  private static String section(String title) throws IOException {
-    String guide = Files.readString(Checkout.root().resolve("docs/from-kafka.md"));
-    String rest = guide.substring(guide.indexOf("\n## " + title + "\n") + 4);
-    return rest.substring(0, rest.indexOf("\n## "));
-  }
-
-  private static List<String> blocks(String language, String text) {
-    List<String> blocks =
-        Pattern.compile("(?s)```" + language + "\n(.*?)```")
-            .matcher(text)
-            .results()
-            .map((MatchResult block) -> block.group(1))
-            .toList();
-    assertThat(blocks).isNotEmpty();
-    return blocks;
+  /** The commands of a guide, without the variant for several voters. */
+  private static List<String> commandsOf(String guide) throws IOException {
+    return GuideShell.commands(
+        GuideShell.page("migrate/" + guide).split("## Clusters with several voters", -1)[0]);
   }
 
   /** A text of the guide with the addresses and directories of this test. */
@@ -224,9 +200,9 @@ class FromKafkaGuideIT {
         .replaceAll(
             "(ritsem mirror --from \\S+).*",
             "$1 --bootstrap-server 127.0.0.1:%d > mirror.log 2>&1 &".formatted(ritsemPort))
-        .replace(
-            "start --daemon  ",
-            "start --daemon --data ritsem --port %d --set %s --set super.users=User:ANONYMOUS  "
+        .replaceAll(
+            "start --daemon$",
+            "start --daemon --data ritsem --port %d --set %s --set super.users=User:ANONYMOUS"
                 .formatted(
                     ritsemPort,
                     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"))
@@ -234,12 +210,10 @@ class FromKafkaGuideIT {
   }
 
   private void run(String command) {
-    ExternalProgram.command(
-            "",
-            "bash",
-            "-ec",
-            "cd '%s'; export RITSEM_HEAP_OPTS=-Xmx400m RITSEM_BOOTSTRAP_SERVERS=127.0.0.1:%d; %s"
-                .formatted(directory, kafkaPort, here(command)))
+    GuideShell.run(
+            directory,
+            "export RITSEM_HEAP_OPTS=-Xmx400m RITSEM_BOOTSTRAP_SERVERS=127.0.0.1:%d; %s"
+                .formatted(kafkaPort, here(command)))
         .mustSucceed();
   }
 }

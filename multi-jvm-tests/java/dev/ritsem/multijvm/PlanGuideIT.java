@@ -15,8 +15,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every command of docs/plan-and-apply.md does its work, in the order of the document, with a node
- * and with one of Apache Kafka. Kafka's tools verify the result.
+ * Every command of docs/guides/operate/declarative-configuration.md does its work, in the order of
+ * the document, with a node and with one of Apache Kafka. Kafka's tools verify the result.
  */
 @Tag("nightly")
 @Timeout(600)
@@ -35,7 +35,7 @@ class PlanGuideIT {
 
   @Test
   void everyCommandDoesItsWork() throws IOException {
-    String guide = Files.readString(Checkout.root().resolve("docs/plan-and-apply.md"));
+    String guide = GuideShell.page("operate/declarative-configuration");
     assertThat(guide).contains(OWNERS);
     NodeOptions options =
         NodeOptions.defaults()
@@ -55,7 +55,6 @@ class PlanGuideIT {
 
   private static void follow(String guide, RealNode node) throws IOException {
     Path here = Files.createDirectories(node.dataDirectory().resolveSibling("work"));
-    Files.createSymbolicLink(here.resolve("scripts"), Checkout.root().resolve("scripts"));
     Matcher block = BLOCK.matcher(guide);
     int commands = 0;
     while (block.find()) {
@@ -68,12 +67,9 @@ class PlanGuideIT {
       for (String command : block.group(3).lines().toList()) {
         Matcher expected = EXIT_CODE.matcher(command);
         Verdict verdict =
-            ExternalProgram.command(
-                "",
-                "bash",
-                "-ec",
-                "cd '%s'; export RITSEM_BOOTSTRAP_SERVERS=%s; %s"
-                    .formatted(here, node.bootstrap(), command));
+            GuideShell.run(
+                here,
+                "export RITSEM_BOOTSTRAP_SERVERS=%s; %s".formatted(node.bootstrap(), command));
         assertThat(verdict.exitCode())
             .as("%s", verdict)
             .isEqualTo(expected.find() ? Integer.parseInt(expected.group(1)) : 0);

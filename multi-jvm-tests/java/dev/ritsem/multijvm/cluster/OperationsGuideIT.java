@@ -2,64 +2,109 @@ package dev.ritsem.multijvm.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.multijvm.Checkout;
-import dev.ritsem.multijvm.ExternalProgram;
+import dev.ritsem.multijvm.GuideShell;
 import dev.ritsem.multijvm.PortRow;
+import dev.ritsem.node.ClusterContents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every command of docs/operations.md does its work, in the order of the document, and leaves no
- * partition that the next restart stops.
+ * The commands of the guides in docs/guides/operate, run against the local cluster that they use.
  */
 @Tag("nightly")
 @Timeout(600)
 class OperationsGuideIT {
-  private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
-
   private static final int PORTS = 13;
 
+  @TempDir private Path directory;
+  private final int port = PortRow.first(PORTS);
+
+  @AfterEach
+  void stopCluster() {
+    run("ritsem cluster down");
+  }
+
   @Test
-  void everyCommandSucceeds(@TempDir Path directory) throws IOException {
-    Files.createSymbolicLink(directory.resolve("scripts"), Checkout.root().resolve("scripts"));
-    int port = PortRow.first(PORTS);
-    String guide = Files.readString(Checkout.root().resolve("docs/operations.md"));
-    List<String> commands =
-        BLOCK
-            .matcher(guide.substring(0, guide.indexOf("## Metrics and alerts")))
-            .results()
-            .map(MatchResult::group)
-            .flatMap(String::lines)
-            .filter(line -> !line.startsWith("```"))
-            .toList();
-    assertThat(commands).hasSizeGreaterThan(20);
-    try {
-      for (String command : commands) {
-        run(directory, port, command);
-      }
-      run(directory, port, "! scripts/ritsem health --output json | grep stopped-by-restarts");
-    } finally {
-      run(directory, port, "scripts/ritsem cluster down");
+  void maintenanceLeavesNoPartitionThatTheNextRestartStops() throws IOException {
+    createCluster("");
+
+    follow(
+        "add-a-node", "remove-a-node", "restart-a-node", "replace-a-node", "rebalance-partitions");
+
+    run("! ritsem health --output json | grep stopped-by-restarts");
+  }
+
+  @Test
+  void everydayCommandsSucceed() throws IOException {
+    createCluster("--set ritsem.tier=" + Files.createDirectory(directory.resolve("tier")));
+
+    follow(
+        "production-checklist",
+        "reset-offsets",
+        "manage-disks",
+        "change-settings",
+        "repair-corrupted-data",
+        "troubleshooting",
+        "tiered-storage");
+  }
+
+  @Test
+  void aRestoreReturnsTheClusterToTheTimeOfTheBackup() throws Exception {
+    createCluster(
+        "--set super.users=User:ANONYMOUS --set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+    run("echo correct-horse | ritsem users add alice");
+    run("ritsem acls allow --user alice --read rides");
+    run("ritsem quotas set --client-id loader --produce 5M");
+    List<String> backedUp = contents();
+    assertThat(String.join("\n", backedUp))
+        .contains("records rides-", "group billing", "user alice", "acl ", "loader");
+    String guide = GuideShell.page("operate/backup-and-restore");
+    int restore = guide.indexOf("## 4. Restore");
+
+    runAll(guide.substring(0, restore));
+    run("ritsem topics --delete --topic rides");
+    run("echo lost | ritsem produce --topic later");
+    runAll(guide.substring(restore));
+
+    assertThat(contents()).containsExactlyElementsOf(backedUp);
+    run("echo 4 | ritsem produce --topic rides");
+    assertThat(
+            run("ritsem consume --topic rides --group billing --from-beginning --max-messages 1"))
+        .isEqualTo("4\n");
+  }
+
+  private List<String> contents() throws Exception {
+    return ClusterContents.of("localhost:" + port);
+  }
+
+  private void createCluster(String options) throws IOException {
+    runAll(
+        GuideShell.page("operate/create-a-cluster")
+            .replace(
+                "--nodes 3",
+                "--nodes 3 --port %d --cluster-port %d %s".formatted(port, port + 10, options)));
+  }
+
+  private void follow(String... guides) throws IOException {
+    for (String guide : guides) {
+      runAll(GuideShell.page("operate/" + guide));
     }
   }
 
-  private static void run(Path directory, int port, String command) {
-    String here =
-        command
-            .replace("localhost:9092", "localhost:" + port)
-            .replace(
-                "cluster up --nodes 3",
-                "cluster up --nodes 3 --port %d --cluster-port %d".formatted(port, port + 10));
-    ExternalProgram.command(
-            "", "bash", "-ec", "cd '%s'; PATH=$PWD:$PATH; %s".formatted(directory, here))
-        .mustSucceed();
+  private void runAll(String text) {
+    GuideShell.commands(text).forEach(this::run);
+  }
+
+  private String run(String command) {
+    return GuideShell.run(directory, command.replace("localhost:9092", "localhost:" + port))
+        .mustSucceed()
+        .out();
   }
 }

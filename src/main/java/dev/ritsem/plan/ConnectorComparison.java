@@ -1,5 +1,6 @@
 package dev.ritsem.plan;
 
+import dev.ritsem.connectclient.Secrets;
 import dev.ritsem.plan.Change.Step;
 import dev.ritsem.plan.WantedConnector.State;
 import java.util.ArrayList;

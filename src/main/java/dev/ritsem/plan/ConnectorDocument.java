@@ -1,5 +1,6 @@
 package dev.ritsem.plan;
 
+import dev.ritsem.connectclient.Secrets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package dev.ritsem.plan;
+package dev.ritsem.connectclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

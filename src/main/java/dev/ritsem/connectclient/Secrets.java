@@ -1,4 +1,4 @@
-package dev.ritsem.plan;
+package dev.ritsem.connectclient;
 
 import java.util.regex.Pattern;
 
@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
  * Recognizes the settings of connectors that must not be shown or written to files. A heuristic
  * that rather hides too much.
  */
-final class Secrets {
+public final class Secrets {
   private static final String WORDS =
       "pass(word|wd|phrase|code)|pwd|secret|token|credential|jaas|private|authorization|signature|cookie|webhook|user\\.?info"
           + "|(api|app|access|account|auth|client|encryption|signing|master|licen[cs]e|shared|sas|subscription|keystore|ssl|tls)[._-]?key";
@@ -31,7 +31,7 @@ final class Secrets {
 
   private Secrets() {}
 
-  static boolean isSecret(String name, String value) {
+  public static boolean isSecret(String name, String value) {
     String literal = REFERENCE.matcher(value).replaceAll("");
     return (NAME.matcher(name).find() && !literal.isBlank()) || VALUE.matcher(literal).find();
   }

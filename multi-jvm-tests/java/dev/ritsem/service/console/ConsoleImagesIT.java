@@ -66,10 +66,12 @@ class ConsoleImagesIT {
       browser.awaitText("All 3 nodes run");
       browser.screenshot(IMAGES.resolve("health.png"));
 
-      browser.resize(1_200, 700, true);
+      browser.resize(1_280, 800, true);
       browser.open("http://localhost:" + port + "/topics/orders");
-      browser.awaitText("New records appear by themselves");
+      browser.awaitText("Live");
       browser.awaitText("\"order\":");
+      browser.evaluate("document.querySelectorAll('.record')[2].click()");
+      browser.awaitText("Copy value");
       browser.screenshot(IMAGES.resolve("records.png"));
       open.set(false);
       shop.join();

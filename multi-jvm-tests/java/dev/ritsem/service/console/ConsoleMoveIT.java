@@ -81,7 +81,7 @@ class ConsoleMoveIT {
       browser.resize(1_280, 860, false);
       browser.open(url + "/topics?search=none");
       logIn(browser, password.group(1));
-      browser.awaitText("There is no such topic");
+      browser.awaitText("No topics found");
       browser.await("performance.getEntriesByName('" + url + "/api/probe.js').length", "1");
 
       lost.kill().toCompletableFuture().get(LIMIT_S, TimeUnit.SECONDS);
@@ -90,7 +90,7 @@ class ConsoleMoveIT {
       logIn(browser, password.group(1));
 
       browser.awaitText("Node 2 did not respond, so this page continues with node 1");
-      browser.awaitText("There is no such topic");
+      browser.awaitText("No topics found");
       browser.screenshot(SCREENSHOTS.resolve("other-node.png"));
       assertThat(browser.evaluate("location.href"))
           .isEqualTo("https://localhost:" + ports.get(3) + "/topics?search=none");

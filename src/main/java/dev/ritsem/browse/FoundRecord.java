@@ -37,13 +37,22 @@ public record FoundRecord(
       LogRecord record,
       @Nullable SchemaDecoder schemas,
       Collection<Integer> missing) {
+    return of(
+        partition,
+        record,
+        DecodedBytes.of(record.key(), schemas, missing),
+        DecodedBytes.of(record.value(), schemas, missing));
+  }
+
+  static FoundRecord of(
+      TopicPartition partition, LogRecord record, DecodedBytes key, DecodedBytes value) {
     return new FoundRecord(
         partition.topic(),
         partition.partition(),
         record.offset(),
         record.timestamp(),
-        DecodedBytes.of(record.key(), schemas, missing),
-        DecodedBytes.of(record.value(), schemas, missing),
+        key,
+        value,
         record.headers().stream()
             .map(header -> new Header(header.key(), DecodedBytes.of(header.value())))
             .toList());

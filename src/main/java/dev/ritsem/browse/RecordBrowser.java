@@ -1,6 +1,7 @@
 package dev.ritsem.browse;
 
 import dev.ritsem.insight.ClusterReader;
+import dev.ritsem.insight.ClusterState;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.Timers;
@@ -33,5 +34,11 @@ public final class RecordBrowser {
   public RecordSearch search(
       RecordSearch.Query query, @Nullable SchemaDecoder schemas, Timers timers) {
     return new RecordSearch(reader, query, schemas, clock, timers);
+  }
+
+  /** Creates the search for one page without starting it. */
+  public RecordPager pager(
+      ClusterState state, PageQuery query, @Nullable SchemaDecoder schemas, Timers timers) {
+    return new RecordPager(reader, state, query, schemas, timers);
   }
 }

@@ -61,7 +61,7 @@ final class RecordFilterParser {
   Predicate<FilteredRecord> parse() {
     Predicate<FilteredRecord> found = any();
     if (position < text.length()) {
-      throw error(position, "this bracket closes none");
+      throw error(position, "unmatched closing bracket");
     }
     return found;
   }
@@ -88,7 +88,7 @@ final class RecordFilterParser {
       throw error(position, "a condition is missing");
     }
     if (++depth > DEPTH_MAX) {
-      throw error(position, "at most %d brackets within each other".formatted(DEPTH_MAX));
+      throw error(position, "at most %d nested brackets".formatted(DEPTH_MAX));
     }
     try {
       return negatedOrSingle();
@@ -157,7 +157,7 @@ final class RecordFilterParser {
       default ->
           throw error(
               begin,
-              "there is no field '%s'. Use key, value, value.NAME, header.NAME, partition, offset or timestamp, or put a text into quotes"
+              "there is no field '%s'. Use key, value, value.NAME, header.NAME, partition, offset or timestamp, or put the text in quotes"
                   .formatted(name));
     };
   }
@@ -243,7 +243,7 @@ final class RecordFilterParser {
       throw new InvalidRequestException(
           message(
               literal.position(),
-              "'%s' is no time. Use milliseconds since 1970, or the form 2026-12-24T18:00:00Z"
+              "'%s' is not a valid time. Use milliseconds since 1970, or the form 2026-12-24T18:00:00Z"
                   .formatted(literal.text())),
           e);
     }

@@ -113,7 +113,7 @@ public final class RecordResender {
     DeadLetterOrigin origin = DeadLetterOrigin.of(letter.headers());
     if (origin == null) {
       throw new InvalidRequestException(
-          "The record at %s is no dead letter: name the topic that gets it.".formatted(place));
+          "The record at %s is not a dead letter: specify a target topic.".formatted(place));
     }
     if (SystemTopics.isManagedByBrokers(origin.topic())) {
       throw new InvalidRequestException(
@@ -212,7 +212,7 @@ public final class RecordResender {
             }
             if (all.isCut()) {
               throw new InvalidRequestException(
-                  "The record at %s is too large to be written again.".formatted(place));
+                  "The record at %s is too large to resend.".formatted(place));
             }
             return record;
           }

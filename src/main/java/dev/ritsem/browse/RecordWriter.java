@@ -49,7 +49,7 @@ public final class RecordWriter {
   /**
    * Writes a record with the present time. Completes when all in-sync replicas have it.
    *
-   * @param partition null for that of the key, as producers choose it
+   * @param partition null for by key, as producers choose it
    */
   public CompletionStage<RecordPlace> write(
       String topic, @Nullable Integer partition, Content content) {

@@ -87,11 +87,11 @@ class RecordFilterTest {
         "total>500 | 1: there is no field 'total'",
         "key=1 and total>500 | 11: there is no field 'total'",
         "(key=1 | 1: this bracket is not closed",
-        "key=1) | 6: this bracket closes none",
+        "key=1) | 6: unmatched closing bracket",
         "key=1 and | 10: a condition is missing",
         "key= | 5: a value is missing",
         "(key=1) key=2 | 9: 'and' or 'or' is missing",
-        "timestamp>yesterday | 11: 'yesterday' is no time"
+        "timestamp>yesterday | 11: 'yesterday' is not a valid time"
       })
   void errorsNameThePosition(String conditions, String message) {
     assertThatThrownBy(() -> RecordFilter.parse(conditions))
@@ -102,9 +102,9 @@ class RecordFilterTest {
   @Test
   void bracketsHaveALimitedDepth() {
     assertThatThrownBy(() -> RecordFilter.parse("(".repeat(100_000)))
-        .hasMessageContaining("at most 20 brackets");
+        .hasMessageContaining("at most 20 nested brackets");
     assertThatThrownBy(() -> RecordFilter.parse("not ".repeat(100_000) + "key=1"))
-        .hasMessageContaining("at most 20 brackets");
+        .hasMessageContaining("at most 20 nested brackets");
   }
 
   @Test

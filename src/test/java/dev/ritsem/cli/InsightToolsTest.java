@@ -240,7 +240,7 @@ class InsightToolsTest {
         .containsExactly("first", "second", "second");
     ToolRun none = client("resend", "jobs", "--records", "0:0");
     assertThat(none.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(none.err()).contains("is no dead letter: name the topic");
+    assertThat(none.err()).contains("is not a dead letter: specify");
     assertThat(client("resend", "jobs", "--records", "0:9", "--to", "jobs").err())
         .contains("There is no record at partition 0 of jobs, offset 9");
   }

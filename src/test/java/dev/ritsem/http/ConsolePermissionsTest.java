@@ -34,13 +34,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
@@ -53,6 +56,8 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.Action;
@@ -71,7 +76,7 @@ class ConsolePermissionsTest {
   /** The names of what the user may see and read. */
   private final Set<String> allowed = new HashSet<>(Set.of(Resource.CLUSTER_NAME, OPEN, GROUP));
 
-  private final BrokerClient brokers = (broker, api, request, version) -> respond(api);
+  private final BrokerClient brokers = (broker, api, request, version) -> respond(api, request);
   private final ClusterReader reader = new ClusterReader(brokers, new BrokerId(1), Runnable::run);
 
   private final List<HttpPath> paths =
@@ -110,7 +115,7 @@ class ConsolePermissionsTest {
   }
 
   /** Both topics have ten records, of which the groups have read all. */
-  private static CompletionStage<ApiMessage> respond(ApiKeys api) {
+  private static CompletionStage<ApiMessage> respond(ApiKeys api, ApiMessage request) {
     ApiMessage response =
         switch (api) {
           case METADATA -> {
@@ -157,14 +162,31 @@ class ConsolePermissionsTest {
                                       .setName(name)
                                       .setPartitions(
                                           List.of(
-                                              new ListOffsetsPartitionResponse().setOffset(10))))
+                                              new ListOffsetsPartitionResponse()
+                                                  .setOffset(asksForStart(request) ? 0 : 10))))
                           .toList());
+          case FETCH -> firstRecord();
           case DESCRIBE_LOG_DIRS -> new DescribeLogDirsResponseData();
           case ENVELOPE -> RitsemCall.error(ErrorCode.UNSUPPORTED_VERSION, null);
           case CONSUMER_GROUP_DESCRIBE -> new ConsumerGroupDescribeResponseData();
           default -> throw new IllegalArgumentException("not expected: " + api);
         };
     return CompletableFuture.completedFuture(response);
+  }
+
+  private static boolean asksForStart(ApiMessage request) {
+    return ((ListOffsetsRequestData) request).topics().get(0).partitions().get(0).timestamp()
+        == ClusterReader.START;
+  }
+
+  private static FetchResponseData firstRecord() {
+    var partition =
+        new FetchResponseData.PartitionData()
+            .setRecords(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])));
+    return new FetchResponseData()
+        .setResponses(
+            List.of(
+                new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition))));
   }
 
   private static OffsetFetchResponseGroup offsets(String group, Stream<String> topics) {
@@ -316,7 +338,7 @@ class ConsolePermissionsTest {
         .apply(
             new HttpCall(
                 found.values(),
-                Map.of("follow", List.of("true")),
+                Map.of(),
                 events
                     ? new DefaultHttpHeaders().add("Accept", "text/event-stream")
                     : EmptyHttpHeaders.INSTANCE,

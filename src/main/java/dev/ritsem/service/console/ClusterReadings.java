@@ -53,6 +53,10 @@ final class ClusterReadings {
   final Refreshed<LogDirectories> directories;
   final Refreshed<Connectors> connectors;
   final Refreshed<BalanceReport> balancer;
+
+  /** Whether {@link #clients} has rates, which takes two readings. */
+  volatile boolean hasClientRates;
+
   private final Clock clock;
   private final Executor background;
   private volatile TopicRates lastRates = TopicRates.NONE;
@@ -81,6 +85,7 @@ final class ClusterReadings {
                     .clients(known)
                     .thenApply(
                         found -> {
+                          hasClientRates = !lastTraffic.readings().isEmpty();
                           lastTraffic = lastTraffic.next(found, clock);
                           return lastTraffic;
                         }),

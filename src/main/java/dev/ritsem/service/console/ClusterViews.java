@@ -64,7 +64,7 @@ final class ClusterViews {
 
   private static @Nullable String doubt(ClusterState state) {
     return state.controller() == ClusterState.NONE || state.voters().isEmpty()
-        ? "No controller responds, so what is shown of partitions and replicas may be old."
+        ? "The controller is not responding, so partition and replica information may be out of date."
         : null;
   }
 
@@ -150,7 +150,10 @@ final class ClusterViews {
    * @param missing brokers whose clients are not known, with the reason
    */
   record ClientsView(
-      int total, List<ClientTraffic.Client> rows, SortedMap<Integer, String> missing) {}
+      int total,
+      List<ClientTraffic.Client> rows,
+      SortedMap<Integer, String> missing,
+      boolean hasRates) {}
 
   CompletionStage<ClientsView> clients(HttpCall call) {
     String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
@@ -172,10 +175,16 @@ final class ClusterViews {
                       call,
                       traffic.clients().stream()
                           .filter(one -> one.toString().toLowerCase(Locale.ROOT).contains(search))
-                          .sorted(order)
+                          .sorted(Comparator.comparing(ClusterViews::isBroker).thenComparing(order))
                           .toList());
-              return new ClientsView(page.total(), page.rows(), traffic.missing());
+              return new ClientsView(
+                  page.total(), page.rows(), traffic.missing(), readings.hasClientRates);
             });
+  }
+
+  /** Brokers are listed last, because replication would otherwise dominate the list. */
+  private static boolean isBroker(ClientTraffic.Client client) {
+    return client.clientId().startsWith("broker-");
   }
 
   /** Topics, groups and nodes whose name contains the text. */

@@ -28,9 +28,11 @@ final class ConsoleFiles {
           "clients",
           "connectors",
           "groups",
+          "nodes",
           "partitions",
           "schemas",
           "topics",
+          "transactions",
           "users");
 
   private record File(String resource, String type) {}
@@ -59,13 +61,17 @@ final class ConsoleFiles {
             "connectors.js",
             "console.js",
             "group-actions.js",
+            "json.js",
             "login.js",
             "nodes.js",
             "pages.js",
             "parts.js",
             "record-actions.js",
+            "records.js",
             "schemas.js",
+            "settings.js",
             "topic-actions.js",
+            "transactions.js",
             "users.js")
         .forEach(name -> FILES.put(name, new File(name, SCRIPT)));
   }

@@ -62,7 +62,7 @@ public final class ConsolePaths {
     return List.of(
         // The pages hold nothing of the cluster: they have the login.
         HttpPath.get("/{file*}", "The console.").forEveryone().answer(ConsoleFiles::serve),
-        HttpPath.get("/api/me", "Who asks, and which node responds.")
+        HttpPath.get("/api/me", "The current user and the responding node.")
             .answer(
                 call -> {
                   views.prepare();
@@ -72,33 +72,37 @@ public final class ConsolePaths {
             .live(call -> views.nodes()),
         HttpPath.get("/api/probe.js", "The script that finds responding nodes.")
             .answerLater(call -> probe(views)),
-        HttpPath.get("/api/history/{series*}", "A value of the last hours, by minute.")
+        HttpPath.get(
+                "/api/history/{series*}",
+                "A time series of the last hours, with one sample per minute.")
             .live(views::history),
-        HttpPath.get("/api/health", "What is wrong in the cluster, with the next step.")
+        HttpPath.get("/api/health", "The health of the cluster, with advice for each problem.")
             .needs(AclOperation.DESCRIBE)
             .live(health::read),
         list("/api/topics", "The topics.")
-            .option("internal", "Set: with internal topics.")
+            .option("internal", "If set, includes internal topics.")
             .live(topics::list),
         HttpPath.get("/api/topics/{topic}", "A topic with its partitions and groups.")
             .live(topics::one),
         // The reasons are in the log directories of the brokers.
-        HttpPath.get("/api/partitions/{name*}", "Why partitions are as they are.")
+        HttpPath.get(
+                "/api/partitions/{name*}",
+                "The state of partitions, with the cause of each problem.")
             .needs(AclOperation.DESCRIBE)
-            .option("limit", "The most rows.")
+            .option("limit", "The maximum number of rows.")
             .live(views::partitions),
         list("/api/groups", "The groups with their lag.").live(groups::list),
         HttpPath.get("/api/groups/{group}", "A group with its members and lag.").live(groups::one),
-        HttpPath.get("/api/balance", "What the balancer does, and why partitions stay.")
+        HttpPath.get("/api/balance", "The status and plan of the balancer.")
             .needs(AclOperation.DESCRIBE_CONFIGS)
-            .option("all", "true: with a plan that evens out all nodes.")
-            .option("refresh", "Any number, by which pages read it again.")
+            .option("all", "If true, includes the plan for a full rebalance.")
+            .option("refresh", "Ignored; lets a page force a reload.")
             .answerLater(
                 call -> balance(monitor, call.parameter("all").filter("true"::equals).isPresent())),
         HttpPath.get("/api/connectors", "The connectors of Kafka Connect with their tasks.")
             .needs(AclOperation.DESCRIBE)
             .live(call -> views.connectors()),
-        HttpPath.get("/api/find", "Topics, groups and nodes whose name has a text.")
+        HttpPath.get("/api/find", "Topics, groups and nodes whose name contains a text.")
             .option("q", "The text.")
             .live(views::find),
         // These name users, topics and values of settings.
@@ -109,8 +113,9 @@ public final class ConsolePaths {
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .live(call -> changes(call, changes)),
         RecordStream.describe(
-                HttpPath.get("/api/records/{topic}", "The records of a topic, as a stream."))
-            .answer(call -> RecordStream.open(call, records, schemas, clock, searches)),
+                HttpPath.get("/api/records/{topic}", "A page of records, as server-sent events."))
+            .answer(
+                call -> RecordStream.open(call, records, readings.state, schemas, clock, searches)),
         HttpPath.get("/api/{path*}", "Nothing.").answer(ConsolePaths::unknown));
   }
 
@@ -120,7 +125,7 @@ public final class ConsolePaths {
         .option("search", "Only rows with this text.")
         .option("sort", "The column by which the rows are sorted.")
         .option("from", "The first row.")
-        .option("limit", "The most rows.");
+        .option("limit", "The maximum number of rows.");
   }
 
   private static CompletionStage<HttpReply> balance(ClusterMonitor monitor, boolean allNodes) {
@@ -188,6 +193,11 @@ public final class ConsolePaths {
           only(
               change,
               access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.GROUP, change.subject()));
+      case "transaction" ->
+          only(
+              change,
+              access.allowsQuietly(
+                  AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, change.subject()));
       // The subject of a schema follows a topic.
       case "schema" ->
           only(

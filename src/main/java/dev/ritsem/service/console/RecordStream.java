@@ -1,14 +1,17 @@
 package dev.ritsem.service.console;
 
+import dev.ritsem.browse.PageQuery;
 import dev.ritsem.browse.RecordBrowser;
+import dev.ritsem.browse.RecordDecoder;
 import dev.ritsem.browse.RecordFilter;
-import dev.ritsem.browse.RecordSearch;
-import dev.ritsem.browse.RecordSearch.Step;
+import dev.ritsem.browse.RecordPage;
+import dev.ritsem.browse.RecordPager;
 import dev.ritsem.http.EventStream;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
+import dev.ritsem.insight.ClusterState;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.SharedBudget;
@@ -16,25 +19,31 @@ import dev.ritsem.model.ShellWords;
 import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.security.access.RequestAccess;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the records of a search to one client. After each step the search rests as long as the step
- * took, so that it never takes more than half of a thread. It ends when the client leaves.
+ * Sends a page of records to one client, with interim results during a long search. After each step
+ * the search rests as long as the step took, so that it never takes more than half of a thread. It
+ * ends when the client leaves.
  */
 final class RecordStream {
   private static final int SEARCHES_MAX = 32;
   private static final int SEARCHES_OF_USER_MAX = 8;
   private static final int RECORDS_MAX = 1_000;
+  private static final int RECORDS_DEFAULT = 50;
+  private static final Duration INTERIM_INTERVAL = Duration.ofSeconds(1);
   private static final Duration POLL = Duration.ofMillis(300);
 
   private final BooleanSupplier mayRead;
-  private final RecordSearch search;
+  private final CompletionStage<RecordPager> search;
   private final EventStream stream;
   private final Clock clock;
 
@@ -44,9 +53,11 @@ final class RecordStream {
   /** Whether nothing more may be sent. */
   private volatile boolean ended;
 
+  private long sentNanos;
+
   private RecordStream(
       BooleanSupplier mayRead,
-      RecordSearch search,
+      CompletionStage<RecordPager> search,
       EventStream stream,
       Clock clock,
       SharedBudget<String> running) {
@@ -55,6 +66,7 @@ final class RecordStream {
     this.stream = stream;
     this.clock = clock;
     this.running = running;
+    this.sentNanos = clock.nanoTime();
   }
 
   /** For the searches of one node. */
@@ -65,19 +77,23 @@ final class RecordStream {
   /** The options of a search. */
   static HttpPath.Plan describe(HttpPath.Plan plan) {
     return plan.option("partition", "Only this partition.")
-        .option("offset", "The first offset.")
-        .option("latest", "Begins so many records before the end of each partition.")
-        .option("since", "Only records from this time on, in ms since 1970.")
-        .option("until", "Only records before this time.")
-        .option("where", "A condition, as for: ritsem tail --where.")
-        .option("max", "Ends after so many records.")
-        .option("follow", "Set: goes on with new records.");
+        .option("backward", "If set, reads from newer to older records.")
+        .option(
+            "cursor",
+            "Where to start: one offset per selected partition, separated by dots, as in the fields older and newer of a page.")
+        .option("time", "Where to start without a cursor, in milliseconds since the epoch.")
+        .option("floor", "A cursor below which nothing is read.")
+        .option("where", "A filter, as for ritsem tail --where.")
+        .option("size", "The maximum number of records: 1 to 1000, by default 50.")
+        .option("keys", "The key decoder: auto, string, hex, base64, integer or float.")
+        .option("values", "The value decoder, with the same choices.");
   }
 
   /** Begins a search for a user who may read the topic. */
   static HttpReply open(
       HttpCall call,
       RecordBrowser records,
+      Refreshed<ClusterState> cluster,
       Function<RequestAccess, @Nullable SchemaDecoder> schemas,
       Clock clock,
       SharedBudget<String> running) {
@@ -87,30 +103,56 @@ final class RecordStream {
           call.access(), "Read", "topic", ShellWords.option("--read", topic));
     }
     long partition = call.number("partition", -1, Integer.MAX_VALUE);
-    long offset = call.number("offset", -1, Long.MAX_VALUE);
-    RecordSearch.Query query =
-        new RecordSearch.Query(
+    long timeMs = call.number("time", -1, Long.MAX_VALUE);
+    PageQuery query =
+        new PageQuery(
             topic,
             partition < 0 ? null : (int) partition,
+            call.parameter("backward").isPresent(),
+            cursor(call, "cursor"),
+            timeMs < 0 ? null : timeMs,
+            cursor(call, "floor"),
+            (int) Math.max(1, call.number("size", RECORDS_DEFAULT, RECORDS_MAX)),
             RecordFilter.parse(call.parameter("where").orElse("")),
-            call.number("latest", 0, RECORDS_MAX),
-            offset < 0 ? null : offset,
-            call.number("since", 0, Long.MAX_VALUE),
-            call.number("until", Long.MAX_VALUE, Long.MAX_VALUE),
-            (int) call.number("max", RECORDS_MAX, RECORDS_MAX),
-            call.parameter("follow").isPresent());
+            decoder(call, "keys"),
+            decoder(call, "values"));
     return new HttpReply.Events(
         stream ->
             new RecordStream(
                     () -> call.access().allowsQuietly(AclOperation.READ, ResourceType.TOPIC, topic),
-                    records.search(
-                        query,
-                        schemas.apply(call.access()),
-                        (delayMs, task) -> stream.later(Duration.ofMillis(delayMs), task)),
+                    cluster
+                        .get()
+                        .thenApply(
+                            state ->
+                                records.pager(
+                                    state,
+                                    query,
+                                    schemas.apply(call.access()),
+                                    (delayMs, task) ->
+                                        stream.later(Duration.ofMillis(delayMs), task))),
                     stream,
                     clock,
                     running)
                 .begin(call.owner()));
+  }
+
+  private static List<Long> cursor(HttpCall call, String name) {
+    try {
+      return call.parameter(name).stream()
+          .flatMap(text -> Stream.of(text.split("\\.", -1)))
+          .map(Long::valueOf)
+          .toList();
+    } catch (NumberFormatException e) {
+      throw HttpException.badRequest(name + " must be a list of offsets, separated by dots");
+    }
+  }
+
+  private static RecordDecoder decoder(HttpCall call, String name) {
+    String wanted = call.parameter(name).orElse("auto");
+    return Stream.of(RecordDecoder.values())
+        .filter(decoder -> decoder.name().equalsIgnoreCase(wanted))
+        .findFirst()
+        .orElseThrow(() -> HttpException.notFound("decoder " + wanted));
   }
 
   private void begin(String owner) {
@@ -121,7 +163,8 @@ final class RecordStream {
                 () ->
                     fail(
                         new HttpException(
-                            429, "This search has ended, because you have begun newer ones")))
+                            429,
+                            "This search was cancelled because too many searches are running")))
             ::release);
     step();
   }
@@ -134,7 +177,7 @@ final class RecordStream {
       stream.later(POLL, this::step);
       return;
     }
-    // A search may last for days.
+    // A search can outlast the permission.
     if (!mayRead.getAsBoolean()) {
       fail(RequestAccess.refusal(AclOperation.READ, ResourceType.TOPIC));
       return;
@@ -142,29 +185,30 @@ final class RecordStream {
     long begin = clock.nanoTime();
     var unused =
         search
-            .next()
+            .thenCompose(RecordPager::next)
             .whenComplete(
-                (step, failure) -> {
+                (page, failure) -> {
                   if (failure != null) {
                     fail(failure);
                   } else {
-                    advance(step, Duration.ofNanos(clock.nanoTime() - begin));
+                    advance(page, Duration.ofNanos(clock.nanoTime() - begin));
                   }
                 });
   }
 
-  private void advance(Step step, Duration took) {
+  private void advance(RecordPage page, Duration took) {
     if (ended) {
       return;
     }
-    stream.send("records", HttpReply.jsonBytes(step));
-    if (step.progress().done()) {
-      stream.send("end", HttpReply.jsonBytes(step.progress()));
-      stream.end();
-      return;
+    if (page.done() || clock.nanoTime() - sentNanos >= INTERIM_INTERVAL.toNanos()) {
+      sentNanos = clock.nanoTime();
+      stream.send("records", HttpReply.jsonBytes(page));
     }
-    boolean atEnd = step.progress().searched() >= step.progress().total();
-    stream.later(atEnd ? POLL : took, this::step);
+    if (page.done()) {
+      stream.end();
+    } else {
+      stream.later(took, this::step);
+    }
   }
 
   private void fail(Throwable failure) {

@@ -10,6 +10,7 @@ import dev.ritsem.insight.GroupLags;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectories;
 import dev.ritsem.insight.LogDirectoryReader.LogDirectory;
 import dev.ritsem.insight.TopicRates;
+import dev.ritsem.model.SystemTopics;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -84,7 +85,7 @@ final class TopicViews {
               Map<String, Size> sizes = sizes(call);
               List<Topic> found =
                   known.topics().values().stream()
-                      .filter(topic -> internal || !topic.internal())
+                      .filter(topic -> internal || !SystemTopics.isManagedByBrokers(topic.name()))
                       .filter(topic -> topic.name().toLowerCase(Locale.ROOT).contains(search))
                       .toList();
               if (order == null) {
@@ -221,7 +222,7 @@ final class TopicViews {
     }
     if (!VisibleParts.seesAllGroups(call, lags)) {
       missing.add(
-          "other users, if there are any: that needs the Describe permission on all groups");
+          "other users, if any: listing them requires the Describe permission on all groups");
     }
     return missing;
   }

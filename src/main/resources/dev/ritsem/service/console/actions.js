@@ -17,17 +17,17 @@ export function WithPermissions({ about, children }) {
 }
 
 // A button that opens the dialog of an action, or says why the user may not do it.
-export function Action({ name, label, primary, dialog: Content, ...data }) {
+export function Action({ name, label, primary, danger, dialog: Content, ...data }) {
   const [open, setOpen] = useState(false);
   const missing = useContext(Permissions)[name];
   const close = () => setOpen(false);
-  return html`<button type="button" class=${primary ? 'primary' : 'plain'} aria-disabled=${missing ? 'true' : undefined} title=${missing} onClick=${() => setOpen(true)}>${label}</button>
+  return html`<button type="button" class=${primary ? 'primary' : danger ? 'plain danger' : 'plain'} aria-disabled=${missing ? 'true' : undefined} title=${missing} onClick=${() => setOpen(true)}>${label}</button>
     ${open && (missing ? html`<${Refusal} title=${label} reason=${missing} close=${close} />` : html`<${Content} ...${data} close=${close} />`)}`;
 }
 
 function Refusal({ title, reason, close }) {
-  const [text, command] = reason.split(' An administrator gives it with: ');
-  return html`<${Dialog} title=${title} close=${close}><p>${text}</p>${command && html`<p>An administrator gives it:</p><${Terminal} command=${command} />`}
+  const [text, command] = reason.split(' An administrator can grant it with: ');
+  return html`<${Dialog} title=${title} close=${close}><p>${text}</p>${command && html`<p>An administrator can grant it:</p><${Terminal} command=${command} />`}
     <footer><button type="button" class="plain" autofocus onClick=${close}>Close</button></footer><//>`;
 }
 
@@ -41,7 +41,7 @@ export function useAnswer(path, version) {
     request(path).then(async response => {
       const body = await response.json();
       set(response.ok ? { data: body } : { error: body.error || body.message });
-    }).catch(() => set({ error: 'The node does not respond.' }));
+    }).catch(() => set({ error: 'The node is not responding.' }));
     return () => { isLatest = false; };
   }, [path, version]);
   return { ...answer, isOld: answer.path !== path || answer.version !== version };
@@ -62,10 +62,11 @@ export function Dialog({ title, kind = 'action', close, children }) {
 
 // A dialog that does something.
 // verb: on the button; request: { method, path, body }; command: what does the same in the terminal, as text or for written()
-// danger: the name that the user has to type; after: called with the node's answer
+// danger: true for a destructive action, or the name that the user must type to confirm it; after: called with the node's response before the dialog closes
 export function ActionDialog({ title, verb, request: { method, path, body }, command, danger, ready = true, after, close, children }) {
   const [typed, setTyped] = useState('');
   const [state, setState] = useState({});
+  const needsName = typeof danger === 'string';
   const submit = async event => {
     event.preventDefault();
     if (state.busy) return;
@@ -74,21 +75,21 @@ export function ActionDialog({ title, verb, request: { method, path, body }, com
       const response = await request(path, { method, body: body && JSON.stringify(body) });
       const answer = await response.json();
       if (!response.ok) { setState({ error: answer.error }); return; }
+      await after?.(answer);
       announce(answer.done);
       close();
-      after?.(answer);
     } catch {
-      setState({ error: 'The node does not respond. It may have been done all the same: look before you repeat it.' });
+      setState({ error: 'The node is not responding. The change may still have been applied, so check before you retry.' });
     }
   };
   return html`<${Dialog} title=${title} close=${close}><form onSubmit=${submit}>
     ${children}
-    ${danger && html`<label><span>Type <b class="mono">${danger}</b> to confirm</span>
+    ${needsName && html`<label><span>Type <b class="mono">${danger}</b> to confirm</span>
       <input value=${typed} autocomplete="off" autocapitalize="none" spellcheck=${false} autofocus onInput=${event => setTyped(event.target.value)} /></label>`}
     <${Terminal} command=${typeof command === 'string' ? command : written(command)} />
-    ${state.error && html`<p class="refused" role="alert">${state.error}</p>`}
-    <footer><button type="button" class="plain" autofocus onClick=${close}>Cancel</button>
-      <button class=${danger ? 'primary danger' : 'primary'} disabled=${!ready || (danger && typed !== danger)} aria-busy=${state.busy}>${state.busy ? 'Wait…' : verb}</button></footer>
+    <footer>${state.error && html`<p class="refused" role="alert">${state.error}</p>`}
+      <button type="button" class="plain" autofocus onClick=${close}>Cancel</button>
+      <button class=${danger ? 'primary danger' : 'primary'} disabled=${!ready || (needsName && typed !== danger)} aria-busy=${state.busy}>${state.busy ? 'Working…' : verb}</button></footer>
   </form><//>`;
 }
 
@@ -112,12 +113,12 @@ export const option = (name, value) => value == null || value === '' ? [] : Stri
 // A command for the shell. The first part is written as it is, the others are words in nested lists.
 export const written = ([begin, ...rest]) => [begin, ...rest.flat(Infinity).map(part => quote(String(part)))].join(' ');
 
-export function Terminal({ command }) {
+export const Terminal = ({ command }) => html`<div class="terminal"><span class="muted small">Command line</span><code>${command}</code><${Copy} label="Copy" text=${command} /></div>`;
+
+// Browsers offer no clipboard to pages that come from another machine without TLS.
+export function Copy({ label, text }) {
   const [copied, setCopied] = useState();
-  // Browsers have no clipboard for pages without TLS from other machines.
-  const copy = () => navigator.clipboard.writeText(command).then(() => setCopied(command));
-  return html`<div class="terminal"><span class="muted small">The same in the terminal</span>
-    <code>${command}</code>${navigator.clipboard && html`<button type="button" class="plain" onClick=${copy}>${copied === command ? 'Copied' : 'Copy'}</button>`}</div>`;
+  return navigator.clipboard && html`<button type="button" class="plain" onClick=${() => navigator.clipboard.writeText(text).then(() => setCopied(text))}>${copied === text ? 'Copied' : label}</button>`;
 }
 
 // ---- What was done

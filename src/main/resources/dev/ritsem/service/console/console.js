@@ -2,12 +2,14 @@
 import { render } from '/lib/preact.js';
 import { Announcements, Dialog } from '/actions.js';
 import { BalancePage } from '/balance.js';
-import { ConnectorsPage } from '/connectors.js';
+import { ConnectorPage, ConnectorsPage } from '/connectors.js';
 import { Login, User } from '/login.js';
 import { arrival, readNodes } from '/nodes.js';
 import { go, html, request, useAddress, useEffect, useState } from '/parts.js';
-import { ChangesPage, ClientsPage, GroupPage, GroupsPage, HealthPage, PartitionsPage, TopicPage, TopicsPage } from '/pages.js';
+import { ChangesPage, ClientsPage, GroupPage, GroupsPage, HealthPage, NodesPage, PartitionsPage, TopicPage, TopicsPage } from '/pages.js';
 import { SchemaPage, SchemasPage } from '/schemas.js';
+import { NodePage } from '/settings.js';
+import { TransactionsPage } from '/transactions.js';
 import { UserPage, UsersPage } from '/users.js';
 
 // key: pressed after g
@@ -15,11 +17,13 @@ const VIEWS = [
   { path: '/', name: 'Health', key: 'h', page: HealthPage },
   { path: '/topics', name: 'Topics', key: 't', page: TopicsPage, one: TopicPage },
   { path: '/groups', name: 'Groups', key: 'g', page: GroupsPage, one: GroupPage },
+  { path: '/transactions', name: 'Transactions', key: 'x', page: TransactionsPage },
   { path: '/clients', name: 'Clients', key: 'u', page: ClientsPage },
+  { path: '/nodes', name: 'Nodes', key: 'n', page: NodesPage, one: NodePage },
   { path: '/partitions', name: 'Partitions', key: 'p', page: PartitionsPage, one: PartitionsPage },
   { path: '/balance', name: 'Balance', key: 'b', page: BalancePage },
   { path: '/schemas', name: 'Schemas', key: 's', page: SchemasPage, one: SchemaPage },
-  { path: '/connectors', name: 'Connectors', key: 'k', page: ConnectorsPage },
+  { path: '/connectors', name: 'Connectors', key: 'k', page: ConnectorsPage, one: ConnectorPage },
   { path: '/users', name: 'Users', key: 'a', page: UsersPage, one: UserPage },
   { path: '/changes', name: 'Changes', key: 'c', page: ChangesPage },
 ];
@@ -110,7 +114,7 @@ function Find({ close }) {
   }, [text]);
   const places = [
     ...VIEWS.filter(view => text && view.name.toLowerCase().includes(text.toLowerCase())).map(view => ({ kind: 'view', name: view.name, path: view.path })),
-    ...hits.map(hit => ({ ...hit, path: hit.kind === 'node' ? '/' : `/${hit.kind}s/${encodeURIComponent(hit.name)}` })),
+    ...hits.map(hit => ({ ...hit, path: hit.kind === 'node' ? '/nodes' : `/${hit.kind}s/${encodeURIComponent(hit.name)}` })),
   ];
   const open = place => { close(); if (place) go(place.path); };
   const press = event => {
@@ -125,7 +129,7 @@ function Find({ close }) {
 }
 
 function Keys({ close }) {
-  return html`<${Dialog} kind="find" title="Keys" close=${close}><div class="keys">
+  return html`<${Dialog} kind="find" title="Keyboard shortcuts" close=${close}><div class="keys">
     <p>Find anything <kbd>Ctrl K</kbd></p><p>Search in this view <kbd>/</kbd></p>
     ${VIEWS.map(view => html`<p>${view.name} <kbd>g ${view.key}</kbd></p>`)}</div><//>`;
 }

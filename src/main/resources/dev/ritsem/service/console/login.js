@@ -33,7 +33,7 @@ function Page({ instead }) {
     const pair = new TextEncoder().encode(`${form.get('user')}:${form.get('password')}`);
     request('/login', { method: 'POST', headers: { Authorization: 'Basic ' + btoa(String.fromCharCode(...pair)) } })
       .then(async response => response.ok ? dispatchEvent(new Event('user')) : setError((await response.json()).error),
-        () => setError('The node does not respond.'));
+        () => setError('The node is not responding.'));
   };
   return html`<form class="login panel" onSubmit=${submit}>
     <h1><img src="/icon.svg" alt="" />Ritsem</h1>
@@ -48,6 +48,6 @@ function Page({ instead }) {
 const logOut = () => request('/logout', { method: 'POST' }).then(() => dispatchEvent(new Event('unauthenticated')));
 
 export function User({ me }) {
-  return html`<div class="me muted small"><p title="The id of the cluster">Cluster ${me.clusterId}</p><p>Node ${me.node}, user <b>${me.user}</b></p>
+  return html`<div class="me muted small"><p title="Cluster ID">Cluster ${me.clusterId}</p><p>Node ${me.node}, user <b>${me.user}</b></p>
     ${me.session && html`<button class="plain" onClick=${logOut}>Log out</button>`}</div>`;
 }

@@ -60,5 +60,5 @@ export function arrival() {
 
 // For browsers that reach the other nodes by other addresses or have to accept their certificates.
 export function OtherNodes() {
-  return nodes.others.length > 0 && html`<span>Looking for another node. Open it yourself:${nodes.others.map(one => html` <a href=${here(one.url)}>node ${one.node}</a>`)}</span>`;
+  return nodes.others.length > 0 && html`<span>Looking for another node. You can also open${nodes.others.map(one => html` <a href=${here(one.url)}>node ${one.node}</a>`)}</span>`;
 }

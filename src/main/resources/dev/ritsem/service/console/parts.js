@@ -18,18 +18,21 @@ export function useAddress() {
   useEffect(() => {
     const update = () => setAddress(read());
     addEventListener('popstate', update);
+    update(); // the address may have changed since the first render
     return () => removeEventListener('popstate', update);
   }, []);
   return address;
 }
 
-// The same view with one parameter changed; an empty value removes it.
-export function change(name, value) {
+// The address of the current view with some parameters changed; an empty value removes a parameter.
+export function withParameters(changes) {
   const query = new URLSearchParams(location.search);
-  if (value) query.set(name, value); else query.delete(name);
+  Object.entries(changes).forEach(([name, value]) => value ? query.set(name, value) : query.delete(name));
   const text = query.toString();
-  go(location.pathname + (text ? '?' + text : ''), true);
+  return location.pathname + (text ? '?' + text : '');
 }
+
+export const change = (name, value) => go(withParameters({ [name]: value }), true);
 
 // ---- Data
 
@@ -71,8 +74,8 @@ export function useLive(path) {
     const checkFreshness = () => {
       const isSilent = Date.now() - heard > SILENCE_MS;
       const before = problem;
-      problem = isSilent ? `${servingNode()} does not respond.`
-        : refused || (Date.now() - at > WAITING_MS ? `${servingNode()} waits for other nodes.` : undefined);
+      problem = isSilent ? `${servingNode()} is not responding.`
+        : refused || (Date.now() - at > WAITING_MS ? `${servingNode()} is waiting for other nodes.` : undefined);
       if (problem !== before) setState(old => ({ data: old.data, problem, isRefused: !isSilent && !!refused, at }));
       if (isSilent) openAnotherNode();
     };
@@ -108,8 +111,8 @@ export const Current = createContext(true);
 // Shows the data of a live path, or why there are none. Data that may be wrong by now have no colours.
 export function Live({ path, children }) {
   const { data, problem, isRefused, at } = useLive(path);
-  if (!data) return html`<p class="empty">${problem || 'Reading…'}</p>${problem && !isRefused && html`<${OtherNodes} />`}`;
-  return html`${problem && html`<div class="notice" role="status"><b>This was the state at ${time(at)}.</b> ${problem} <${OtherNodes} /></div>`}
+  if (!data) return html`<p class="empty">${problem || 'Loading…'}</p>${problem && !isRefused && html`<${OtherNodes} />`}`;
+  return html`${problem && html`<div class="notice" role="status"><b>Last updated at ${time(at)}.</b> ${problem} ${!isRefused && html`<${OtherNodes} />`}</div>`}
     <${Current.Provider} value=${!problem}><div class=${problem ? 'old' : ''}>${children(data)}</div><//>`;
 }
 
@@ -154,7 +157,7 @@ export function Search({ name = 'search', hint }) {
     onInput=${event => change(name, event.target.value)} />`;
 }
 
-// columns: { title, cell: row => …, sort: the parameter's value, class }
+// columns: { title, cell: (row, page) => …, sort: the parameter's value, class }
 // stacked: on a phone, the cells of a row stand below each other
 // empty: what an empty list means, as text or made of the page's data
 // note: what stands below the table, made of the page's data
@@ -170,12 +173,12 @@ export function List({ path, columns, empty, sorted, stacked, note }) {
         <thead><tr>${columns.map(column => html`<th class=${column.class}>${column.sort
           ? html`<button aria-pressed=${order === column.sort} onClick=${() => change('sort', column.sort)}>${column.title}${order === column.sort ? ' ↓' : ''}</button>`
           : column.title}</th>`)}</tr></thead>
-        <tbody>${page.rows.map(row => html`<tr>${columns.map(column => html`<td class=${column.class}>${column.cell(row)}</td>`)}</tr>`)}</tbody>
+        <tbody>${page.rows.map(row => html`<tr>${columns.map(column => html`<td class=${column.class}>${column.cell(row, page)}</td>`)}</tr>`)}</tbody>
       </table>`}
     </div>
     ${page.total > page.rows.length && html`<p class="more muted">${count(page.rows.length)} of ${count(page.total)}
       ${limit < 500 && html`<button class="plain" onClick=${() => setLimit(limit + 150)}>Show more</button>`}</p>`}
-    ${note && note(page)}`}<//>`;
+    ${note?.(page)}`}<//>`;
 }
 
 // ---- Charts

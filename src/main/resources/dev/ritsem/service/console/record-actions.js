@@ -4,7 +4,7 @@ import { html, plural, useState } from '/parts.js';
 
 const of = topic => '/api/topics/' + encodeURIComponent(topic);
 
-export const Produce = ({ topic, partitions }) => html`<${Action} name="produce" label="Write a record" dialog=${Write} topic=${topic} partitions=${partitions} />`;
+export const Produce = ({ topic, partitions }) => html`<${Action} name="produce" label="Produce record" primary dialog=${Write} topic=${topic} partitions=${partitions} />`;
 
 // JSON without the line breaks between its parts, because the tool sends each line as a record.
 function oneLine(text) {
@@ -30,18 +30,18 @@ function Write({ topic, partitions, close }) {
   const value = isTombstone ? null : oneLine(text);
   const parts = [headers, key, isTombstone ? 'NONE' : value];
   const given = parts.filter((part, index) => part || index === 2);
-  const command = value?.includes('\n') ? 'Only this page can write a value of several lines: the tool sends each line as a record.'
+  const command = value?.includes('\n') ? 'ritsem produce cannot send a multi-line value: it sends each line as a record.'
     : `printf '${given.map(() => '%s').join('\\t')}\\n' ${given.map(quote).join(' ')} | ` + written(['ritsem produce', option('--topic', topic), option('--partition', partition),
       headers && ['--property', 'parse.headers=true'], key && ['--property', 'parse.key=true'], isTombstone && ['--property', 'null.marker=NONE'], withSchema && '--with-schema'].filter(Boolean));
-  return html`<${ActionDialog} title=${'Write a record to ' + topic} verb="Write" close=${close} command=${command}
+  return html`<${ActionDialog} title=${'Produce a record to ' + topic} verb="Produce" close=${close} command=${command}
     request=${{ method: 'POST', path: of(topic) + '/records', body: { key: key || null, value, partition, schema: withSchema,
       headers: headers.split(',').filter(Boolean).map(one => ({ name: one.split(':')[0], value: one.includes(':') ? one.slice(one.indexOf(':') + 1) : null })) } }}>
     <${Field} label="Key" value=${key} set=${setKey} autofocus placeholder="none" />
     ${!isTombstone && html`<${Field} label="Value" lines="8" class="mono" value=${text} set=${setText} />`}
-    ${schema && !isTombstone && html`<label class="check"><input type="checkbox" checked=${withSchema} onChange=${event => setPlain(!event.target.checked)} />Written with schema ${schema.id}, the latest of this topic</label>`}
-    <label class="check"><input type="checkbox" checked=${isTombstone} onChange=${event => setTombstone(event.target.checked)} />No value: compaction deletes the records of this key</label>
+    ${schema && !isTombstone && html`<label class="check"><input type="checkbox" checked=${withSchema} onChange=${event => setPlain(!event.target.checked)} />Serialize with the topic's latest schema (ID ${schema.id})</label>`}
+    <label class="check"><input type="checkbox" checked=${isTombstone} onChange=${event => setTombstone(event.target.checked)} />Tombstone: compaction deletes the records with this key</label>
     <div class="row"><${Field} label="Headers" value=${headers} set=${setHeaders} placeholder="source:web,try:2" />
-      <${Field} label="Partition" value=${partition} set=${setPartition} options=${[['', key ? 'that of the key' : 'any'], ...Array.from({ length: partitions }, (_, index) => [String(index), String(index)])]} /></div>
+      <${Field} label="Partition" value=${partition} set=${setPartition} options=${[['', key ? 'by key' : 'any'], ...Array.from({ length: partitions }, (_, index) => [String(index), String(index)])]} /></div>
   <//>`;
 }
 
@@ -51,17 +51,20 @@ const originOf = record => ['__dlq.errors.topic', 'ritsem.dead.letter.topic']
 
 export const Resend = ({ records, label }) => html`<${Action} name="resend" label=${label} dialog=${Again} records=${records} />`;
 
-function Again({ records, close }) {
+function Again({ records: shown, close }) {
+  const [records] = useState(shown); // a live page keeps changing behind the dialog
   const [to, setTo] = useState('');
+  const { data: topics } = useAnswer('/api/topics?' + new URLSearchParams({ search: to }));
   const origins = [...new Set(records.map(originOf))];
   const areLetters = !origins.includes(undefined);
-  // The oldest first, as they were written.
-  const places = [...records].sort((a, b) => a.timestamp - b.timestamp || a.offset - b.offset).map(({ partition, offset }) => ({ partition, offset }));
-  return html`<${ActionDialog} title=${`Write ${plural(records.length, 'record')} again`} verb="Write again" close=${close}
+  // In offset order, which preserves the order of each key whatever the timestamps are.
+  const places = [...records].sort((a, b) => a.partition - b.partition || a.offset - b.offset).map(({ partition, offset }) => ({ partition, offset }));
+  return html`<${ActionDialog} title=${`Resend ${plural(records.length, 'record')}`} verb="Resend" close=${close}
     request=${{ method: 'POST', path: of(records[0].topic) + '/resend', body: { to, origins: areLetters ? origins : [], records: places } }}
     command=${['ritsem resend', records[0].topic, '--records', places.map(one => `${one.partition}:${one.offset}`).join(','), to || !areLetters ? option('--to', to || 'TOPIC') : origins.map(origin => option('--origin', origin))]}>
-    ${areLetters && !to && html`<p>They go back to <b>${origins.join(', ')}</b>, as their headers say. Anyone who can write to this topic can forge those.</p>`}
-    <${Field} label="To the topic" value=${to} set=${setTo} autofocus required=${!areLetters} placeholder=${areLetters ? origins.join(', ') : ''}
-      hint=${areLetters ? 'Without a name, each dead letter goes back to where it comes from, as the record that it was.' : 'The new records have the same key, value and headers, and the present time.'} />
+    ${areLetters && !to && html`<p>These dead letters will be returned to <b>${origins.join(', ')}</b>, the origin in their headers. Anyone who can write to this topic can forge these headers.</p>`}
+    <${Field} label="Target topic" value=${to} set=${setTo} list="topics" autofocus required=${!areLetters} placeholder=${areLetters ? origins.join(', ') : ''}
+      hint=${areLetters ? 'Leave empty to return each original record to its source topic.' : 'The new records have the same key, value and headers, and a new timestamp.'} />
+    <datalist id="topics">${topics?.rows.map(row => html`<option value=${row.name} />`)}</datalist>
   <//>`;
 }

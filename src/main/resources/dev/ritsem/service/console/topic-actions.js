@@ -1,24 +1,38 @@
 // What users do with topics.
 import { Action, ActionDialog, Field, option, useAnswer } from '/actions.js';
-import { bytes, count, duration, go, html, plural, useState } from '/parts.js';
+import { bytes, count, go, html, plural, request, useState } from '/parts.js';
+import { inUnits, SettingsTable } from '/settings.js';
 
 const of = name => '/api/topics/' + encodeURIComponent(name);
 
 export const CreateTopic = () => html`<${Action} name="create-topic" label="Create topic" primary dialog=${Create} />`;
+
+const LISTED_ATTEMPTS = 40;
+const LISTED_PAUSE_MS = 300;
+
+// The console caches the cluster's metadata for up to ten seconds, so a new topic does not appear at once.
+async function openWhenListed(name) {
+  for (let attempt = 0; attempt < LISTED_ATTEMPTS; attempt++) {
+    const { rows } = await (await request('/api/topics?' + new URLSearchParams({ search: name, internal: 1, limit: 500 }))).json();
+    if (rows?.some(row => row.name === name)) break;
+    await new Promise(resolve => setTimeout(resolve, LISTED_PAUSE_MS));
+  }
+  go('/topics/' + encodeURIComponent(name));
+}
 
 function Create({ close }) {
   const [name, setName] = useState('');
   const [partitions, setPartitions] = useState('');
   const [replicas, setReplicas] = useState('');
   const [settings, setSettings] = useState({});
-  return html`<${ActionDialog} title="Create a topic" verb="Create topic" close=${close} after=${() => go('/topics/' + encodeURIComponent(name))}
+  return html`<${ActionDialog} title="Create a topic" verb="Create topic" close=${close} after=${() => openWhenListed(name)}
     request=${{ method: 'POST', path: '/api/topics', body: { name, partitions, replicas, settings } }}
     command=${['ritsem topics --create', option('--topic', name || 'NAME'), option('--partitions', partitions), option('--replication-factor', replicas),
       Object.entries(settings).map(([key, value]) => ['--config', `${key}=${value}`])]}>
     <${Field} label="Name" value=${name} set=${setName} required autofocus pattern="[a-zA-Z0-9._\\-]+" maxlength="249" title="Letters, digits, dots, underscores and hyphens" />
     <div class="row">
-      <${Field} label="Partitions" value=${partitions} set=${setPartitions} type="number" min="1" placeholder="default" hint="So many consumers of a group can share the work." />
-      <${Field} label="Replicas" value=${replicas} set=${setReplicas} type="number" min="1" placeholder="default" hint="Three survive the loss of a node, and still accept records." />
+      <${Field} label="Partitions" value=${partitions} set=${setPartitions} type="number" min="1" placeholder="default" hint="The maximum number of active consumers in a group." />
+      <${Field} label="Replication factor" value=${replicas} set=${setReplicas} type="number" min="1" placeholder="default" hint="With three replicas, the topic stays writable when a node fails." />
     </div>
     <${Settings} legend="Settings" values=${settings} set=${setSettings} />
   <//>`;
@@ -26,18 +40,22 @@ function Create({ close }) {
 
 // The actions of one topic. groups: those that read it, if they are known
 export function TopicActions({ topic, groups }) {
-  return html`<div class="actions">
-    <${Action} name="change-topic" label="Settings" dialog=${Change} topic=${topic} />
+  return html`
     <${Action} name="grow-topic" label="Add partitions" dialog=${Grow} topic=${topic} />
-    <${Action} name="empty-topic" label="Empty" dialog=${Empty} topic=${topic} groups=${groups} />
-    <${Action} name="delete-topic" label="Delete" dialog=${Delete} topic=${topic} groups=${groups} />
-  </div>`;
+    <${Action} name="empty-topic" label="Empty" danger dialog=${Empty} topic=${topic} groups=${groups} />
+    <${Action} name="delete-topic" label="Delete" danger dialog=${Delete} topic=${topic} groups=${groups} />`;
 }
 
-function Change({ topic, close }) {
+export function TopicSettings({ topic }) {
+  const [version, setVersion] = useState(0);
+  return html`<${SettingsTable} path=${of(topic.name) + '/settings'} version=${version}>
+    <${Action} name="change-topic" label="Edit settings" dialog=${Change} topic=${topic} after=${() => setVersion(version + 1)} /><//>`;
+}
+
+function Change({ topic, after, close }) {
   const { data, error } = useAnswer(of(topic.name) + '/settings');
   const [changed, setChanged] = useState();
-  const before = Object.fromEntries((data || []).map(one => [one.name, one.value]));
+  const before = Object.fromEntries((data || []).filter(one => one.source === 'DYNAMIC_TOPIC_CONFIG').map(one => [one.name, one.value]));
   const values = changed || before;
   const set = Object.entries(values).filter(([name, value]) => before[name] !== value);
   const removed = Object.keys(before).filter(name => !(name in values));
@@ -45,12 +63,12 @@ function Change({ topic, close }) {
   const isChanged = set.length + removed.length > 0;
   const loss = useAnswer(isChanged && `${of(topic.name)}/deleting-settings?${new URLSearchParams([...set.map(one => ['set', one.join('=')]), ...removed.map(name => ['reset', name])])}`);
   const deleting = loss.data || [];
-  return html`<${ActionDialog} title=${'Settings of ' + topic.name} verb="Save" close=${close} ready=${isChanged && !loss.isOld && !!loss.data} danger=${deleting.length > 0 && topic.name}
+  return html`<${ActionDialog} title=${'Settings of ' + topic.name} verb="Save" after=${after} close=${close} ready=${isChanged && !loss.isOld && !!loss.data} danger=${deleting.length > 0 && topic.name}
     request=${{ method: 'PATCH', path: of(topic.name) + '/settings', body: { settings } }}
     command=${[isChanged ? 'ritsem configs --alter' : 'ritsem configs --describe', option('--topic', topic.name),
       set.map(([name, value]) => ['--add-config', `${name}=${value.includes(',') ? `[${value}]` : value}`]), option('--delete-config', removed.join(','))]}>
-    ${error ? html`<p class="refused" role="alert">${error}</p>` : !data ? html`<p class="muted">Reading…</p>`
-      : html`<${Settings} values=${values} set=${setChanged} empty="This topic has the default settings." />`}
+    ${error ? html`<p class="refused" role="alert">${error}</p>` : !data ? html`<p class="muted">Loading…</p>`
+      : html`<${Settings} values=${values} set=${setChanged} empty="This topic has no overrides." />`}
     ${loss.error && html`<p class="refused" role="alert">${loss.error}</p>`}
     ${deleting.length > 0 && html`<${PossibleLoss} topic=${topic} settings=${deleting} />`}
   <//>`;
@@ -58,7 +76,7 @@ function Change({ topic, close }) {
 
 function PossibleLoss({ topic, settings }) {
   const { data } = useAnswer(of(topic.name) + '/content');
-  return html`<p class="loss">The change of ${settings.join(' and ')} can delete records forever. The topic has <b>${data ? plural(data.records, 'record') : 'an unknown number of records'}</b>.</p>`;
+  return html`<p class="loss">Changing ${settings.join(' and ')} can permanently delete records. The topic has <b>${data ? plural(data.records, 'record') : 'an unknown number of records'}</b>.</p>`;
 }
 
 function Grow({ topic, close }) {
@@ -66,8 +84,8 @@ function Grow({ topic, close }) {
   return html`<${ActionDialog} title=${'Add partitions to ' + topic.name} verb="Add partitions" close=${close}
     request=${{ method: 'POST', path: of(topic.name) + '/partitions', body: { partitions } }}
     command=${['ritsem topics --alter', option('--topic', topic.name), option('--partitions', partitions)]}>
-    <${Field} label="Partitions afterwards" value=${partitions} set=${setPartitions} type="number" min=${topic.partitions + 1} required autofocus
-      hint=${`Today ${count(topic.partitions)}. A topic cannot lose partitions again, and new records of a key may go to another partition than its old ones.`} />
+    <${Field} label="New partition count" value=${partitions} set=${setPartitions} type="number" min=${topic.partitions + 1} required autofocus
+      hint=${`Currently ${count(topic.partitions)}. Partitions cannot be removed later, and existing keys may map to different partitions.`} />
   <//>`;
 }
 
@@ -77,14 +95,14 @@ function Loss({ topic, groups }) {
   const readers = !groups ? 'It is not known which groups read it.' : groups.length === 0 ? 'No group reads it.'
     : `${plural(groups.length, 'group')} read${groups.length === 1 ? 's' : ''} it: ${groups.slice(0, 5).map(one => one.group).join(', ')}${groups.length > 5 ? ' …' : '.'}`;
   if (data?.records === 0) return html`<p>The topic is empty. ${readers}</p>`;
-  return html`<p class="loss"><b>${data ? plural(data.records, 'record') : error ? 'An unknown number of records' : '… records'}</b>${topic.bytes != null && ` (${bytes(topic.bytes)} on all disks)`} will be lost for ever. ${readers}</p>`;
+  return html`<p class="loss"><b>${data ? plural(data.records, 'record') : error ? 'An unknown number of records' : '… records'}</b>${topic.bytes != null && ` (${bytes(topic.bytes)} on all disks)`} will be permanently deleted. ${readers}</p>`;
 }
 
 function Empty({ topic, groups, close }) {
   return html`<${ActionDialog} title=${'Empty ' + topic.name} verb="Delete all records" danger=${topic.name} close=${close}
     request=${{ method: 'DELETE', path: of(topic.name) + '/records' }}
     command=${['ritsem topics --empty', option('--topic', topic.name)]}>
-    <${Loss} topic=${topic} groups=${groups} /><p class="muted">The topic stays, with its settings.</p><//>`;
+    <${Loss} topic=${topic} groups=${groups} /><p class="muted">The topic and its settings remain.</p><//>`;
 }
 
 function Delete({ topic, groups, close }) {
@@ -105,12 +123,6 @@ function choices({ type, rules }) {
   return names && type === 'list' ? [...names, names.join(',')] : names;
 }
 
-// A number as people say it: 604800000 ms are 7 d.
-function said(name, value) {
-  if (!/^\d+$/.test(value) || +value < 1000 || +value > 1e15) return '';
-  return name.endsWith('.ms') ? ' = ' + duration(value / 1000).replace(/ 0 h$/, '') : name.endsWith('bytes') ? ' = ' + bytes(+value) : '';
-}
-
 // values: by name, those that the topic has of its own
 function Settings({ values, set, legend, empty }) {
   const { data: known = [] } = useAnswer('/api/topic-settings');
@@ -123,10 +135,10 @@ function Settings({ values, set, legend, empty }) {
       const setting = known.find(one => one.name === name) || { rules: [] };
       const numeric = /int|long|short|double/.test(setting.type);
       return html`<div class="setting" key=${name}>
-        <${Field} label=${html`<span><span class="mono">${name}</span><span class="muted">${said(name, values[name])}</span></span>`} value=${values[name]} set=${value => set({ ...values, [name]: value })} options=${choices(setting)}
+        <${Field} label=${html`<span><span class="mono">${name}</span><span class="muted">${inUnits(name, values[name])}</span></span>`} value=${values[name]} set=${value => set({ ...values, [name]: value })} options=${choices(setting)}
           inputmode=${numeric ? 'numeric' : undefined} pattern=${numeric ? '-?[0-9.]+' : undefined} title=${numeric ? 'A number' : undefined}
           hint=${[setting.documentation, ...setting.rules.filter(rule => !rule.startsWith(CHOICES)).map(rule => rule + '.'),
-            setting.standard != null && `Default: ${setting.standard || 'nothing'}${said(name, setting.standard)}.`].filter(Boolean).join(' ')} />
+            setting.standard != null && `Default: ${setting.standard || 'empty'}${inUnits(name, setting.standard)}.`].filter(Boolean).join(' ')} />
         <button type="button" class="plain" title="Use the default" aria-label=${`Remove ${name}`} onClick=${() => set(without(name))}>Remove</button></div>`;
     })}
     <select aria-label="Add a setting" value="" onChange=${event => { add(event.target.value); event.target.value = ''; }}>

@@ -112,8 +112,8 @@ class ConsoleBrowserTest {
         .pollInterval(Duration.ofSeconds(2))
         .until(
             () -> {
-              browser.open(url + "/topics/sales?range=all&where=value.customer%3DAda+2");
-              browser.awaitText("in 3 of 3 records");
+              browser.open(url + "/topics/sales?where=value.customer%3DAda+2");
+              browser.awaitText("in 3 offsets");
               return browser.text();
             },
             text -> text.contains("{\"id\":2,\"customer\":\"Ada 2\"}"));
@@ -124,10 +124,10 @@ class ConsoleBrowserTest {
     browser.open(url + "/changes");
     browser.awaitText("orders");
     cluster.stopNode(1);
-    browser.awaitText("Node 1 does not respond");
-    assertThat(browser.text()).contains("This was the state at ");
+    browser.awaitText("Node 1 is not responding");
+    assertThat(browser.text()).contains("Last updated at ");
     cluster.startNode(1);
-    browser.awaitNoText("does not respond");
+    browser.awaitNoText("is not responding");
     // The changes before the restart are still there.
     browser.awaitText("orders");
     browser.awaitText("is up");
@@ -145,7 +145,7 @@ class ConsoleBrowserTest {
     browser.type("ord");
     browser.await("document.querySelector('dialog .chosen span')?.innerText", "orders");
     browser.press("Enter", false);
-    browser.awaitText("New records appear by themselves");
+    browser.awaitText("Live");
     browser.awaitText("key-199");
 
     browser.press("/", false);
@@ -160,7 +160,7 @@ class ConsoleBrowserTest {
   }
 
   @Test
-  void numbersAreShownAsWrittenAndASearchSaysThatItStopped() throws Exception {
+  void numbersAreShownAsWrittenAndPagesContinueInBothDirections() throws Exception {
     try (KafkaProducer<String, String> producer =
         new KafkaProducer<>(
             Map.of("bootstrap.servers", cluster.bootstrapServers()),
@@ -179,25 +179,59 @@ class ConsoleBrowserTest {
 
     browser.open(url + "/topics/ids?partition=0&offset=0");
     browser.await(
-        "document.querySelector('.record pre')?.innerText",
+        "document.querySelector('.detail pre')?.innerText",
         "{\n  \"id\": 9007199254740993,\n  \"amount\": 10.50,\n  \"tags\": [],\n  \"text\": \"a, {b\"\n}");
 
-    browser.open(url + "/topics/ids?range=all");
-    browser.awaitText("The search stopped after the first 1,000 matches");
-    browser.awaitText("Write these 1,000 again");
+    browser.evaluate("document.querySelector('.detail .fold').click()");
+    browser.awaitText("4 fields");
+
+    browser.open(url + "/topics/ids?where=amount&size=20");
+    browser.awaitText("20 matching records in 20 offsets; more on older pages");
+    browser.click("Older →");
+    awaitOffsets("980-961");
+    browser.click("← Newer");
+    awaitOffsets("1000-981");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  private void awaitOffsets(String range) {
+    browser.await(
+        "[0, -1].map(i => [...document.querySelectorAll('.record')].at(i)?.cells[2].innerText).join('-')",
+        range);
+  }
+
+  @Test
+  void aLivePageShowsDebeziumRowsAndContinuesWithoutAGap() throws Exception {
+    String event =
+        "{\"schema\":{\"type\":\"struct\"},\"payload\":{\"after\":{\"id\":7},\"source\":{},\"op\":\"c\"}}";
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer())) {
+      producer.send(new ProducerRecord<>("cdc", 0, "k", event)).get();
+      producer.send(new ProducerRecord<>("cdc", 0, "k", event)).get();
+      browser.open(url + "/topics/cdc?size=2&columns=id");
+      browser.awaitText("7\tinsert{\"id\":7}");
+      assertThat(browser.text()).doesNotContain("struct");
+      producer.send(new ProducerRecord<>("cdc", 0, "k", event)).get();
+    }
+    awaitOffsets("2-1");
+    browser.click("Older →");
+    awaitOffsets("0-0");
     assertThat(browser.errors()).isEmpty();
   }
 
   @Test
   void aShorterRetentionMustBeConfirmed() throws Exception {
-    browser.open(url + "/topics/orders");
-    browser.click("Settings");
+    browser.open(url + "/topics/orders?tab=settings");
+    browser.click("Edit settings");
     browser.await("!!document.querySelector('dialog option[value=\"retention.ms\"]')", "true");
     browser.evaluate(
         "(list => { list.value = 'retention.ms'; return list.dispatchEvent(new Event('change')); })(document.querySelector('dialog select'))");
     browser.fill("retention.ms", "1000");
 
-    browser.awaitText("The change of retention.ms can delete records forever");
+    browser.awaitText("Changing retention.ms can permanently delete records");
     assertThat(browser.evaluate("document.querySelector('dialog .danger').disabled"))
         .isEqualTo("true");
     assertThat(browser.errors()).isEmpty();
@@ -206,7 +240,7 @@ class ConsoleBrowserTest {
   @Test
   void usersAreManagedWithoutAnAuthorizer() throws Exception {
     browser.open(url + "/users");
-    browser.awaitText("There is no such user.");
+    browser.awaitText("No users found.");
     browser.click("Create user");
     browser.fill("Name", "ada");
     browser.fill("Password", "secret");
@@ -294,10 +328,13 @@ class ConsoleBrowserTest {
       browser.fill("Schema", "{\"type\":\"" + type + "\"}");
       browser.click("Check");
       browser.click("Register");
-      browser.awaitText("distance has this schema as version");
+      browser.awaitText("Registered distance version");
     }
     browser.await("document.querySelector('.diff .removed')?.innerText.trim()", "\"int\"");
     browser.await("document.querySelector('.diff .added')?.innerText.trim()", "\"long\"");
+    browser.awaitText("Compatibility: BACKWARD");
+    browser.click("Register a version");
+    browser.await("document.querySelector('dialog textarea')?.value", "\"long\"");
   }
 
   @Test
@@ -318,11 +355,20 @@ class ConsoleBrowserTest {
   void everyViewHasAnAddressInBothThemesAndOnAPhone() throws Exception {
     Map<String, String> views =
         Map.of(
-            "/topics?sort=written", "orders",
-            "/groups", "There is no such group",
-            "/partitions", "all replicas are in sync",
-            "/balance", "The balancer:",
-            "/changes?search=orders", "created with");
+            "/topics?sort=written",
+            "orders",
+            "/groups",
+            "No groups found",
+            "/partitions",
+            "all replicas are in sync",
+            "/transactions",
+            "No transactional IDs",
+            "/nodes/1",
+            "log.dirs",
+            "/balance",
+            "Balancer:",
+            "/changes?search=orders",
+            "created with");
     for (var view : views.entrySet()) {
       browser.open(url + view.getKey());
       browser.awaitText(view.getValue());

@@ -74,51 +74,49 @@ class ConsoleFailuresTest {
           new Failure("another node is dead", cluster -> cluster.down.add(3))
               .shows(HEALTH, "Node 3 is down", "2 of 3", "They recover by themselves once node 3")
               .shows(TOPICS, "orders\t", "\t≥ 6 KB\t3")
-              .shows(TOPIC, "node 1\t1 2 3")
+              .shows(TOPIC + "?tab=partitions", "node 1\t1 2 3")
               .shows(GROUPS, "billing\tup to date")
               .shows(GROUP, "It has read everything")
               .shows(PARTITIONS, "2 of 3 replicas are in sync: node 3 is down")
               .shows(CLIENTS, "The clients of node 3 are missing")
               .shows(CHANGES, "No changes"),
           new Failure("another node is paused", cluster -> cluster.paused.add(3))
-              .shows(HEALTH, "Its state is not known: it does not respond", "2 of 3")
+              .shows(HEALTH, "State unknown: it does not respond", "2 of 3")
               .shows(TOPICS, "orders\t–\t–\t≥ 6 KB")
+              .shows(TOPIC + "?tab=partitions", "node 3\t1 2 3", "\t–")
               .shows(
-                  TOPIC,
-                  "node 3\t1 2 3",
-                  "\t–",
-                  "Some records are missing: node 3, which leads orders-2, does not respond")
-              .shows(GROUPS, "\tnot known\t–", "Without the groups of node 3")
+                  TOPIC, "Some records are missing: node 3, which leads orders-2, does not respond")
+              .shows(GROUPS, "\tunknown\t–", "This list omits the groups of node 3")
               .shows(GROUP, "Its lag is not known: node 3, which leads orders-2, does not respond")
               .shows(CLIENTS, "The clients of node 3 are missing: it does not respond"),
           new Failure("the majority of the voters is lost", cluster -> cluster.lacksMajority = true)
               .shows(HEALTH, "No controller responds", "Do not restart")
-              .shows(TOPICS, "No controller responds, so what is shown")
-              .shows(TOPIC, "No controller responds, so what is shown")
-              .shows(GROUPS, "No controller responds, so what is shown")
+              .shows(TOPICS, "The controller is not responding, so")
+              .shows(TOPIC, "The controller is not responding, so")
+              .shows(GROUPS, "The controller is not responding, so")
               .shows(PARTITIONS, "It is not known whether replicas are missing")
-              .shows(CHANGES, "No controller responds, so what is shown"),
+              .shows(CHANGES, "The controller is not responding, so"),
           new Failure("a disk is full", cluster -> cluster.withFullDisk.add(2))
               .shows(HEALTH, "1 disk is nearly full", "node 2:/data/2", "0 B free"),
           new Failure("a log directory is offline", cluster -> cluster.withFailedDisk.add(2))
               .shows(HEALTH, "1 log directory cannot be used", "Disk failed: /data/2"),
           new Failure("a certificate has expired", cluster -> cluster.expired.add(3))
-              .shows(HEALTH, "Its state is not known: the certificate of node 3 has expired")
+              .shows(HEALTH, "State unknown: the certificate of node 3 has expired")
               .shows(GROUPS, "the certificate of node 3 has expired")
               .shows(CLIENTS, "The clients of node 3 are missing: the certificate"),
           new Failure("a transaction is open", cluster -> cluster.hasOpenTransaction = true)
               .shows(HEALTH, "1 group is held by the open transaction forgetful-1 for 8 min")
-              .shows(TOPIC, "billing\tStable\t8 min")
+              .shows(TOPIC + "?tab=groups", "billing\tStable\t8 min")
               .shows(GROUPS, "held by the open transaction forgetful-1 for 8 min")
               .shows(GROUP, "ritsem transactions terminate --transactional-id forgetful-1"),
           new Failure("a share group is stuck", cluster -> cluster.hasStuckQueue = true)
               .shows(HEALTH, "1 group is behind by more than 5 min", "workers")
-              .shows(TOPIC, "workers\tStable\t2 h")
+              .shows(TOPIC + "?tab=groups", "workers\tStable\t2 h")
               .shows(GROUPS, "300 records to finish, the oldest written 2 h", "up to date"),
           new Failure(NO_PERMISSIONS, cluster -> {})
-              .shows(TOPICS, "There is no such topic, or you may not see it")
+              .shows(TOPICS, "No topics found that you can access")
               .shows(TOPIC, "topic orders")
-              .shows(GROUPS, "There is no such group, or you may not see it")
+              .shows(GROUPS, "No groups found that you can access")
               .shows(GROUP, "group billing")
               .shows(PARTITIONS, "Describe permission on the cluster")
               .shows(CLIENTS, "DescribeConfigs permission on the cluster")
@@ -250,12 +248,12 @@ class ConsoleFailuresTest {
           "Node 1");
 
       responses.hold();
-      browser.awaitText("Node 1 does not respond");
-      assertThat(browser.text()).contains("This was the state at ");
+      browser.awaitText("Node 1 is not responding");
+      assertThat(browser.text()).contains("Last updated at ");
       assertThat(greys()).contains("up to date");
 
       responses.open();
-      browser.awaitNoText("does not respond");
+      browser.awaitNoText("is not responding");
       assertThat(greys()).isEmpty();
     }
   }
@@ -284,7 +282,7 @@ class ConsoleFailuresTest {
             "location.pathname === '%s' && !!document.querySelector('main .panel')".formatted(page),
             "true");
       }
-      browser.awaitText("does not respond");
+      browser.awaitText("is not responding");
       assertThat(greys()).as(page).isNotEmpty();
     }
   }

@@ -42,7 +42,7 @@ record ActionBody(JsonNode json) {
                 return Integer.valueOf(text);
               } catch (NumberFormatException e) {
                 throw HttpException.badRequest(
-                    "%s must be a whole number, and not '%s'.".formatted(name, text));
+                    "%s must be a whole number, not '%s'.".formatted(name, text));
               }
             });
   }

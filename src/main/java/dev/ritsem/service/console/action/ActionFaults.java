@@ -30,14 +30,15 @@ final class ActionFaults {
   /** The next step after an error. */
   private static final Map<Class<? extends ApiException>, String> NEXT =
       Map.of(
-          LeaderNotAvailableException.class, "Try again in a moment; Partitions says why.",
+          LeaderNotAvailableException.class,
+              "Try again in a moment; the Partitions page shows the cause.",
           NotEnoughReplicasException.class, "Try again when more nodes are up; see Health.",
           TopicExistsException.class, "Choose another name.",
           InvalidReplicationFactorException.class, "Choose fewer replicas, or start more nodes.",
           InvalidPartitionsException.class, "Topics can only grow: choose a larger number.",
           GroupNotEmptyException.class, "Stop the members of the group first.",
           UnknownMemberIdException.class, "Stop the members of the group first.",
-          UnknownTopicOrPartitionException.class, "It may have been deleted meanwhile.");
+          UnknownTopicOrPartitionException.class, "It may have been deleted.");
 
   private ActionFaults() {}
 
@@ -62,7 +63,7 @@ final class ActionFaults {
         || cause instanceof java.util.concurrent.TimeoutException) {
       return new HttpException(
           UNAVAILABLE,
-          "The nodes did not respond in time. It may be done all the same: look before you repeat it.");
+          "The nodes did not respond in time. The change may still have been applied, so check before you retry.");
     }
     return cause instanceof ApiException
         ? new HttpException(BAD_REQUEST, sentence(cause) + next(cause))

@@ -22,7 +22,7 @@ final class BalanceActions {
             HttpPath.change(
                     HttpMethod.POST,
                     "/api/balance/{command}",
-                    "Has the balancer do something: now, pause or resume.",
+                    "Controls the balancer: now, pause or resume.",
                     0)
                 .needs(AclOperation.ALTER),
             Permission.onCluster(AclOperation.ALTER),
@@ -40,9 +40,9 @@ final class BalanceActions {
         };
     String done =
         switch (command) {
-          case START -> "Replicas move until all nodes have their share.";
-          case PAUSE -> "Nothing moves until the balancer continues.";
-          default -> "The balancer continues.";
+          case START -> "Rebalancing started.";
+          case PAUSE -> "Balancer paused.";
+          default -> "Balancer resumed.";
         };
     return cluster
         .admin()

@@ -2,95 +2,214 @@ package dev.ritsem.service.console.action;
 
 import dev.ritsem.connectclient.ConnectRest;
 import dev.ritsem.connectclient.ConnectRestException;
+import dev.ritsem.connectclient.Secrets;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpException;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.insight.ConnectorStatus;
-import dev.ritsem.insight.Connectors;
 import dev.ritsem.model.ShellWords;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
 
-/** What users do with the connectors of Kafka Connect. */
+/**
+ * The actions on Kafka Connect connectors. Workers do not know the console's user, so every path
+ * requires Alter on the cluster, as in the node's proxy for Connect's REST API.
+ */
 final class ConnectorActions {
   private static final int WORKER_S_MAX = 20;
+  private static final int BODY_BYTES_MAX = 1_000_000;
   private static final int UNAVAILABLE = 503;
+  private static final String CONNECTOR = "/api/connectors/{connector}";
 
   private ConnectorActions() {}
 
+  private interface WorkerRequest<T> {
+    T send(ConnectRest worker) throws IOException, InterruptedException;
+  }
+
+  private interface ConnectorCommand {
+    void send(ConnectRest worker, ConnectorStatus connector)
+        throws IOException, InterruptedException;
+  }
+
+  private record ConnectorSetting(String name, @Nullable String value, boolean sensitive) {
+    static ConnectorSetting of(Map.Entry<String, String> setting) {
+      boolean isSecret = Secrets.isSecret(setting.getKey(), setting.getValue());
+      return new ConnectorSetting(setting.getKey(), isSecret ? null : setting.getValue(), isSecret);
+    }
+  }
+
   static List<ConsoleAction> all() {
     return List.of(
-        new ConsoleAction(
-            "restart-connector",
+        action(
+            "create",
             HttpPath.change(
-                    HttpMethod.POST,
-                    "/api/connectors/{connector}/restart",
-                    "Starts what has failed of a connector again, or else all of it.",
-                    0)
-                .needs(AclOperation.ALTER),
-            Permission.onCluster(AclOperation.ALTER),
-            ConnectorActions::restart));
+                HttpMethod.POST,
+                "/api/connectors",
+                "Validates and creates a connector.",
+                BODY_BYTES_MAX),
+            ConnectorActions::create),
+        command(
+            "restart",
+            "restarted",
+            HttpPath.change(
+                HttpMethod.POST,
+                CONNECTOR + "/restart",
+                "Restarts the failed parts of a connector, or all parts if none has failed.",
+                0),
+            ConnectorActions::restart),
+        command(
+            "pause",
+            "paused",
+            HttpPath.change(HttpMethod.POST, CONNECTOR + "/pause", "Pauses a connector.", 0),
+            (worker, connector) -> worker.pause(connector.name())),
+        command(
+            "resume",
+            "resumed",
+            HttpPath.change(HttpMethod.POST, CONNECTOR + "/resume", "Resumes a connector.", 0),
+            (worker, connector) -> worker.resume(connector.name())),
+        command(
+            "delete",
+            "deleted",
+            HttpPath.change(HttpMethod.DELETE, CONNECTOR, "Deletes a connector.", 0),
+            (worker, connector) -> worker.delete(connector.name())));
   }
 
-  private static CompletionStage<Outcome> restart(HttpCall call, UserCluster cluster) {
-    String name = call.part("connector");
-    return cluster
-        .parts()
-        .connectors()
-        .get()
-        .thenApplyAsync(
-            found -> restart(find(found, name), cluster.parts().connectWorkers().get()),
-            cluster.parts().threads())
-        .toCompletableFuture()
-        .orTimeout(WORKER_S_MAX, TimeUnit.SECONDS);
+  private static ConsoleAction action(String verb, HttpPath.Plan path, ConsoleAction.Work work) {
+    return new ConsoleAction(
+        verb + "-connector",
+        path.needs(AclOperation.ALTER),
+        Permission.onCluster(AclOperation.ALTER),
+        work);
   }
 
-  private static ConnectorStatus find(Connectors known, String name) {
-    return known.connectors().stream()
-        .filter(one -> one.name().equals(name))
-        .findFirst()
-        .orElseThrow(() -> HttpException.notFound("connector " + name));
+  private static ConsoleAction command(
+      String verb, String done, HttpPath.Plan path, ConnectorCommand command) {
+    return action(
+        verb,
+        path,
+        (call, cluster) -> {
+          String name = call.part("connector");
+          return find(cluster, name)
+              .thenCompose(
+                  connector ->
+                      atWorker(
+                          cluster,
+                          verb + " " + ShellWords.quote(name),
+                          worker -> {
+                            command.send(worker, connector);
+                            return outcome(name, done);
+                          }));
+        });
   }
 
-  /**
-   * Sends the request to a worker.
-   *
-   * @param workers of the settings. The connector's state has an address too, but clients can write
-   *     that
-   */
-  private static Outcome restart(ConnectorStatus connector, List<ConnectRest> workers) {
-    String name = connector.name();
-    for (ConnectRest worker : workers) {
-      try {
-        restart(connector, worker);
-        return Outcome.recorded(
-            "Started %s again.".formatted(name), "connector", name, "restarted");
-      } catch (ConnectRestException e) {
-        throw HttpException.badRequest("The worker refuses it: " + e.getMessage());
-      } catch (IOException e) {
-        // Each worker can do it, so the next one is tried.
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new HttpException(UNAVAILABLE, "The node stops.");
-      }
-    }
-    throw new HttpException(
-        UNAVAILABLE,
-        "This node reaches no worker in ritsem.connect.workers. On the machine of the worker: ritsem connect restart "
-            + ShellWords.quote(name));
+  private static Outcome outcome(String name, String done) {
+    return Outcome.recorded("Connector %s %s.".formatted(name, done), "connector", name, done);
   }
 
-  private static void restart(ConnectorStatus connector, ConnectRest worker)
+  private static void restart(ConnectRest worker, ConnectorStatus connector)
       throws IOException, InterruptedException {
     if (connector.failed().isEmpty()) {
       worker.restart(connector.name());
     } else {
       worker.restartFailed(connector.name());
     }
+  }
+
+  private static CompletionStage<Outcome> create(HttpCall call, UserCluster cluster) {
+    ActionBody body = ActionBody.of(call);
+    String name = body.text("name");
+    Map<String, String> config = new TreeMap<>();
+    body.texts("config").forEach((key, value) -> config.put(key, value == null ? "" : value));
+    config.put("name", name);
+    if (config.getOrDefault("connector.class", "").isBlank()) {
+      throw HttpException.badRequest("The setting connector.class is required.");
+    }
+    return atWorker(
+        cluster,
+        "apply FILE",
+        worker -> {
+          if (worker.config(name) != null) {
+            throw HttpException.badRequest(
+                "Connector %s already exists. Choose another name.".formatted(name));
+          }
+          List<String> problems = worker.problems(config);
+          if (!problems.isEmpty()) {
+            throw HttpException.badRequest(String.join("\n", problems));
+          }
+          worker.put(name, config);
+          return outcome(name, "created");
+        });
+  }
+
+  /** The settings of a connector, without the values that look like secrets. */
+  static CompletionStage<?> settings(HttpCall call, UserCluster cluster) {
+    String name = call.part("connector");
+    return atWorker(
+        cluster,
+        "list",
+        worker -> {
+          Map<String, String> config = worker.config(name);
+          if (config == null) {
+            throw HttpException.notFound("connector " + name);
+          }
+          return config.entrySet().stream().map(ConnectorSetting::of).toList();
+        });
+  }
+
+  private static CompletionStage<ConnectorStatus> find(UserCluster cluster, String name) {
+    return cluster
+        .parts()
+        .connectors()
+        .get()
+        .thenApply(
+            known ->
+                known.connectors().stream()
+                    .filter(one -> one.name().equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> HttpException.notFound("connector " + name)));
+  }
+
+  /**
+   * Sends a request to the first configured worker that responds. A connector's status has an
+   * address too, but clients can forge it.
+   *
+   * @param alternative the subcommand of {@code ritsem connect} to suggest if no worker responds
+   */
+  private static <T> CompletionStage<T> atWorker(
+      UserCluster cluster, String alternative, WorkerRequest<T> request) {
+    return CompletableFuture.supplyAsync(
+            () -> send(cluster.parts().connectWorkers().get(), alternative, request),
+            cluster.parts().threads())
+        .orTimeout(WORKER_S_MAX, TimeUnit.SECONDS);
+  }
+
+  private static <T> T send(
+      List<ConnectRest> workers, String alternative, WorkerRequest<T> request) {
+    for (ConnectRest worker : workers) {
+      try {
+        return request.send(worker);
+      } catch (ConnectRestException e) {
+        throw HttpException.badRequest("Kafka Connect rejected the request: " + e.getMessage());
+      } catch (IOException e) {
+        // Any worker can handle the request, so try the next one.
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new HttpException(UNAVAILABLE, "The node is shutting down.");
+      }
+    }
+    throw new HttpException(
+        UNAVAILABLE,
+        "This node cannot reach any worker in ritsem.connect.workers. On the worker's machine, run: ritsem connect "
+            + alternative);
   }
 }

@@ -35,6 +35,7 @@ public final class ConsoleActions {
               TopicActions.all(),
               RecordActions.all(),
               GroupActions.all(),
+              TransactionActions.all(),
               UserActions.all(),
               SchemaActions.all(),
               ConnectorActions.all(),
@@ -77,15 +78,32 @@ public final class ConsoleActions {
     paths.addAll(
         List.of(
             actions.read(
-                HttpPath.get("/api/topics/{topic}/settings", "The settings that a topic has."),
-                TopicActions::settings),
+                HttpPath.get(
+                    "/api/topics/{topic}/settings", "All settings of a topic, with their sources."),
+                SettingViews::ofTopic),
+            actions.read(
+                HttpPath.get(
+                        "/api/nodes/{node}/settings", "All settings of a node, with their sources.")
+                    .needs(AclOperation.DESCRIBE_CONFIGS),
+                SettingViews::ofNode),
+            actions.read(
+                HttpPath.get(
+                        "/api/connectors/{connector}/settings",
+                        "The settings of a connector, without secrets.")
+                    .needs(AclOperation.ALTER),
+                ConnectorActions::settings),
+            actions.read(
+                HttpPath.get(
+                        "/api/transactions", "Up to 50 transactional IDs, open transactions first.")
+                    .option("search", "Only IDs that contain this text."),
+                TransactionActions::list),
             actions.read(
                 HttpPath.get("/api/topics/{topic}/content", "How many records a topic has."),
                 TopicActions::content),
             actions.read(
                 HttpPath.get(
                         "/api/topics/{topic}/deleting-settings",
-                        "Which of some changes of settings can delete records.")
+                        "Which of the given setting changes can delete records.")
                     .option("set", "A setting as NAME=VALUE; may be repeated.")
                     .option("reset", "A setting that returns to its default; may be repeated."),
                 TopicActions::deletingSettings),
@@ -183,7 +201,7 @@ public final class ConsoleActions {
       }
       text =
           entry == ListedActions.PER_HOUR_MAX
-              ? text + "; later ones of this hour are left out"
+              ? text + "; further changes in this hour are omitted"
               : text;
     }
     return parts
@@ -192,7 +210,10 @@ public final class ConsoleActions {
         .exceptionally(
             failure -> {
               log.warn(
-                  "The history of changes lacks: {} {}", change.subject(), change.text(), failure);
+                  "Could not record a change in the history: {} {}",
+                  change.subject(),
+                  change.text(),
+                  failure);
               return null;
             });
   }

@@ -57,7 +57,7 @@ final class GroupActions {
     for (JsonNode one : ActionBody.of(call).json().path("offsets")) {
       long offset = one.path("to").asLong(-1);
       if (offset < 0) {
-        throw HttpException.badRequest("An offset is a number from 0 on.");
+        throw HttpException.badRequest("An offset must be a non-negative number.");
       }
       offsets.put(
           new TopicPartition(one.path("topic").asText(), one.path("partition").asInt()),
@@ -128,7 +128,7 @@ final class GroupActions {
         .thenApply(
             found -> {
               if (!found.containsKey(group)) {
-                throw new GroupIdNotFoundException(group + " is no group of consumers.");
+                throw new GroupIdNotFoundException(group + " is not a consumer group.");
               }
               return found.get(group).members().stream().map(Member::of).toList();
             });

@@ -78,12 +78,12 @@ record OffsetPlan(String group, @Nullable String topic, String to, String value)
           yield new OffsetTarget.At(OffsetQuery.timestamp(Instant.parse(value).toEpochMilli()));
         } catch (DateTimeException e) {
           throw HttpException.badRequest(
-              "A time is like 2026-11-20T08:00:00Z, and not '" + value + "'.");
+              "A time must have the form 2026-11-20T08:00:00Z, not '" + value + "'.");
         }
       }
       default ->
           throw HttpException.badRequest(
-              "Offsets go to earliest, latest, time or shift, not " + to);
+              "The target must be earliest, latest, time or shift, not " + to);
     };
   }
 
@@ -112,7 +112,7 @@ record OffsetPlan(String group, @Nullable String topic, String to, String value)
       return Long.parseLong(value);
     } catch (NumberFormatException e) {
       throw HttpException.badRequest(
-          "Offsets are shifted by a whole number, for example -100, and not by '" + value + "'.");
+          "The shift must be a whole number, for example -100, not '" + value + "'.");
     }
   }
 }

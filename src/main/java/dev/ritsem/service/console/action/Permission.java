@@ -26,7 +26,9 @@ record Permission(AclOperation operation, ResourceType type, String option) {
 
   /** The parameter with the name, as {@code topic}. */
   String parameter() {
-    return type.name().toLowerCase(Locale.ROOT);
+    return type == ResourceType.TRANSACTIONAL_ID
+        ? "transaction"
+        : type.name().toLowerCase(Locale.ROOT);
   }
 
   /**
@@ -48,7 +50,7 @@ record Permission(AclOperation operation, ResourceType type, String option) {
   /** Which permission is needed, and who can give it. */
   String explain(RequestAccess access, String name) {
     String user = access.request().principal().getName();
-    return "%s may not do this: it needs the %s permission on the %s. An administrator gives it with: ritsem acls allow %s %s"
+    return "%s may not do this: it needs the %s permission on the %s. An administrator can grant it with: ritsem acls allow %s %s"
         .formatted(
             user,
             SecurityUtils.operationName(operation),

@@ -59,7 +59,7 @@ final class RecordActions {
             HttpPath.change(
                 HttpMethod.POST,
                 TOPIC + "/resend",
-                "Writes records again, to another topic or, of dead letters, to one of the given origins.",
+                "Resends records to a topic, or dead letters to one of the given origins.",
                 BODY_BYTES_MAX),
             READ,
             RecordActions::resend));
@@ -102,7 +102,7 @@ final class RecordActions {
                 schema ->
                     schema
                         .orElseThrow(
-                            () -> new InvalidRequestException("The topic has no schema any more."))
+                            () -> new InvalidRequestException("The topic no longer has a schema."))
                         .encode(value.asText()))
         : CompletableFuture.completedFuture(bytes(value));
   }
@@ -138,7 +138,7 @@ final class RecordActions {
           new RecordPlace(topic, one.path("partition").asInt(), one.path("offset").asLong()));
     }
     if (records.isEmpty() || records.size() > RESENT_MAX) {
-      throw HttpException.badRequest("Name 1 to %,d records.".formatted(RESENT_MAX));
+      throw HttpException.badRequest("Specify 1 to %,d records.".formatted(RESENT_MAX));
     }
     String to = body.optionalText("to").orElse(null);
     Set<String> origins = new HashSet<>();
@@ -174,13 +174,11 @@ final class RecordActions {
             .sorted()
             .collect(Collectors.joining(", "));
     String text =
-        "%s written again to %s"
-            .formatted(count == 1 ? "1 record" : "%,d records".formatted(count), to);
+        "%s resent to %s".formatted(count == 1 ? "1 record" : "%,d records".formatted(count), to);
     Outcome outcome = Outcome.recorded(text + ".", KIND, topic, text);
     return count == wanted
         ? outcome
         : outcome.butFailed(
-            "Only the first %d of %d records are written again: %s"
-                .formatted(count, wanted, problem));
+            "Only the first %d of %d records were resent: %s".formatted(count, wanted, problem));
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.service.console.action;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpMethod;
@@ -33,6 +34,15 @@ final class SchemaActions {
             new Permission(AclOperation.WRITE, ResourceType.TOPIC, "--write"),
             SchemaActions::register),
         new ConsoleAction(
+            "change-compatibility",
+            HttpPath.change(
+                HttpMethod.PUT,
+                SUBJECT + "/compatibility",
+                "Sets the compatibility level of a subject.",
+                BODY_BYTES_MAX),
+            new Permission(AclOperation.ALTER_CONFIGS, ResourceType.TOPIC, "--alter"),
+            SchemaActions::changeCompatibility),
+        new ConsoleAction(
             "delete-schemas",
             HttpPath.change(
                 HttpMethod.DELETE,
@@ -52,12 +62,31 @@ final class SchemaActions {
         .thenApply(
             schema ->
                 Outcome.recorded(
-                    "%s has this schema as version %d, with id %d."
+                    "Registered %s version %d with ID %d."
                         .formatted(
                             subject, schema.path("version").asInt(), schema.path("id").asInt()),
                     "schema",
                     subject,
                     "version %d registered".formatted(schema.path("version").asInt())));
+  }
+
+  private static CompletionStage<Outcome> changeCompatibility(HttpCall call, UserCluster cluster) {
+    String subject = call.part("subject");
+    String level = ActionBody.of(call).text("compatibility");
+    return cluster
+        .registry()
+        .call(
+            "PUT /config/{subject}",
+            Map.of("subject", subject),
+            Map.of(),
+            JsonNodeFactory.instance.objectNode().put("compatibility", level))
+        .thenApply(
+            config ->
+                Outcome.recorded(
+                    "Set the compatibility level of %s to %s.".formatted(subject, level),
+                    "schema",
+                    subject,
+                    "compatibility level set to " + level));
   }
 
   private static CompletionStage<Outcome> delete(HttpCall call, UserCluster cluster) {

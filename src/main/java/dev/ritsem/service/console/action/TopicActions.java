@@ -25,7 +25,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.ResourceType;
-import org.jspecify.annotations.Nullable;
 
 /** What users do with topics. */
 final class TopicActions {
@@ -100,7 +99,7 @@ final class TopicActions {
                         new ConfigEntry(name, value), value == null ? OpType.DELETE : OpType.SET)));
     if (changes.isEmpty()) {
       throw HttpException.badRequest(
-          "Name the settings: {\"settings\":{\"retention.ms\":\"1000\"}}.");
+          "Specify the settings, for example {\"settings\":{\"retention.ms\":\"1000\"}}.");
     }
     return cluster
         .admin()
@@ -198,13 +197,6 @@ final class TopicActions {
   }
 
   /**
-   * A setting of a topic that has a value of its own.
-   *
-   * @param value in force
-   */
-  private record OwnSetting(String name, @Nullable String value) {}
-
-  /**
    * Those of some changed settings that can delete records, for the question before they are saved.
    */
   static CompletionStage<?> deletingSettings(HttpCall call, UserCluster cluster) {
@@ -229,19 +221,5 @@ final class TopicActions {
                   .sorted()
                   .toList();
             });
-  }
-
-  /** The settings that a topic has of its own. */
-  static CompletionStage<?> settings(HttpCall call, UserCluster cluster) {
-    return cluster
-        .admin()
-        .describeConfig(new ConfigResource(ConfigResource.Type.TOPIC, call.part("topic")))
-        .thenApply(
-            config ->
-                config.entries().stream()
-                    .filter(
-                        entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
-                    .map(entry -> new OwnSetting(entry.name(), entry.value()))
-                    .toList());
   }
 }

@@ -54,21 +54,21 @@ final class UserActions {
             "delete-user",
             HttpMethod.DELETE,
             USER,
-            "Takes the password of a user away; permissions and quotas stay.",
+            "Deletes the credentials of a user; ACLs and quotas remain.",
             ALTER,
             UserActions::delete),
         action(
             "allow",
             HttpMethod.POST,
             USER + "/acls",
-            "Allows or denies a user something.",
+            "Adds an ACL for a user.",
             ALTER,
             UserActions::allow),
         action(
             "remove-acl",
             HttpMethod.DELETE,
             USER + "/acls",
-            "Removes what was allowed or denied.",
+            "Removes an ACL.",
             ALTER,
             UserActions::removePermission),
         action(
@@ -102,7 +102,7 @@ final class UserActions {
             known -> {
               if (known.containsKey(user)) {
                 throw HttpException.badRequest(
-                    "There is a user %s already. Choose another name.".formatted(user));
+                    "User %s already exists. Choose another name.".formatted(user));
               }
               return cluster.admin().setPassword(user, password);
             })
@@ -126,7 +126,8 @@ final class UserActions {
         .setPassword(user, password(call, ActionBody.of(call)))
         .thenApply(
             done ->
-                Outcome.of("Changed the password of %s. Open connections stay.".formatted(user)));
+                Outcome.of(
+                    "Changed the password of %s. Existing connections stay open.".formatted(user)));
   }
 
   private static CompletionStage<Outcome> delete(HttpCall call, UserCluster cluster) {
@@ -134,8 +135,7 @@ final class UserActions {
     return cluster
         .admin()
         .deleteUser(user)
-        .thenApply(
-            done -> Outcome.of("Deleted user %s. Permissions and quotas stay.".formatted(user)));
+        .thenApply(done -> Outcome.of("Deleted user %s. ACLs and quotas remain.".formatted(user)));
   }
 
   private static CompletionStage<Outcome> allow(HttpCall call, UserCluster cluster) {
@@ -157,7 +157,7 @@ final class UserActions {
                         operation(body.text("name")),
                         permission)))
             : NamedPermission.of(kind)
-                .orElseThrow(() -> HttpException.badRequest("There is no permission " + kind + "."))
+                .orElseThrow(() -> HttpException.badRequest("Unknown permission " + kind + "."))
                 .bindings(body.text("name"), ClusterUsers.principal(user), host, permission);
     return cluster
         .admin()
@@ -168,7 +168,7 @@ final class UserActions {
   private static AclOperation operation(String name) {
     AclOperation operation = AclOperation.fromString(name.replace('-', '_'));
     if (operation == AclOperation.UNKNOWN || operation == AclOperation.ANY) {
-      throw HttpException.badRequest("There is no operation %s.".formatted(name));
+      throw HttpException.badRequest("Unknown operation %s.".formatted(name));
     }
     return operation;
   }
@@ -218,7 +218,7 @@ final class UserActions {
       return null;
     }
     if (!value.isNumber() || value.asDouble() <= 0) {
-      throw HttpException.badRequest("A quota is a number above 0.");
+      throw HttpException.badRequest("A quota must be a positive number.");
     }
     return value.asDouble();
   }

@@ -1,10 +1,13 @@
 package dev.ritsem.service.console.action;
 
+import static dev.ritsem.testing.Patience.awaitAsserted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.ritsem.model.SystemClock;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
 import java.io.IOException;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -107,7 +111,8 @@ class ConsoleActionsTest {
                 .build(),
             BodyHandlers.ofString());
     assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
-    return JSON.readTree(response.body());
+    // Of server-sent events, only the last one matters here.
+    return JSON.readTree(response.body().replaceFirst("(?s)^.*\ndata:", ""));
   }
 
   private static void write(String topic, int records) {
@@ -164,8 +169,11 @@ class ConsoleActionsTest {
         "{\"settings\":{\"retention.ms\":null,\"max.message.bytes\":\"2000\"}}",
         200);
     call("ada", "PATCH", "/api/topics/ada.orders/settings", "{\"retention.ms\":\"1\"}", 400);
-    assertThat(call("ada", "GET", "/api/topics/ada.orders/settings", "", 200).toString())
-        .isEqualTo("[{\"name\":\"max.message.bytes\",\"value\":\"2000\"}]");
+    assertThat(call("ada", "GET", "/api/topics/ada.orders/settings", "", 200))
+        .hasSizeGreaterThan(30)
+        .filteredOn(one -> one.path("source").asText().equals("DYNAMIC_TOPIC_CONFIG"))
+        .extracting(one -> one.path("name").asText() + "=" + one.path("value").asText())
+        .containsExactly("max.message.bytes=2000");
     call("ada", "POST", "/api/topics/ada.orders/partitions", "{\"partitions\":3}", 200);
 
     assertThat(
@@ -275,8 +283,7 @@ class ConsoleActionsTest {
       assertThat(copy.headers().lastHeader("h").value()).containsExactly('1');
     }
     assertThat(changes("ada.notes"))
-        .contains(
-            "1 record written again to ada.copies", "1 record written to partition 0, offset 0");
+        .contains("1 record resent to ada.copies", "1 record written to partition 0, offset 0");
   }
 
   @Test
@@ -314,7 +321,7 @@ class ConsoleActionsTest {
             call("ada", "POST", "/api/schemas/ada.x-value", schema.formatted("int"), 200)
                 .path("done")
                 .asText())
-        .startsWith("ada.x-value has this schema as version 1");
+        .startsWith("Registered ada.x-value version 1");
     assertThat(
             call("ada", "POST", "/api/schemas/ada.x-value", schema.formatted("string"), 409)
                 .path("error")
@@ -348,7 +355,7 @@ class ConsoleActionsTest {
     // An hour may end meanwhile.
     assertThat(changes("eve-value"))
         .hasSizeBetween(ListedActions.PER_HOUR_MAX, 2 * ListedActions.PER_HOUR_MAX)
-        .contains("version 1 registered; later ones of this hour are left out");
+        .contains("version 1 registered; further changes in this hour are omitted");
   }
 
   @Test
@@ -393,12 +400,138 @@ class ConsoleActionsTest {
       assertThat(received)
           .containsExactly("POST /connectors/shop/restart?includeTasks=true&onlyFailed=true");
 
+      for (String verb : List.of("pause", "resume")) {
+        call("ada", "POST", "/api/connectors/shop/" + verb, "", 403);
+        call("root", "POST", "/api/connectors/shop/" + verb, "", 200);
+        assertThat(received).endsWith("PUT /connectors/shop/" + verb);
+      }
+      call("ada", "DELETE", "/api/connectors/shop", "", 403);
+      call("root", "DELETE", "/api/connectors/shop", "", 200);
+      assertThat(received).endsWith("DELETE /connectors/shop");
+
       nameWorker("");
     } finally {
       worker.stop(0);
     }
     assertThat(call("root", "POST", "/api/connectors/shop/restart", "", 503).path("error").asText())
-        .endsWith("On the machine of the worker: ritsem connect restart shop");
+        .endsWith("On the worker's machine, run: ritsem connect restart shop");
+  }
+
+  @Test
+  void aConnectorIsValidatedCreatedAndShownWithoutSecrets() throws Exception {
+    AtomicReference<String> stored = new AtomicReference<>("");
+    HttpServer worker =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    worker.createContext("/connector-plugins/Good", exchange -> reply(exchange, "{}"));
+    worker.createContext(
+        "/connector-plugins/Bad",
+        exchange ->
+            reply(
+                exchange,
+                "{\"configs\":[{\"value\":{\"name\":\"topic\",\"errors\":[\"required\"]}}]}"));
+    worker.createContext(
+        "/connectors/db/config",
+        exchange -> {
+          if (exchange.getRequestMethod().equals("PUT")) {
+            stored.set(JSON.readTree(exchange.getRequestBody()).toString());
+          }
+          reply(exchange, stored.get());
+        });
+    worker.start();
+    try {
+      nameWorker("127.0.0.1:" + worker.getAddress().getPort());
+      String body =
+          "{\"name\":\"db\",\"config\":{\"connector.class\":\"%s\",\"db.password\":\"hunter2\",\"url\":\"db://a:hunter2@host\"}}";
+      call("ada", "POST", "/api/connectors", body.formatted("Good"), 403);
+      assertThat(call("root", "POST", "/api/connectors", body.formatted("Bad"), 400).toString())
+          .contains("topic: required");
+      call("root", "GET", "/api/connectors/db/settings", "", 404);
+      call("root", "POST", "/api/connectors", body.formatted("Good"), 200);
+      assertThat(call("root", "POST", "/api/connectors", body.formatted("Good"), 400).toString())
+          .contains("already exists");
+
+      assertThat(stored.get()).contains("hunter2");
+      call("ada", "GET", "/api/connectors/db/settings", "", 403);
+      assertThat(call("root", "GET", "/api/connectors/db/settings", "", 200).toString())
+          .contains("Good", "db.password")
+          .doesNotContain("hunter2");
+    } finally {
+      nameWorker("");
+      worker.stop(0);
+    }
+  }
+
+  private static void reply(HttpExchange exchange, String body) throws IOException {
+    try (exchange) {
+      exchange.sendResponseHeaders(body.isEmpty() ? 404 : 200, 0);
+      exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  @Test
+  void settingsRequirePermissionAndOmitSecrets() throws Exception {
+    String path =
+        "/api/nodes/%s/settings".formatted(call("root", "GET", "/api/me", "", 200).path("node"));
+    call("ada", "GET", path, "", 403);
+    call("ada", "GET", "/api/topics/salaries/settings", "", 403);
+    call("root", "GET", "/api/nodes/99/settings", "", 404);
+    JsonNode settings = call("root", "GET", path, "", 200);
+    assertThat(settings.findValuesAsText("name")).contains("log.dirs", "sasl.jaas.config");
+    assertThat(settings.findValuesAsText("value")).noneMatch(value -> value.contains("secret"));
+  }
+
+  @Test
+  void theCompatibilityLevelIsChangedWithThePermissionsOfTheTopic() throws Exception {
+    String body = "{\"compatibility\":\"FULL\"}";
+    call("ada", "PUT", "/api/schemas/salaries-value/compatibility", body, 403);
+    call("ada", "PUT", "/api/schemas/ada.level-value/compatibility", body, 200);
+    assertThat(call("ada", "GET", "/registry/config/ada.level-value", "", 200).toString())
+        .contains("FULL");
+    assertThat(call("root", "GET", "/api/topics", "", 200).findValuesAsText("name"))
+        .doesNotContain("_schemas");
+  }
+
+  @Test
+  void transactionsAreListedMarkedOnRecordPagesAndAborted() throws Exception {
+    call("ada", "POST", "/api/topics", "{\"name\":\"ada.tx\"}", 200);
+    long nowMs = SystemClock.INSTANCE.nowMs();
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", node.bootstrapServers(), "transactional.id", "pay/1"),
+            new StringSerializer(),
+            new StringSerializer())) {
+      producer.initTransactions();
+      for (int i = 0; i < 3; i++) {
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>("ada.tx", 0, nowMs + i, "k", "v")).get();
+        if (i == 0) {
+          producer.abortTransaction();
+        } else if (i == 1) {
+          producer.commitTransaction();
+        }
+      }
+      awaitAsserted(
+          () -> assertThat(outcomes("")).containsExactly("ABORTED", "COMMITTED", "PENDING"));
+      assertThat(outcomes("backward=1")).containsExactly("PENDING", "COMMITTED", "ABORTED");
+      assertThat(outcomes("backward=1&cursor=4&size=1")).containsExactly("COMMITTED");
+      assertThat(outcomes("backward=1&floor=3")).containsExactly("PENDING");
+      assertThat(outcomes("time=" + (nowMs + 1))).containsExactly("COMMITTED", "PENDING");
+      call("ada", "GET", "/api/records/ada.tx?cursor=x", "", 400);
+      call("ada", "GET", "/api/records/salaries", "", 403);
+
+      assertThat(call("ada", "GET", "/api/transactions", "", 200).path("rows")).isEmpty();
+      assertThat(call("root", "GET", "/api/transactions", "", 200).path("rows").toString())
+          .contains("pay/1", "Ongoing", "ada.tx-0");
+      call("ada", "POST", "/api/transactions/pay%2F1/abort", "", 403);
+      call("root", "POST", "/api/transactions/pay%2F1/abort", "", 200);
+      awaitAsserted(() -> assertThat(outcomes("cursor=3")).containsExactly("ABORTED"));
+      call("root", "POST", "/api/transactions/pay%2F1/abort", "", 400);
+    }
+  }
+
+  private List<String> outcomes(String query) throws IOException, InterruptedException {
+    return call("ada", "GET", "/api/records/ada.tx?" + query, "", 200)
+        .findValuesAsText("transaction");
   }
 
   private static void nameWorker(String address) throws Exception {
@@ -454,7 +587,7 @@ class ConsoleActionsTest {
             call("root", "POST", "/api/topics", "{\"name\":\"a\",\"partitions\":\"two\"}", 400)
                 .path("error")
                 .asText())
-        .isEqualTo("partitions must be a whole number, and not 'two'.");
+        .isEqualTo("partitions must be a whole number, not 'two'.");
     assertThat(
             call(
                     "ada",

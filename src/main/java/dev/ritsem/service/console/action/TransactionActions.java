@@ -1,0 +1,159 @@
+package dev.ritsem.service.console.action;
+
+import dev.ritsem.client.Admin;
+import dev.ritsem.http.HttpCall;
+import dev.ritsem.http.HttpException;
+import dev.ritsem.http.HttpMethod;
+import dev.ritsem.http.HttpPath;
+import dev.ritsem.model.CompletionCause;
+import dev.ritsem.service.console.action.ConsoleAction.Outcome;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.TransactionDescription;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/** The transactional IDs that a user may describe, and the action that aborts a transaction. */
+final class TransactionActions {
+  /** Each row costs a request to its coordinator. */
+  private static final int ROWS_MAX = 50;
+
+  private static final int COORDINATOR_TIMEOUT_S = 5;
+
+  private TransactionActions() {}
+
+  private record TransactionRow(
+      String id,
+      String state,
+      int coordinator,
+      long producerId,
+      int producerEpoch,
+      long timeoutMs,
+      @Nullable Long startMs,
+      List<String> partitions) {
+    static TransactionRow of(String id, TransactionDescription found) {
+      long startMs = found.transactionStartTimeMs().orElse(-1);
+      return new TransactionRow(
+          id,
+          found.state().toString(),
+          found.coordinatorId(),
+          found.producerId(),
+          found.producerEpoch(),
+          found.transactionTimeoutMs(),
+          startMs < 0 ? null : startMs,
+          found.topicPartitions().stream().map(TopicPartition::toString).sorted().toList());
+    }
+  }
+
+  /**
+   * @param missing the nodes and transactional IDs that could not be read
+   */
+  private record TransactionList(int total, List<TransactionRow> rows, Set<String> missing) {}
+
+  static List<ConsoleAction> all() {
+    return List.of(
+        new ConsoleAction(
+            "abort-transaction",
+            HttpPath.change(
+                HttpMethod.POST,
+                "/api/transactions/{transaction}/abort",
+                "Aborts the open transaction of a transactional ID and fences its producer.",
+                0),
+            new Permission(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, "--transactional-id"),
+            TransactionActions::abort));
+  }
+
+  private static CompletionStage<Outcome> abort(HttpCall call, UserCluster cluster) {
+    String id = call.part("transaction");
+    Admin admin = cluster.admin();
+    return admin
+        .describeTransaction(id)
+        .thenCompose(
+            found -> {
+              if (found.state() != TransactionState.ONGOING) {
+                throw HttpException.badRequest("%s has no open transaction.".formatted(id));
+              }
+              return admin.terminateTransaction(id);
+            })
+        .thenApply(
+            done ->
+                Outcome.recorded(
+                    "Aborted the transaction of %s.".formatted(id), "transaction", id, "aborted"));
+  }
+
+  /** Lists open transactions first. */
+  static CompletionStage<?> list(HttpCall call, UserCluster cluster) {
+    String search = call.parameter("search").orElse("").toLowerCase(Locale.ROOT);
+    Admin admin = cluster.admin();
+    Set<String> missing = new ConcurrentSkipListSet<>();
+    return admin
+        .listTransactionsByBroker(new ListTransactionsOptions())
+        .thenCompose(byNode -> gather(byNode, "node ", missing))
+        .thenApply(
+            lists ->
+                lists.stream()
+                    .flatMap(List::stream)
+                    .sorted(
+                        Comparator.comparing(
+                                (TransactionListing one) -> one.state() != TransactionState.ONGOING)
+                            .thenComparing(TransactionListing::transactionalId))
+                    .map(TransactionListing::transactionalId)
+                    .filter(id -> id.toLowerCase(Locale.ROOT).contains(search))
+                    .toList())
+        .thenCompose(ids -> describe(admin, ids, missing));
+  }
+
+  private static CompletionStage<TransactionList> describe(
+      Admin admin, List<String> ids, Set<String> missing) {
+    Map<String, CompletionStage<TransactionRow>> rows = new LinkedHashMap<>();
+    for (String id : ids.subList(0, Math.min(ROWS_MAX, ids.size()))) {
+      rows.put(id, admin.describeTransaction(id).thenApply(found -> TransactionRow.of(id, found)));
+    }
+    return gather(rows, "transactional ID ", missing)
+        .thenApply(found -> new TransactionList(ids.size(), found, missing));
+  }
+
+  /** Collects the results that arrive in time, and reports the rest in {@code missing}. */
+  private static <T> CompletionStage<List<T>> gather(
+      Map<?, CompletionStage<T>> requests, String kind, Set<String> missing) {
+    CompletionStage<List<T>> all = CompletableFuture.completedFuture(new ArrayList<>());
+    for (Map.Entry<?, CompletionStage<T>> request : requests.entrySet()) {
+      CompletionStage<Optional<T>> result =
+          request
+              .getValue()
+              .thenApply(Optional::of)
+              .toCompletableFuture()
+              .orTimeout(COORDINATOR_TIMEOUT_S, TimeUnit.SECONDS)
+              .exceptionally(
+                  failure -> {
+                    String reason = CompletionCause.of(failure).getMessage();
+                    missing.add(
+                        kind + request.getKey() + ": " + (reason == null ? "timed out" : reason));
+                    return Optional.empty();
+                  });
+      all =
+          all.thenCombine(
+              result,
+              (found, next) -> {
+                next.ifPresent(found::add);
+                return found;
+              });
+    }
+    return all;
+  }
+}

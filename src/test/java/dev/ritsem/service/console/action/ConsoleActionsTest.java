@@ -435,7 +435,7 @@ class ConsoleActionsTest {
           if (exchange.getRequestMethod().equals("PUT")) {
             stored.set(JSON.readTree(exchange.getRequestBody()).toString());
           }
-          reply(exchange, stored.get());
+          reply(exchange, String.valueOf(stored.get()));
         });
     worker.start();
     try {

@@ -151,6 +151,8 @@ final class HttpResponder {
 
   /** Begins a stream of events. */
   void beginEvents() {
+    // The connection closes when the stream ends, so the client must not reuse it.
+    keepAlive = false;
     beginAtOnce(EVENTS);
   }
 

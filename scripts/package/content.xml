@@ -17,6 +17,11 @@
       <outputDirectory>conf/docker</outputDirectory>
       <fileMode>0755</fileMode>
     </file>
+    <file>
+      <source>examples/run</source>
+      <outputDirectory>examples</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>
@@ -29,6 +34,9 @@
       <includes>
         <include>conf/**</include>
         <include>docs/**</include>
+        <include>examples/README.md</include>
+        <include>examples/pom.xml</include>
+        <include>examples/src/**</include>
         <include>*.md</include>
         <include>LICENSE</include>
         <include>NOTICE</include>

@@ -17,6 +17,18 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0</url>
     </license>
   </licenses>
+  <url>${ritsem.repository}</url>
+  <developers>
+    <developer>
+      <name>The Ritsem authors</name>
+      <url>${ritsem.repository}</url>
+    </developer>
+  </developers>
+  <scm>
+    <url>${ritsem.repository}</url>
+    <connection>scm:git:${ritsem.repository}</connection>
+    <tag>v${project.version}</tag>
+  </scm>
 
   <dependencies>
     <dependency>

@@ -1,7 +1,9 @@
 package dev.ritsem.multijvm;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** Where the project lies on this machine. */
 public final class Checkout {
@@ -19,5 +21,15 @@ public final class Checkout {
       }
     }
     throw new IllegalStateException("no multi-jvm-tests/ in " + from + " or above it");
+  }
+
+  /** The project's version. */
+  public static String version() throws IOException {
+    return Pattern.compile("<version>(.+)</version>")
+        .matcher(Files.readString(root().resolve("pom.xml")))
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group(1);
   }
 }

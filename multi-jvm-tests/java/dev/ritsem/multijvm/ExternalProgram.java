@@ -174,7 +174,7 @@ public final class ExternalProgram {
   }
 
   /** Runs any command to its end, within that time. */
-  static Verdict execute(List<String> command, String input, Duration limit) {
+  public static Verdict execute(List<String> command, String input, Duration limit) {
     Path out = null;
     Path err = null;
     try {

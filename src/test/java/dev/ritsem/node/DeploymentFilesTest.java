@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsLoader;
 import dev.ritsem.model.BrokerId;
@@ -18,18 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** The examples for container platforms: their nodes have valid settings and form one cluster. */
+/** The Compose file: its nodes have valid settings and form one cluster. */
 class DeploymentFilesTest {
   private static final Path CONF = Path.of(System.getProperty("ritsem.home", "."), "conf");
-  private static final Pattern EXPORTED = Pattern.compile("KAFKA_([A-Z_]+)=(\\S+?)[;\\s]");
-
-  @TempDir Path directory;
 
   @Test
   void eachServiceOfTheComposeFileIsAVoter() throws IOException {
@@ -50,45 +42,6 @@ class DeploymentFilesTest {
       checkVoter(new SettingsLoader(NodeSettings.catalogue()), settings, id);
     }
     assertThat(id).isEqualTo(3);
-  }
-
-  @Test
-  void eachPodOfTheKubernetesFileIsAVoter() throws IOException {
-    ObjectNode resources = JsonNodeFactory.instance.objectNode();
-    for (JsonNode document : documents("kubernetes/ritsem.yaml")) {
-      resources.set(
-          document.path("kind").asText() + " " + document.at("/metadata/name").asText(), document);
-    }
-    assertThat(resources.fieldNames())
-        .toIterable()
-        .containsExactlyInAnyOrder(
-            "ConfigMap ritsem",
-            "Service ritsem",
-            "Service ritsem-nodes",
-            "PodDisruptionBudget ritsem",
-            "StatefulSet ritsem");
-    JsonNode nodes = resources.path("StatefulSet ritsem").path("spec");
-    assertThat(nodes.path("serviceName").asText()).isEqualTo("ritsem-nodes");
-    JsonNode container = nodes.at("/template/spec/containers/0");
-    assertThat(List.of("startupProbe", "livenessProbe", "readinessProbe"))
-        .allSatisfy(probe -> assertThat(container.has(probe)).isTrue());
-
-    Path file = directory.resolve("server.properties");
-    Files.writeString(
-        file, resources.path("ConfigMap ritsem").at("/data/server.properties").asText());
-    String command = container.at("/command/2").asText();
-    for (int pod = 0; pod < nodes.path("replicas").asInt(); pod++) {
-      Map<String, String> settings = new HashMap<>();
-      Matcher exported =
-          EXPORTED.matcher(
-              command
-                  .replace("$((${HOSTNAME##*-} + 1))", Integer.toString(pod + 1))
-                  .replace("$HOSTNAME", "ritsem-" + pod));
-      while (exported.find()) {
-        settings.put(key(exported.group(1)), exported.group(2));
-      }
-      checkVoter(new SettingsLoader(NodeSettings.catalogue()).file(file), settings, pod + 1);
-    }
   }
 
   private static List<JsonNode> documents(String file) throws IOException {

@@ -48,11 +48,9 @@ class ContainerStartTest {
     }
   }
 
-  private List<String> arguments(Map<String, String> variables, String... command)
-      throws Exception {
+  private List<String> arguments(Map<String, String> variables) throws Exception {
     ProcessBuilder builder =
-        new ProcessBuilder(command.length == 0 ? new String[] {script.toString()} : command)
-            .redirectError(ProcessBuilder.Redirect.INHERIT);
+        new ProcessBuilder(script.toString()).redirectError(ProcessBuilder.Redirect.INHERIT);
     builder.environment().keySet().removeIf(name -> !name.equals("PATH"));
     builder.environment().put("RITSEM_CONFIG", home.resolve("server.properties").toString());
     builder.environment().put("RITSEM_SECRETS", home.resolve("keys").toString());
@@ -120,38 +118,6 @@ class ContainerStartTest {
       checkSecured(arguments(variables), variables, id);
     }
     assertThat(id).isEqualTo(3);
-  }
-
-  @Test
-  void theSecuredKubernetesFileMakesACluster() throws Exception {
-    makeKeys();
-    for (JsonNode document : documents("kubernetes/ritsem-secure.yaml")) {
-      if (document.path("kind").asText().equals("ConfigMap")) {
-        Files.writeString(
-            home.resolve("server.properties"), document.at("/data/server.properties").asText());
-      }
-      if (document.path("kind").asText().equals("StatefulSet")) {
-        String command = document.at("/spec/template/spec/containers/0/command/2").asText();
-        for (int pod = 0; pod < 3; pod++) {
-          Map<String, String> variables = Map.of("HOSTNAME", "ritsem-" + pod);
-          List<String> arguments =
-              arguments(
-                  variables,
-                  "bash",
-                  "-c",
-                  command.replace("/etc/kafka/docker/run", script.toString()));
-          Map<String, String> exported =
-              Map.of(
-                  "KAFKA_NODE_ID",
-                  String.valueOf(pod + 1),
-                  "KAFKA_ADVERTISED_LISTENERS",
-                  "PLAINTEXT://ritsem-%d.ritsem-nodes:9092".formatted(pod),
-                  "KAFKA_RITSEM_CLUSTER_ADDRESS",
-                  "ritsem-%d.ritsem-nodes:9093".formatted(pod));
-          checkSecured(arguments, exported, pod + 1);
-        }
-      }
-    }
   }
 
   private void makeKeys() {

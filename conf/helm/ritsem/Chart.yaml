@@ -1,0 +1,6 @@
+apiVersion: v2
+name: ritsem
+description: A cluster of Ritsem, a replicated commit log that speaks Kafka's protocol
+type: application
+version: 0.1.0
+appVersion: 0.1.0

@@ -1,0 +1,43 @@
+# The guide to this chart is docs/guides/install/kubernetes.md.
+
+image:
+  # Required: where you pushed the image, without a tag.
+  repository: ""
+  # Defaults to the chart's appVersion.
+  tag: ""
+  # For example [{name: registry-credentials}].
+  pullSecrets: []
+
+# The number of nodes. Pod N is node N + 1. Remove a node from the cluster before you lower this number.
+replicas: 3
+# How many of the first nodes form the metadata quorum. Do not change it after the first installation.
+voters: 3
+
+# Node settings, by Kafka's names. Changing them restarts the nodes one at a time.
+config:
+  default.replication.factor: 3
+  min.insync.replicas: 2
+
+# The Secret with the files of "ritsem secure init". Setting it enables TLS and authentication.
+tlsSecret: ""
+
+heap: -Xms256m -Xmx1g
+# More environment variables. Use KAFKA_* variables with secretKeyRef for settings that are passwords.
+env: []
+
+# The memory beyond the heap serves as network buffers and page cache.
+resources:
+  requests: {cpu: "1", memory: 2Gi}
+  limits: {memory: 4Gi}
+
+storage:
+  size: 100Gi
+  # Defaults to the cluster's default storage class.
+  className: ""
+
+# RollingUpdate waits for each node to be ready, but not for its replicas to catch up. With OnDelete, you restart the pods yourself.
+updateStrategy: RollingUpdate
+
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []

@@ -1,0 +1,91 @@
+package dev.ritsem.multijvm.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.ritsem.multijvm.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Helm chart, linted and rendered. {@link ContainerImageIT} starts its pods. */
+@Tag("nightly")
+class HelmChartIT {
+  @BeforeEach
+  void requireHelm() {
+    Programs.assumeInstalled("helm");
+  }
+
+  @Test
+  void theChartPassesLintWithAndWithoutTls() {
+    for (String secret : List.of("", "keys")) {
+      Programs.run(
+          "helm",
+          "lint",
+          "--strict",
+          HelmChart.DIRECTORY,
+          HelmChart.IMAGE,
+          "--set=tlsSecret=" + secret);
+    }
+  }
+
+  @Test
+  void theChartInstallsThisVersion() throws IOException {
+    String version = Checkout.version();
+    assertThat(HelmChart.render().container().path("image").asText())
+        .isEqualTo("ritsem:" + version);
+    assertThat(Files.readAllLines(HelmChart.DIRECTORY.resolve("Chart.yaml")))
+        .contains("version: " + version);
+  }
+
+  @Test
+  void allResourcesSelectThePods() {
+    HelmChart chart = HelmChart.render();
+    JsonNode labels = chart.statefulSet().at("/template/metadata/labels");
+    JsonNode headless = chart.resource("Service", chart.statefulSet().path("serviceName").asText());
+
+    assertThat(labels.size()).isPositive();
+    assertThat(headless.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
+    assertThat(
+            List.of(
+                chart.statefulSet().at("/selector/matchLabels"),
+                headless.at("/spec/selector"),
+                chart.resource("Service", "ritsem").at("/spec/selector"),
+                chart.resource("PodDisruptionBudget", "ritsem").at("/spec/selector/matchLabels")))
+        .containsOnly(labels);
+  }
+
+  @Test
+  void addingNodesKeepsTheVotersAndRestartsNoPod() {
+    HelmChart three = HelmChart.render();
+    HelmChart five = HelmChart.render("--set=replicas=5");
+
+    assertThat(five.statefulSet().path("replicas").asInt()).isEqualTo(5);
+    assertThat(five.serverProperties()).isEqualTo(three.serverProperties());
+    assertThat(five.statefulSet().path("template")).isEqualTo(three.statefulSet().path("template"));
+  }
+
+  @Test
+  void aChangedSettingKeepsItsValueAndRestartsThePods(@TempDir Path directory) throws IOException {
+    Path values =
+        Files.writeString(
+            directory.resolve("values.yaml"), "config: {log.retention.bytes: 10737418240}");
+    HelmChart changed = HelmChart.render("--values=" + values);
+
+    assertThat(changed.serverProperties().lines()).contains("log.retention.bytes=10737418240");
+    assertThat(changed.statefulSet().path("template"))
+        .isNotEqualTo(HelmChart.render().statefulSet().path("template"));
+  }
+
+  @Test
+  void moreVotersThanNodesAreRejected() {
+    assertThatThrownBy(() -> HelmChart.render("--set=replicas=1"))
+        .hasMessageContaining("voters must be between 1 and replicas");
+  }
+}

@@ -1,11 +1,11 @@
-# Three nodes with TLS and logins on one machine:
-#   scripts/ritsem secure init node1 node2 node3
+# Three nodes with TLS and authentication on one machine:
+#   ritsem secure init node1 node2 node3
 #   docker compose -f conf/docker/compose-secure.yaml up
 # Containers connect to node1:9092. So do programs on this machine, with "127.0.0.1 node1 node2 node3" in /etc/hosts:
-#   scripts/ritsem topics --bootstrap-server node1:9092 --command-config secure/admin.properties --list
+#   ritsem topics --bootstrap-server node1:9092 --command-config secure/admin.properties --list
 x-node: &node
   image: ritsem
-  # Who may read the keys: your user, if "id -u" is not 1000.
+  # This user must be able to read the keys and write to the data volume.
   user: "${RITSEM_UID:-1000}"
   stop_grace_period: 2m
   environment: &settings

@@ -1,0 +1,212 @@
+package dev.ritsem.multijvm.release;
+
+import static dev.ritsem.multijvm.release.Programs.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.ritsem.multijvm.Deadline;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.Yaml;
+
+/** The container image, run alone, as the Compose file's services and as the Helm chart's pods. */
+@Tag("nightly")
+class ContainerImageIT {
+  private static final Duration START_LIMIT = Duration.ofSeconds(90);
+  private static final String LOCAL_READINESS = "http://localhost:8080/health/ready";
+  private static final int TERMINATED = 143;
+
+  private static Path home = Path.of("");
+
+  @RegisterExtension final Containers containers = new Containers();
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void buildImage(@TempDir Path unpacked) throws IOException {
+    home = Containers.buildImage(unpacked);
+  }
+
+  @Test
+  void oneNodeKeepsItsRecordsWhenItsContainerIsReplaced() {
+    List<String> volume = List.of("--volume=data:/var/lib/kafka/data");
+    containers.connect(List.of("single"));
+    containers.start("single", volume, List.of());
+    awaitResponse("single", LOCAL_READINESS);
+    assertThat(containers.exec("single", "cat /proc/1/maps"))
+        .as("the class archive is in use")
+        .contains("/opt/ritsem/cache/ritsem.jsa");
+    containers.exec("single", "ritsem topics --create --topic orders");
+    produce("single", "", "hello");
+    stopGracefully("single");
+
+    containers.start("single", volume, List.of());
+    awaitResponse("single", LOCAL_READINESS);
+    assertThat(consume("single", "")).containsExactly("hello");
+    stopGracefully("single");
+  }
+
+  @Test
+  void theServicesOfTheComposeFileFormACluster() throws IOException {
+    Object compose = new Yaml().load(Files.readString(home.resolve("conf/docker/compose.yaml")));
+    JsonNode services = new ObjectMapper().valueToTree(compose).path("services");
+    List<String> hosts = services.properties().stream().map(Map.Entry::getKey).toList();
+
+    checkCluster(
+        hosts,
+        "--bootstrap-server node3:19092",
+        host -> {
+          List<String> options = new ArrayList<>();
+          JsonNode service = services.path(host);
+          service.path("volumes").forEach(volume -> options.add("--volume=" + volume.asText()));
+          for (Map.Entry<String, JsonNode> variable : service.path("environment").properties()) {
+            options.add("--env=" + variable.getKey() + "=" + variable.getValue().asText());
+          }
+          containers.start(host, options, List.of());
+        },
+        host -> awaitResponse(host, LOCAL_READINESS));
+  }
+
+  @ParameterizedTest(name = "TLS: {0}")
+  @ValueSource(booleans = {false, true})
+  void thePodsOfTheHelmChartFormACluster(boolean tls) throws IOException {
+    HelmChart chart = HelmChart.render("--set=tlsSecret=" + (tls ? "keys" : ""));
+    String service = chart.statefulSet().path("serviceName").asText();
+    List<String> hosts =
+        IntStream.range(0, chart.statefulSet().path("replicas").asInt())
+            .mapToObj(pod -> "ritsem-%d.%s.data.svc".formatted(pod, service))
+            .toList();
+    Path config = Files.createDirectory(directory.resolve("config"));
+    Files.writeString(config.resolve("server.properties"), chart.serverProperties());
+    String client = "--bootstrap-server " + hosts.get(2) + ":9092";
+    if (tls) {
+      client += " --command-config " + createSecret(hosts).resolve("admin.properties");
+    }
+    // What fsGroup does to volumes.
+    run("chgrp", "-R", chart.statefulSet().at("/template/spec/securityContext/fsGroup"), directory);
+    run("chmod", "-R", "g+rX", directory);
+
+    checkCluster(hosts, client, host -> startPod(chart, host), host -> awaitProbes(chart, host));
+  }
+
+  /** Records survive while a node is stopped, and a new container takes over that node's volume. */
+  private void checkCluster(
+      List<String> hosts, String client, Consumer<String> start, Consumer<String> awaitReady) {
+    assertThat(hosts).hasSize(3);
+    String first = hosts.get(0);
+    String last = hosts.get(2);
+    containers.connect(hosts);
+    hosts.forEach(start);
+    hosts.forEach(awaitReady);
+    containers.exec(last, "ritsem topics --create --topic orders --partitions 3 " + client);
+    produce(last, client, "before");
+    stopGracefully(first);
+    produce(last, client, "during");
+    start.accept(first);
+    awaitReady.accept(first);
+    containers.exec(first, "timeout 180 ritsem health --watch --exit-when-healthy " + client);
+    assertThat(consume(first, client)).containsExactlyInAnyOrder("before", "during");
+    hosts.forEach(this::stopGracefully);
+  }
+
+  /** Creates the files of the Secret as the Kubernetes guide does, and returns their directory. */
+  private Path createSecret(List<String> hosts) throws IOException {
+    Path keys = directory.resolve("keys");
+    run(home.resolve("bin/ritsem"), "secure", "init", "--directory", keys, hosts);
+    for (String host : hosts) {
+      Files.copy(keys.resolve("nodes/" + host + "/node.pem"), keys.resolve(pod(host) + ".pem"));
+    }
+    return keys;
+  }
+
+  /** Translates the rendered pod into a container, in place of the kubelet. */
+  private void startPod(HelmChart chart, String host) {
+    List<String> options = new ArrayList<>();
+    options.add("--user=" + chart.statefulSet().at("/template/spec/securityContext/runAsUser"));
+    // For the client's credentials.
+    options.add("--volume=" + directory + ":" + directory + ":ro");
+    Map<String, String> fields =
+        Map.of("metadata.name", pod(host), "status.podIP", containers.address(host));
+    for (JsonNode variable : chart.container().path("env")) {
+      String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
+      options.add(
+          "--env="
+              + variable.path("name").asText()
+              + "="
+              + fields.getOrDefault(field, variable.path("value").asText()));
+    }
+    for (JsonNode mount : chart.container().path("volumeMounts")) {
+      String volume = mount.path("name").asText();
+      String target = mount.path("mountPath").asText();
+      String subPath = mount.path("subPath").asText(mount.path("subPathExpr").asText());
+      Path source = directory.resolve(volume).resolve(subPath.replace("$(POD)", pod(host)));
+      options.add(
+          "--volume="
+              + (volume.equals("data") ? pod(host) + ":" + target : source + ":" + target + ":ro"));
+    }
+    List<String> command = new ArrayList<>();
+    chart.container().path("command").forEach(word -> command.add(word.asText()));
+    containers.start(host, options, command);
+  }
+
+  private void awaitProbes(HelmChart chart, String host) {
+    for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
+      JsonNode get = chart.container().path(probe).path("httpGet");
+      awaitResponse(
+          host,
+          "%s://%s:8080%s"
+              .formatted(
+                  get.path("scheme").asText(),
+                  containers.address(host),
+                  get.path("path").asText()));
+    }
+  }
+
+  private static String pod(String host) {
+    return host.substring(0, host.indexOf('.'));
+  }
+
+  private void awaitResponse(String host, String url) {
+    Deadline.in(START_LIMIT)
+        .await(
+            host + " responds to " + url,
+            () -> containers.responds(host, url),
+            () -> containers.log(host));
+  }
+
+  private void produce(String host, String client, String value) {
+    containers.exec(host, "echo " + value + " | ritsem produce --topic orders " + client);
+  }
+
+  private List<String> consume(String host, String client) {
+    return containers
+        .exec(host, "ritsem consume --topic orders --from-beginning --until-end " + client)
+        .lines()
+        .toList();
+  }
+
+  private void stopGracefully(String host) {
+    assertThat(containers.exec(host, "cat /proc/1/status"))
+        .as("the node is process 1 and is not root")
+        .contains("Name:\tjava", "Uid:\t1000\t1000");
+    int exitCode = containers.stop(host);
+    String log = containers.log(host);
+    assertThat(exitCode).as("exit code after%n%s", log).isEqualTo(TERMINATED);
+    assertThat(log).containsPattern("Node.*Stopped");
+  }
+}

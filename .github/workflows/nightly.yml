@@ -4,6 +4,7 @@ on:
   schedule:
     - cron: '17 2 * * *'
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
@@ -16,22 +17,24 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [analysis, unit, cluster, groups, transactions, takeover, differential, upstream, attack, other]
+        part: [analysis, unit, cluster, groups, transactions, takeover, differential, upstream, attack, release, other]
     # --init reaps the nodes that tests kill. The full-disk tests mount a tmpfs, which needs --privileged.
     container:
       image: debian:12
       options: --init --privileged
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless procps curl postgresql prometheus npm
+      - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless binutils procps curl postgresql prometheus npm
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The upgrade test builds an earlier commit.
+          fetch-depth: 0 # The compatibility tests build the last release.
       - uses: actions/cache@v5
         with:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml', 'multi-jvm-tests/external/*.xml') }}
           restore-keys: maven-
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - if: matrix.part == 'release'
+        uses: azure/setup-helm@v4
       - run: .ci/nightly ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v5

@@ -17,7 +17,7 @@ jobs:
       image: debian:12
       options: --init --privileged
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless procps curl
+      - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless binutils procps curl
       - uses: actions/checkout@v5
       - uses: actions/cache@v5
         with:

@@ -1,14 +1,21 @@
 package dev.ritsem.multijvm.cluster;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.multijvm.Checkout;
-import dev.ritsem.multijvm.ExternalProgram;
+import dev.ritsem.multijvm.Clients;
+import dev.ritsem.multijvm.LastRelease;
 import dev.ritsem.multijvm.RealCluster;
 import dev.ritsem.multijvm.RealNode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,59 +23,75 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A running cluster changes from an earlier version to this one, node by node, and keeps all
- * acknowledged records and commits. The earlier version is built from this repository's history.
+ * A rolling upgrade from the last release to this version and a rolling downgrade back, under load.
+ * Every acknowledged record and committed offset survives, as docs/reference/versioning.md
+ * promises.
  */
 @Tag("nightly")
 @Timeout(900)
 class RollingUpgradeIT {
-  /** The commit of the earlier version: the oldest that docs/operations.md allows. */
-  private static final String EARLIER =
-      System.getProperty("ritsem.upgrade.from", "c22c4d67a50670e77f119603d0d04cfdae399a39");
+  private static final String GROUP = "upgraded";
 
   @RegisterExtension final RealCluster cluster = RealCluster.of(3);
 
+  private long committed;
+
   @Test
-  void nothingIsLostWhileNodesAreUpgraded(@TempDir Path directory) throws IOException {
-    Path earlier = build(directory.resolve("earlier"));
+  void nothingIsLostWhileNodesAreUpgradedAndDowngraded(@TempDir Path directory) throws IOException {
+    Path released = LastRelease.build();
     cluster.prepare(directory);
-    cluster.nodes().forEach(node -> node.install(earlier));
+    cluster.nodes().forEach(node -> node.install(released));
     cluster.launchAll();
 
-    try (AuditedTopic topic = AuditedTopic.start(cluster, "upgraded")) {
-      topic.awaitFlow();
-      for (RealNode node : cluster.nodes()) {
-        node.stop();
-        node.install(Checkout.root());
-        node.start();
-        AuditedTopic.awaitAllInSync(cluster, topic.name());
+    // Each topic is created and first written by one version, and then served by the other.
+    try (AuditedTopic older = AuditedTopic.start(cluster, "upgraded")) {
+      rollTo(Checkout.root(), List.of(older));
+      try (AuditedTopic newer = AuditedTopic.start(cluster, "downgraded")) {
+        rollTo(released, List.of(older, newer));
+        newer.audit();
       }
-      topic.awaitFlow();
-      topic.audit();
+      older.audit();
     }
   }
 
-  private static Path build(Path home) throws IOException {
-    Files.createDirectories(home);
-    String root = Checkout.root().toString();
-    assumeTrue(
-        ExternalProgram.command("", "git", "-C", root, "cat-file", "-e", EARLIER).exitCode() == 0,
-        "the history of this checkout does not have " + EARLIER);
-    ExternalProgram.command(
-            "",
-            "sh",
-            "-c",
-            "git -C \"$0\" archive \"$1\" | tar -x -C \"$2\"",
-            root,
-            EARLIER,
-            home.toString())
-        .mustSucceed();
-    ExternalProgram.build(
-            home.resolve("pom.xml"),
-            "package",
-            "-Dmaven.test.skip=true",
-            "-Dspotless.check.skip=true")
-        .mustSucceed();
-    return home;
+  private void rollTo(Path installation, List<AuditedTopic> topics) {
+    topics.forEach(AuditedTopic::awaitFlow);
+    TopicPartition partition = new TopicPartition(topics.get(0).name(), 0);
+    for (RealNode node : cluster.nodes()) {
+      commitNextOffset(partition);
+      node.stop();
+      node.install(installation);
+      node.start();
+      for (AuditedTopic topic : topics) {
+        AuditedTopic.awaitAllInSync(cluster, topic.name());
+        topic.awaitFlow();
+      }
+      try (Admin admin = Clients.admin(cluster)) {
+        assertThat(
+                Clients.answerFor(
+                        partition,
+                        admin
+                            .listConsumerGroupOffsets(
+                                GROUP, new ListConsumerGroupOffsetsOptions().requireStable(true))
+                            .partitionsToOffsetAndMetadata())
+                    .offset())
+            .isEqualTo(committed);
+      }
+    }
+  }
+
+  /**
+   * Commits in a transaction, so that both coordinators load state that the other version wrote.
+   */
+  private void commitNextOffset(TopicPartition partition) {
+    try (var producer = Clients.producer(cluster, Map.of("transactional.id", GROUP));
+        var consumer = Clients.consumer(cluster, Map.of("group.id", GROUP))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      committed++;
+      producer.sendOffsetsToTransaction(
+          Map.of(partition, new OffsetAndMetadata(committed)), consumer.groupMetadata());
+      producer.commitTransaction();
+    }
   }
 }

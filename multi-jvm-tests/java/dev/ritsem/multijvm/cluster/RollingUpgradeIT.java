@@ -1,6 +1,5 @@
 package dev.ritsem.multijvm.cluster;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.multijvm.Checkout;

@@ -29,7 +29,7 @@ import java.util.concurrent.Executor;
 
 /**
  * The architecture as a test: which package may use which package and library, and where the clock,
- * randomness and the console may be used. docs/architecture.md gives the reasons.
+ * randomness and the console may be used. docs/internals/ gives the reasons.
  */
 @AnalyzeClasses(
     packages = "dev.ritsem",

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The places that may create threads and use locks. See "Threads" in docs/architecture.md. */
+/** The places that may create threads and use locks. See docs/internals/threads.md. */
 class ConcurrencyRules {
   private static final Path SOURCES = Path.of("src/main/java/dev/ritsem");
 

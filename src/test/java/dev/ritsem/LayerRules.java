@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The four layers, and the order of the packages within each. docs/architecture.md has the same
- * tables.
+ * The four layers, and the order of the packages within each. docs/internals/packages.md has the
+ * same tables.
  */
 class LayerRules {
   /** Each package of the client layer, and those that it may use. */

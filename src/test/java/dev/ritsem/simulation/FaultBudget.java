@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * copy of each committed record must remain on some replica or in the tier. Which one has it, and
  * whether any broker knows that, does not matter.
  *
- * <p>The budget is smaller in four cases, in which the promise of docs/guarantees.md ends:
+ * <p>The budget is smaller in four cases, in which the promise of docs/concepts/guarantees.md ends:
  *
  * <ul>
  *   <li>Copies behind missing or zeroed bytes above a replica's checkpoints do not count. After a

@@ -8,8 +8,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
  * The fault that damages an object in the tier after its upload. Within the promise of
- * docs/guarantees.md, a replica must still have its records, and must not have verified the object
- * so recently that it may delete them without another look.
+ * docs/concepts/guarantees.md, a replica must still have its records, and must not have verified
+ * the object so recently that it may delete them without another look.
  */
 final class ObjectDamage {
   /** Between a replica's decision to delete a segment and the removal of its files. */

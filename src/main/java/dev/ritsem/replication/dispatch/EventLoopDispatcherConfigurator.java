@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Makes an event loop available as a dispatcher, so that an actor and the sockets of its loop share
  * one thread: messages from a socket's handler to the actor are processed after the handler,
  * without waking another thread. Measured, the hand-off between threads is the largest single cost
- * of a request (docs/architecture.md).
+ * of a request (docs/internals/threads.md).
  *
  * <p>Akka creates this from the configuration that {@link ActorDispatchers#config} writes; which
  * executor is meant comes from the system's {@link EventLoopsSetup}.

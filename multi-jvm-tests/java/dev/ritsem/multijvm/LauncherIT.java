@@ -73,10 +73,10 @@ class LauncherIT {
 
   private void startUseAndStopANode() throws Exception {
     int jmxPort = FreePorts.next();
-    environment.put("RITSEM_NODE_OPTS", jmxOptionsOfReadme(jmxPort));
+    environment.put("RITSEM_NODE_OPTS", jmxOptionsOfGuide(jmxPort));
     Run started = startInBackground();
     assertThat(started.exitCode()).as(started.err()).isZero();
-    Patience.await("JMX has what README promises", () -> !groupBeans(jmxPort).isEmpty());
+    Patience.await("JMX has what the guide promises", () -> !groupBeans(jmxPort).isEmpty());
     assertThat(started.out()).contains("localhost:" + port, "ritsem.log");
     String log = Files.readString(data().resolve("ritsem.log"));
     assertThat(log).contains("Transitioning from RECOVERY to RUNNING", "Started node 1 of cluster");
@@ -247,10 +247,10 @@ class LauncherIT {
     }
   }
 
-  private static String jmxOptionsOfReadme(int port) throws IOException {
+  private static String jmxOptionsOfGuide(int port) throws IOException {
     Matcher options =
         Pattern.compile("RITSEM_NODE_OPTS=\"([^\"]+)\"")
-            .matcher(Files.readString(Checkout.root().resolve("README.md")));
+            .matcher(Files.readString(Checkout.root().resolve("docs/guides/operate/monitor.md")));
     assertThat(options.find()).isTrue();
     return options.group(1).replace("9999", Integer.toString(port));
   }

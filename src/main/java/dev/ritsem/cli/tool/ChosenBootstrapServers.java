@@ -55,7 +55,7 @@ public record ChosenBootstrapServers(String list, String origin) {
     }
     return running
         .get()
-        .map(servers -> new ChosenBootstrapServers(servers, "the nodes that run here"))
+        .map(servers -> new ChosenBootstrapServers(servers, "the local nodes"))
         .orElse(DEFAULT);
   }
 }

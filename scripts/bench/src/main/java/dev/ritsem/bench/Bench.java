@@ -10,7 +10,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
 
 /**
  * Runs one scenario once: {@code SCENARIO [key=value …]}. The broker is named by the environment:
@@ -19,10 +18,8 @@ import java.util.Properties;
  */
 public final class Bench {
   private static final String USAGE =
-      "scenarios: produce consume e2e small rawproduce startup failover wide topics groups commits transactions share tiers http schemas | ready | warm | verdict TARGETS RESULTS [THEIRS OURS]";
+      "scenarios: produce consume e2e small rawproduce startup failover wide topics groups commits transactions share tiers http schemas warm | ready | verdict TARGETS RESULTS [THEIRS OURS]";
   private static final int READY_LIMIT_S = 60;
-  private static final int WARM_CPU_S = 30;
-  private static final int WARM_LIMIT_S = 60;
 
   private Bench() {}
 
@@ -39,7 +36,6 @@ public final class Bench {
                   ? 0
                   : 3);
       case "ready" -> System.exit(isReady() ? 0 : 1);
-      case "warm" -> warm(new Parameters(arguments, 1));
       default -> System.exit(measure(arguments) ? 0 : 1);
     }
   }
@@ -87,6 +83,7 @@ public final class Bench {
   private static void run(String scenario, Parameters parameters, Measurement measurement)
       throws Exception {
     switch (scenario) {
+      case "warm" -> WarmUpScenario.run(parameters, measurement);
       case "produce" -> ProduceScenario.run(parameters, measurement);
       case "consume" -> ConsumeScenario.run(parameters, measurement);
       case "e2e" -> EndToEndScenario.run(parameters, measurement);
@@ -112,6 +109,8 @@ public final class Bench {
     StringBuilder text = new StringBuilder();
     for (String name :
         Arrays.asList(
+            "warm_up_s",
+            "stable",
             "mb_per_s",
             "records_per_s",
             "cpu_us_per_record",
@@ -166,28 +165,5 @@ public final class Bench {
     }
     System.err.println("the broker does not answer after " + READY_LIMIT_S + " s");
     return false;
-  }
-
-  /**
-   * Lets the broker's compiler see the hot paths before anything is recorded. Measured in the
-   * broker's CPU time, because on a busy machine the wall clock says little about how warm it is;
-   * bounded by the clock, because a broker that needs little CPU would be warmed forever.
-   */
-  private static void warm(Parameters parameters) throws Exception {
-    int cpu = parameters.number("cpu_s", WARM_CPU_S);
-    int limit = parameters.number("limit_s", WARM_LIMIT_S);
-    int replicas = parameters.replicationFactor();
-    Properties producer = parameters.producer();
-    double before = MeasuredProcess.cpuSeconds();
-    long start = System.nanoTime();
-    while (MeasuredProcess.cpuSeconds() - before < cpu
-        && (System.nanoTime() - start) / 1e9 < limit) {
-      String topic = Topics.fresh("warm");
-      Topics.create(topic, 6, replicas);
-      ProduceScenario.drive(producer, topic, 1024, 0, 2, new Measurement());
-      ProduceScenario.drive(producer, topic, 100, 0, 2, new Measurement());
-      ConsumeScenario.full(topic, 6, 0, 2, new Measurement());
-      Topics.delete(topic);
-    }
   }
 }

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
@@ -18,6 +21,9 @@ import javax.management.remote.JMXServiceURL;
  * because a scenario may restart the broker.
  */
 final class MeasuredProcess {
+  /** The fraction of the broker's CPU time that its JIT compiler threads used. */
+  static final String COMPILER_SHARE = "broker_compiler_share";
+
   private static final double TICKS_PER_S =
       Double.parseDouble(Parameters.environment("CLK_TCK", "100"));
 
@@ -37,6 +43,32 @@ final class MeasuredProcess {
       }
     }
     return sum;
+  }
+
+  /** CPU seconds of each JIT compiler thread. A JVM starts and stops these threads on demand. */
+  private static Map<Path, Double> compilerThreads() {
+    Map<Path, Double> seconds = new HashMap<>();
+    for (String file : pidFiles()) {
+      try (Stream<Path> threads = Files.list(process(file).resolve("task"))) {
+        threads.forEach(thread -> addIfCompiler(thread, seconds));
+      } catch (IOException down) {
+        // A node that is down has no threads.
+      }
+    }
+    return seconds;
+  }
+
+  private static void addIfCompiler(Path thread, Map<Path, Double> seconds) {
+    try {
+      String stat = Files.readString(thread.resolve("stat"));
+      if (stat.contains(" CompilerThre")) {
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+        seconds.put(
+            thread, (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_S);
+      }
+    } catch (IOException exited) {
+      // The thread exited after it was listed.
+    }
   }
 
   private static String[] pidFiles() {
@@ -135,6 +167,7 @@ final class MeasuredProcess {
 
   /** A measured stretch of time: wall clock, CPU of the broker, of this client, of all others. */
   static final class Window {
+    private final Map<Path, Double> compilers = compilerThreads();
     private final long startNanos = System.nanoTime();
     private final double own = ownCpu();
     private final double[] broker = cpu();
@@ -158,6 +191,11 @@ final class MeasuredProcess {
       double others = machineNow[0] - machine[0] - user - system - client;
       measurement.put("other_cores", Math.max(0, others) / wall);
       measurement.put("steal_s", machineNow[1] - machine[1]);
+      double compiling =
+          compilerThreads().entrySet().stream()
+              .mapToDouble(each -> each.getValue() - compilers.getOrDefault(each.getKey(), 0.0))
+              .sum();
+      measurement.put(COMPILER_SHARE, compiling / (user + system));
       return wall;
     }
   }

@@ -131,6 +131,7 @@ final class Verdicts {
     long failed = lines.stream().filter(line -> line.has("error")).count();
     System.out.printf(
         "%n%-54s %18s %18s %7s %8s%n", "", HEADS.get(theirs), HEADS.get(ours), "ratio", "target");
+    printColdAndWarm(lines);
     boolean isAllMet = true;
     for (String line : Files.readAllLines(targets)) {
       if (!line.isBlank() && !line.startsWith("#")) {
@@ -143,7 +144,38 @@ final class Verdicts {
     if (failed > 0) {
       System.out.println(failed + " measurements failed; see " + results);
     }
-    return isAllMet && failed == 0;
+    List<JsonNode> unstable =
+        lines.stream().filter(line -> line.get("figures").path("stable").asInt(1) == 0).toList();
+    for (JsonNode line : unstable) {
+      System.out.printf(
+          "NOT WARM: the CPU per GB of %s was not stable in alternation %s. Raise --warm.%n",
+          line.get("label").asText(), line.get("rep"));
+    }
+    return isAllMet && failed == 0 && unstable.isEmpty();
+  }
+
+  private void printColdAndWarm(List<JsonNode> lines) {
+    for (String state : List.of("cold", "warm")) {
+      printWarmUpRow(state + "_mb_per_s", "produce 1 KB, " + state + ": MB/s", lines);
+      printWarmUpRow(
+          state + "_broker_cpu_s_per_gb", "produce 1 KB, " + state + ": broker CPU per GB", lines);
+    }
+    printWarmUpRow("warm_up_s", "length of the warm-up (seconds)", lines);
+  }
+
+  private void printWarmUpRow(String figure, String words, List<JsonNode> lines) {
+    Target row = new Target("warm", List.of(), figure, Limit.FIGURE_AT_MOST, 0, words);
+    double[] their = figures(row, theirs, lines);
+    double[] our = figures(row, ours, lines);
+    if (their.length + our.length > 0) {
+      System.out.println(comparison(words, their, our));
+    }
+  }
+
+  private static String comparison(String words, double[] their, double[] our) {
+    double ratio = median(our) / median(their);
+    return "%-54s %18s %18s %7s"
+        .formatted(words, show(their), show(our), Double.isNaN(ratio) ? "-" : number(ratio));
   }
 
   private boolean printRow(Target target, List<JsonNode> lines) {
@@ -152,18 +184,14 @@ final class Verdicts {
     if (their.length == 0 && our.length == 0) {
       return true;
     }
-    double ratio = median(our) / median(their);
     String verdict =
         !target.isMeasured(median(their), median(our))
             ? "not measured"
             : target.isMet(median(their), median(our)) ? "reached" : "MISSED";
     System.out.printf(
         Locale.ROOT,
-        "%-54s %18s %18s %7s %3s %-4s %s%n",
-        target.words(),
-        show(their),
-        show(our),
-        Double.isNaN(ratio) ? "-" : String.format(Locale.ROOT, "%.2f", ratio),
+        "%s %3s %-4s %s%n",
+        comparison(target.words(), their, our),
         target.limit().sign,
         target.bound(),
         verdict);

@@ -20,6 +20,11 @@
       <artifactId>jackson-databind</artifactId>
       <version>2.18.12</version>
     </dependency>
+    <dependency>
+      <groupId>org.knowm.xchart</groupId>
+      <artifactId>xchart</artifactId>
+      <version>3.8.8</version>
+    </dependency>
     <!-- For the streams alone, whose libraries bring it along. -->
     <dependency>
       <groupId>com.typesafe.akka</groupId>

@@ -18,7 +18,7 @@ import java.util.Map;
  */
 public final class Bench {
   private static final String USAGE =
-      "scenarios: produce consume e2e small rawproduce startup failover wide topics groups commits transactions share tiers http schemas warm | ready | verdict TARGETS RESULTS [THEIRS OURS]";
+      "scenarios: produce consume e2e small rawproduce startup failover wide topics groups commits transactions share tiers http schemas warm machine | ready | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
   private static final int READY_LIMIT_S = 60;
 
   private Bench() {}
@@ -35,6 +35,13 @@ public final class Bench {
                       .print(Path.of(arguments[1]), Path.of(arguments[2]))
                   ? 0
                   : 3);
+      case "charts" ->
+          new Charts(
+                  Results.read(Path.of(arguments[1])),
+                  Path.of(arguments[2]),
+                  arguments[3],
+                  arguments[4])
+              .draw();
       case "ready" -> System.exit(isReady() ? 0 : 1);
       default -> System.exit(measure(arguments) ? 0 : 1);
     }
@@ -84,6 +91,7 @@ public final class Bench {
       throws Exception {
     switch (scenario) {
       case "warm" -> WarmUpScenario.run(parameters, measurement);
+      case "machine" -> MachineScenario.run(parameters, measurement);
       case "produce" -> ProduceScenario.run(parameters, measurement);
       case "consume" -> ConsumeScenario.run(parameters, measurement);
       case "e2e" -> EndToEndScenario.run(parameters, measurement);
@@ -111,6 +119,11 @@ public final class Bench {
         Arrays.asList(
             "warm_up_s",
             "stable",
+            "write_mb_per_s",
+            "write_cpu_s_per_gb",
+            "read_mb_per_s",
+            "read_cpu_s_per_gb",
+            "round_trip_p99_ms",
             "mb_per_s",
             "records_per_s",
             "cpu_us_per_record",

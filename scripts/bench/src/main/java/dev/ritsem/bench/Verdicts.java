@@ -1,15 +1,14 @@
 package dev.ritsem.bench;
 
+import static dev.ritsem.bench.Results.median;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** Sets result lines beside the targets: median of each broker, ratio, target, verdict. */
 final class Verdicts {
@@ -40,35 +39,17 @@ final class Verdicts {
   }
 
   /** One line of the targets file. */
-  private record Target(
-      String scenario,
-      List<String> parameters,
-      String figure,
-      Limit limit,
-      double bound,
-      String words) {
+  private record Target(String selector, String figure, Limit limit, double bound, String words) {
 
     static Target parse(String line) {
       String[] columns = line.split("\\|", -1);
-      String[] what = columns[0].strip().split("\\s+");
       String[] bound = columns[2].strip().split("\\s+");
       return new Target(
-          what[0],
-          Arrays.asList(what).subList(1, what.length),
+          columns[0],
           columns[1].strip(),
           Limit.of(bound[0]),
           Double.parseDouble(bound[1]),
           columns[3].strip());
-    }
-
-    boolean concerns(JsonNode result) {
-      return result.get("scenario").asText().equals(scenario)
-          && parameters.stream()
-              .allMatch(
-                  pair -> {
-                    String[] sides = pair.split("=", 2);
-                    return result.get("parameters").path(sides[0]).asText().equals(sides[1]);
-                  });
     }
 
     boolean isMet(double theirs, double ours) {
@@ -87,20 +68,6 @@ final class Verdicts {
               || !Double.isNaN(theirs));
     }
   }
-
-  /** Labels of results, and the heads of their columns. */
-  private static final Map<String, String> HEADS =
-      Map.of(
-          "kafka",
-          "Apache Kafka",
-          "ritsem",
-          "Ritsem",
-          "ritsem-other",
-          "other Ritsem",
-          "alpakka",
-          "Alpakka Kafka",
-          "ritsem-in-process",
-          "Ritsem in-process");
 
   private final String theirs;
   private final String ours;
@@ -122,30 +89,29 @@ final class Verdicts {
   }
 
   /** Prints the table; true if every target was measured and met. */
-  boolean print(Path targets, Path results) throws IOException {
-    List<JsonNode> lines = new ArrayList<>();
-    ObjectMapper json = new ObjectMapper();
-    for (String line : Files.readAllLines(results)) {
-      lines.add(json.readTree(line));
-    }
-    long failed = lines.stream().filter(line -> line.has("error")).count();
+  boolean print(Path targets, Path file) throws IOException {
+    Results results = Results.read(file);
+    long failed = results.lines().stream().filter(line -> line.has("error")).count();
     System.out.printf(
-        "%n%-54s %18s %18s %7s %8s%n", "", HEADS.get(theirs), HEADS.get(ours), "ratio", "target");
-    printColdAndWarm(lines);
+        "%n%-54s %18s %18s %7s %8s%n",
+        "", Results.name(theirs), Results.name(ours), "ratio", "target");
+    printColdAndWarm(results);
     boolean isAllMet = true;
     for (String line : Files.readAllLines(targets)) {
       if (!line.isBlank() && !line.startsWith("#")) {
-        isAllMet &= printRow(Target.parse(line), lines);
+        isAllMet &= printRow(Target.parse(line), results);
       }
     }
     System.out.println();
-    printDurable(lines);
-    System.out.println("Medians of the alternations, [least-most]. " + noise(lines));
+    printDurable(results);
+    System.out.println("Medians of the alternations, [least-most]. " + noise(results));
     if (failed > 0) {
-      System.out.println(failed + " measurements failed; see " + results);
+      System.out.println(failed + " measurements failed; see " + file);
     }
     List<JsonNode> unstable =
-        lines.stream().filter(line -> line.get("figures").path("stable").asInt(1) == 0).toList();
+        results.lines().stream()
+            .filter(line -> line.get("figures").path("stable").asInt(1) == 0)
+            .toList();
     for (JsonNode line : unstable) {
       System.out.printf(
           "NOT WARM: the CPU per GB of %s was not stable in alternation %s. Raise --warm.%n",
@@ -154,19 +120,20 @@ final class Verdicts {
     return isAllMet && failed == 0 && unstable.isEmpty();
   }
 
-  private void printColdAndWarm(List<JsonNode> lines) {
+  private void printColdAndWarm(Results results) {
     for (String state : List.of("cold", "warm")) {
-      printWarmUpRow(state + "_mb_per_s", "produce 1 KB, " + state + ": MB/s", lines);
+      printWarmUpRow(state + "_mb_per_s", "produce 1 KB, " + state + ": MB/s", results);
       printWarmUpRow(
-          state + "_broker_cpu_s_per_gb", "produce 1 KB, " + state + ": broker CPU per GB", lines);
+          state + "_broker_cpu_s_per_gb",
+          "produce 1 KB, " + state + ": broker CPU per GB",
+          results);
     }
-    printWarmUpRow("warm_up_s", "length of the warm-up (seconds)", lines);
+    printWarmUpRow("warm_up_s", "length of the warm-up (seconds)", results);
   }
 
-  private void printWarmUpRow(String figure, String words, List<JsonNode> lines) {
-    Target row = new Target("warm", List.of(), figure, Limit.FIGURE_AT_MOST, 0, words);
-    double[] their = figures(row, theirs, lines);
-    double[] our = figures(row, ours, lines);
+  private void printWarmUpRow(String figure, String words, Results results) {
+    double[] their = results.of("warm").values(theirs, figure);
+    double[] our = results.of("warm").values(ours, figure);
     if (their.length + our.length > 0) {
       System.out.println(comparison(words, their, our));
     }
@@ -178,9 +145,9 @@ final class Verdicts {
         .formatted(words, show(their), show(our), Double.isNaN(ratio) ? "-" : number(ratio));
   }
 
-  private boolean printRow(Target target, List<JsonNode> lines) {
-    double[] their = figures(target, theirs, lines);
-    double[] our = figures(target, ours, lines);
+  private boolean printRow(Target target, Results results) {
+    double[] their = results.of(target.selector()).values(theirs, target.figure());
+    double[] our = results.of(target.selector()).values(ours, target.figure());
     if (their.length == 0 && our.length == 0) {
       return true;
     }
@@ -199,34 +166,16 @@ final class Verdicts {
   }
 
   /** What flushing before each acknowledgement costs, if that was measured; no target names it. */
-  private void printDurable(List<JsonNode> lines) {
+  private void printDurable(Results results) {
     for (String figure : List.of("mb_per_s", "broker_cpu_s_per_gb", "ack_p99_ms")) {
-      Target any = new Target("produce", List.of("acks=all"), figure, Limit.FIGURE_AT_MOST, 0, "");
-      double[] durable = figures(any, DURABLE, lines);
+      Results produced = results.of("produce acks=all");
+      double[] durable = produced.values(DURABLE, figure);
       if (durable.length > 0) {
         System.out.printf(
             "produce, acks=all, %-20s %18s flushed before it is acknowledged, %18s by default%n",
-            figure, show(durable), show(figures(any, ours, lines)));
+            figure, show(durable), show(produced.values(ours, figure)));
       }
     }
-  }
-
-  private static double[] figures(Target target, String label, List<JsonNode> lines) {
-    return lines.stream()
-        .filter(line -> line.get("label").asText().equals(label) && target.concerns(line))
-        .map(line -> line.get("figures").path(target.figure()))
-        .filter(JsonNode::isNumber)
-        .mapToDouble(JsonNode::asDouble)
-        .sorted()
-        .toArray();
-  }
-
-  private static double median(double[] sorted) {
-    int n = sorted.length;
-    if (n == 0) {
-      return Double.NaN;
-    }
-    return n % 2 == 1 ? sorted[n / 2] : (sorted[n / 2 - 1] + sorted[n / 2]) / 2;
   }
 
   private static String show(double[] sorted) {
@@ -244,9 +193,9 @@ final class Verdicts {
   }
 
   /** How far throughput and latency can be trusted: what other programs took meanwhile. */
-  private static String noise(List<JsonNode> lines) {
+  private static String noise(Results results) {
     double worst =
-        lines.stream()
+        results.lines().stream()
             .mapToDouble(line -> line.get("figures").path("other_cores").asDouble(0))
             .max()
             .orElse(0);

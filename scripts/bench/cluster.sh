@@ -31,7 +31,7 @@ tls_settings() {
   printf '%s\n' ssl.keystore.type=PKCS12 "ssl.keystore.location=$BENCH_TLS" ssl.keystore.password=changeit
 }
 
-# Settings of tiered storage; none without BENCH_TIER, which is the class path of the plug-in, or "own" for Ritsem's own storage.
+# Settings of tiered storage; none without BENCH_TIER, which is the class path of the plugin, or "own" for Ritsem's own storage.
 tier_settings() {
   [ -n "${BENCH_TIER:-}" ] || return 0
   mkdir -p "$state/data/tier"

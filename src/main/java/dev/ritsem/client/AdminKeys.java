@@ -11,7 +11,7 @@ public final class AdminKeys {
   public static final Setting<Integer> DEFAULT_API_TIMEOUT_MS =
       Setting.ofInt("default.api.timeout.ms", 60_000)
           .atLeast(0)
-          .documentation("Longest time for one call, retries included.")
+          .documentation("Timeout of an admin call, including retries.")
           .addTo(DECLARED);
 
   /** All settings of an admin client. */

@@ -12,7 +12,8 @@ public final class ConnectionKeys {
 
   public static final Setting<String> BOOTSTRAP_SERVERS =
       Setting.ofString("bootstrap.servers", "localhost:9092")
-          .documentation("The brokers for the first connections: host:port, separated by commas.")
+          .documentation(
+              "Comma-separated list of host:port pairs for the initial connection to the cluster.")
           .addTo(DECLARED);
 
   public static final Setting<String> CLIENT_ID =
@@ -23,44 +24,45 @@ public final class ConnectionKeys {
   public static final Setting<Integer> REQUEST_TIMEOUT_MS =
       Setting.ofInt("request.timeout.ms", 30_000)
           .atLeast(1)
-          .documentation("Longest wait for a response; then the connection is closed.")
+          .documentation("Maximum time to wait for a response before the connection is closed.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> SOCKET_CONNECTION_SETUP_TIMEOUT_MS =
       Setting.ofInt("socket.connection.setup.timeout.ms", 10_000)
           .atLeast(1)
-          .documentation("Longest time to set up a connection.")
+          .documentation("Timeout for establishing a connection.")
           .addTo(DECLARED);
 
   public static final Setting<Long> RECONNECT_BACKOFF_MS =
       Setting.ofLong("reconnect.backoff.ms", 50L)
           .atLeast(0L)
           .documentation(
-              "Pause after the first failed connection attempt to a broker; doubles each time.")
+              "Initial backoff before reconnecting to a broker; doubles after each failure.")
           .addTo(DECLARED);
 
   public static final Setting<Long> RECONNECT_BACKOFF_MAX_MS =
       Setting.ofLong("reconnect.backoff.max.ms", 1_000L)
           .atLeast(0L)
-          .documentation("Longest pause between connection attempts to a broker.")
+          .documentation("Maximum backoff between connection attempts to a broker.")
           .addTo(DECLARED);
 
   public static final Setting<Long> RETRY_BACKOFF_MS =
       Setting.ofLong("retry.backoff.ms", 100L)
           .atLeast(0L)
-          .documentation("Pause before a failed request is retried; doubles each time.")
+          .documentation(
+              "Initial backoff before a failed request is retried; doubles after each failure.")
           .addTo(DECLARED);
 
   public static final Setting<Long> RETRY_BACKOFF_MAX_MS =
       Setting.ofLong("retry.backoff.max.ms", 1_000L)
           .atLeast(0L)
-          .documentation("Longest pause between retries of a request.")
+          .documentation("Maximum backoff between retries of a request.")
           .addTo(DECLARED);
 
   public static final Setting<Long> METADATA_MAX_AGE_MS =
       Setting.ofLong("metadata.max.age.ms", 300_000L)
           .atLeast(0L)
-          .documentation("Metadata is requested again after this time even without an error.")
+          .documentation("Maximum age of cached metadata before it is refreshed.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> SEND_BUFFER_BYTES =

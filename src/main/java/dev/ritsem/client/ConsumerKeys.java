@@ -17,8 +17,8 @@ public final class ConsumerKeys {
       Setting.ofString("auto.offset.reset", "latest")
           .oneOf("earliest", "latest", "none")
           .documentation(
-              "The start position without a committed or given offset, and after an out-of-range"
-                  + " error; none fails the stream.")
+              "Where to start when there is no committed or explicit offset, or the offset is out"
+                  + " of range. With none, the stream fails.")
           .addTo(DECLARED);
 
   public static final Setting<Boolean> CHECK_CRCS =
@@ -34,19 +34,20 @@ public final class ConsumerKeys {
   public static final Setting<Integer> DEFAULT_API_TIMEOUT_MS =
       Setting.ofInt("default.api.timeout.ms", 60_000)
           .atLeast(0)
-          .documentation("Longest time to find topics and starting offsets, retries included.")
+          .documentation("Timeout for looking up topics and starting offsets, including retries.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> FETCH_MAX_BYTES =
       Setting.ofInt("fetch.max.bytes", 52_428_800)
           .atLeast(0)
-          .documentation("Maximum bytes of one fetch, for all partitions together.")
+          .documentation("Maximum bytes per fetch, across all partitions.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> FETCH_MAX_WAIT_MS =
       Setting.ofInt("fetch.max.wait.ms", 500)
           .atLeast(0)
-          .documentation("Longest time that a fetch waits at the broker for fetch.min.bytes.")
+          .documentation(
+              "Maximum time that the broker waits for fetch.min.bytes before it responds.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> FETCH_MIN_BYTES =
@@ -70,7 +71,7 @@ public final class ConsumerKeys {
   public static final Setting<String> GROUP_PROTOCOL =
       Setting.ofString("group.protocol", "consumer")
           .oneOf("consumer")
-          .documentation("The group protocol; only that of KIP-848.")
+          .documentation("The group protocol. Only the consumer protocol (KIP-848) is supported.")
           .addTo(DECLARED);
 
   public static final Setting<String> GROUP_REMOTE_ASSIGNOR =
@@ -87,7 +88,7 @@ public final class ConsumerKeys {
   public static final Setting<Integer> MAX_PARTITION_FETCH_BYTES =
       Setting.ofInt("max.partition.fetch.bytes", 1_048_576)
           .atLeast(0)
-          .documentation("Maximum bytes of one fetch for each partition.")
+          .documentation("Maximum bytes per partition in a fetch.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> MAX_POLL_INTERVAL_MS =

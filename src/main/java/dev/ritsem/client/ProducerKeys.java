@@ -12,8 +12,8 @@ public final class ProducerKeys {
       Setting.ofString("acks", "all")
           .oneOf("all", "-1", "1", "0")
           .documentation(
-              "The replicas that must have a record before it is acknowledged: all in-sync ones,"
-                  + " only the leader (1), or none (0).")
+              "Which replicas must receive a record before it is acknowledged: all in-sync"
+                  + " replicas, only the leader (1), or none (0).")
           .addTo(DECLARED);
 
   public static final Setting<Integer> BATCH_SIZE =
@@ -28,22 +28,21 @@ public final class ProducerKeys {
           .atLeast(1L)
           .unit("bytes")
           .documentation(
-              "Maximum bytes of unacknowledged records; a stream then takes no more. Smaller than"
-                  + " Kafka's default, because a stream slows its source down instead. Increase it"
-                  + " for distant brokers.")
+              "Maximum bytes of unacknowledged records before the stream applies backpressure."
+                  + " The default is smaller than Kafka's; increase it on high-latency networks.")
           .addTo(DECLARED);
 
   public static final Setting<String> COMPRESSION_TYPE =
       Setting.ofString("compression.type", "none")
           .oneOf("none", "gzip", "snappy", "lz4", "zstd")
-          .documentation("The compression of batches.")
+          .documentation("Compression codec for record batches.")
           .addTo(DECLARED);
 
   public static final Setting<Long> DELIVERY_TIMEOUT_MS =
       Setting.ofLong("delivery.timeout.ms", 120_000L)
           .atLeast(0L)
           .documentation(
-              "Longest time until a record is acknowledged, retries included; then it fails.")
+              "Maximum time to deliver a record, including retries, before the send fails.")
           .addTo(DECLARED);
 
   public static final Setting<Boolean> ENABLE_IDEMPOTENCE =
@@ -61,13 +60,13 @@ public final class ProducerKeys {
   public static final Setting<Long> MAX_BLOCK_MS =
       Setting.ofLong("max.block.ms", 60_000L)
           .atLeast(0L)
-          .documentation("Longest wait for the metadata of a record's topic.")
+          .documentation("Maximum time to wait for topic metadata.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> MAX_IN_FLIGHT =
       Setting.ofInt("max.in.flight.requests.per.connection", 5)
           .atLeast(1)
-          .documentation("Maximum number of requests to a broker without a response.")
+          .documentation("Maximum number of in-flight requests per broker.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> MAX_REQUEST_SIZE =

@@ -15,8 +15,9 @@ public final class ReservedSettings {
 
   public static SettingsCatalogue.Section section() {
     return new SettingsCatalogue.Section(
-        "Checked without effect",
-        "Files for Kafka have these. The node logs at its start which of them it ignores, and why.",
+        "Validated but ignored",
+        "Accepted for compatibility with Kafka configuration files. At startup, the node logs"
+            + " which of these settings it ignores, and why.",
         List.of(
             number("replica.fetch.min.bytes", 1, 0, "bytes")
                 .documentation("Minimum size of a response to a follower.")
@@ -35,7 +36,9 @@ public final class ReservedSettings {
                 .withoutEffect(FETCHES)
                 .build(),
             number("replica.socket.receive.buffer.bytes", 65_536, -1, "bytes")
-                .documentation("Receive buffer of a follower's socket; -1: the system's.")
+                .documentation(
+                    "Receive buffer size of a follower's socket; -1 uses the operating system's"
+                        + " default.")
                 .withoutEffect(FETCHES)
                 .build(),
             flag("controlled.shutdown.enable", true)
@@ -43,7 +46,7 @@ public final class ReservedSettings {
                 .withoutEffect("a node that stops always hands over")
                 .build(),
             number("request.timeout.ms", 30_000, 1, "ms")
-                .documentation("How long this node waits for a response of another node.")
+                .documentation("How long this node waits for a response from another node.")
                 .withoutEffect("requests between nodes have limits of their own")
                 .build(),
             number("replication.quota.window.num", 11, 1, "")

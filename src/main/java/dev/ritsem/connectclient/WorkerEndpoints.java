@@ -23,9 +23,9 @@ public final class WorkerEndpoints {
               "addresses of the form host:port",
               all -> all.stream().allMatch(WorkerEndpoints::isAddress))
           .documentation(
-              "Workers of one cluster of Kafka Connect. Nodes serve their REST API below /connect,"
-                  + " for users with the Describe permission or Alter on the cluster. Each request goes"
-                  + " to the first worker that can be reached.")
+              "The workers of a Kafka Connect cluster. Nodes proxy its REST API at /connect for"
+                  + " users with the Describe or Alter ACL on the cluster. Each request goes to"
+                  + " the first reachable worker.")
           .build();
 
   public static final Setting<String> PASSWORD =
@@ -46,8 +46,7 @@ public final class WorkerEndpoints {
 
   /** The setting with the addresses. */
   public static Section section() {
-    return new Section(
-        "Kafka Connect behind the logins of this node", "", List.of(WORKERS, PASSWORD));
+    return new Section("Kafka Connect proxy", "", List.of(WORKERS, PASSWORD));
   }
 
   /** Clients for the workers in the settings; none if these name none. */

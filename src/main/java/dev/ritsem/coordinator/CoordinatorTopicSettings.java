@@ -25,7 +25,7 @@ public final class CoordinatorTopicSettings {
   /**
    * @param prefix of the settings' names
    * @param bufferPrefix of the name of the load buffer's size
-   * @param content completes "the topic that holds"
+   * @param content completes "the internal topic that stores"
    * @param configs those of the topic that are not settings
    */
   public CoordinatorTopicSettings(
@@ -41,7 +41,7 @@ public final class CoordinatorTopicSettings {
         Setting.ofInt(prefix + "replication.factor", 3)
             .between(1, (int) Short.MAX_VALUE)
             .documentation(
-                "Replicas of the topic that holds %s. If it is not set, no more than there are voters; 1 on a single node."
+                "Replication factor of the internal topic that stores %s. The default is capped at the number of voters; 1 on a single node."
                     .formatted(content))
             .addTo(all);
     this.minIsr =
@@ -50,24 +50,28 @@ public final class CoordinatorTopicSettings {
             : Setting.ofInt(prefix + "min.isr", 2)
                 .atLeast(1)
                 .documentation(
-                    "min.insync.replicas of that topic. If it is not set, no more than it has"
-                        + " replicas.")
+                    "min.insync.replicas of this coordinator's internal topic. The default is"
+                        + " capped at the topic's replication factor.")
                 .addTo(all);
     this.partitions =
         Setting.ofInt(prefix + "num.partitions", 50)
             .atLeast(1)
-            .documentation("Partitions of that topic; never change it after the first start.")
+            .documentation(
+                "Number of partitions of this coordinator's internal topic. Do not change it"
+                    + " after the first start.")
             .addTo(all);
     this.segmentBytes =
         Setting.ofInt(prefix + "segment.bytes", 104_857_600)
             .atLeast(1)
-            .documentation("Segment size of that topic: small, so that loading is fast.")
+            .documentation(
+                "Segment size of this coordinator's internal topic. Keep it small for fast"
+                    + " loading.")
             .addTo(all);
     this.loadBufferSize =
         Setting.ofInt(bufferPrefix + "load.buffer.size", 5_242_880)
             .atLeast(1)
             .unit("bytes")
-            .documentation("Bytes that are read at a time while that topic is loaded.")
+            .documentation("Read buffer size for loading this coordinator's internal topic.")
             .addTo(all);
   }
 

@@ -24,10 +24,11 @@ public record HttpAddress(String host, int port) {
       Setting.ofString("ritsem.http.address", "localhost:8080")
           .rule("host:port or empty", text -> text.isEmpty() || read(text).isPresent())
           .documentation(
-              "Where this node serves its console, metrics and health over HTTP: host:port. Without"
-                  + " a host, at all interfaces. If the port is in use, the node takes the next"
-                  + " free one and logs it. Empty: no HTTP; this is also the default of nodes whose"
-                  + " listeners have port 0. Users log in if any listener for clients demands it.")
+              "The host:port of the HTTP server for the console, metrics and health checks. An"
+                  + " empty host binds to all interfaces. If the port is in use, the node uses"
+                  + " the next free port and logs it. An empty value disables HTTP, which is the"
+                  + " default for nodes whose listeners use port 0. Authentication is required if"
+                  + " any client listener requires it.")
           .build();
 
   /** The settings of the HTTP server. */

@@ -23,9 +23,9 @@ public record HttpSites(Set<String> names, Set<String> origins) {
               "origins as browsers write them: https://shop.example.com",
               all -> all.stream().allMatch(one -> ORIGIN.matcher(one).matches()))
           .documentation(
-              "Web sites whose pages may call this node from browsers (CORS), for example to follow"
-                  + " a topic. Their scripts have to send the user's login themselves. Pages of"
-                  + " all other sites are refused.")
+              "Origins that may call this node from a browser (CORS), for example to tail a"
+                  + " topic. Scripts must send the user's credentials explicitly. All other"
+                  + " origins are rejected.")
           .build();
 
   /**

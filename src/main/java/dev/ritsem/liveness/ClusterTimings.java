@@ -36,11 +36,11 @@ public record ClusterTimings(
       Setting.ofString("ritsem.cluster.profile", "safe")
           .oneOf("fast", "safe")
           .documentation(
-              "How soon the nodes of a cluster take a silent one for dead. fast: its leaderships move"
-                  + " after about 1.5 s, and any pause of a second (garbage collection, a busy"
-                  + " machine) moves them too. safe: about 2.5 s, and pauses of up to two seconds"
-                  + " pass unnoticed. A false alarm costs moves of leadership, never data. The same"
-                  + " on all nodes.")
+              "How quickly the cluster detects a failed node. fast: leadership fails over after"
+                  + " about 1.5 s, but a one-second pause (garbage collection, a busy machine)"
+                  + " also triggers a failover. safe: about 2.5 s, and pauses of up to two"
+                  + " seconds are tolerated. A false positive causes leader elections, never data"
+                  + " loss. Use the same value on all nodes.")
           .build();
 
   private static final Setting<Integer> REMOVAL_TIMEOUT_MS =
@@ -48,10 +48,10 @@ public record ClusterTimings(
           .atLeast(0)
           .documentation(
               "How long a node may be unreachable before the cluster removes it. A node that"
-                  + " continues earlier serves again without a restart. Its leaderships move long"
-                  + " before, as ritsem.cluster.profile determines. A node is removed at once if it"
-                  + " runs the controller, or if another node joins or leaves. The same on all"
-                  + " nodes.")
+                  + " recovers within this time resumes without a restart. Leadership fails over"
+                  + " much earlier; see ritsem.cluster.profile. An unreachable node is removed"
+                  + " immediately if it runs the controller, or if another node joins or leaves."
+                  + " Use the same value on all nodes.")
           .build();
 
   public ClusterTimings {
@@ -70,7 +70,7 @@ public record ClusterTimings(
   public static SettingsCatalogue.Section section() {
     return new SettingsCatalogue.Section(
         "Failure detection",
-        "Without effect on a node without peers.",
+        "These settings have no effect on a standalone node.",
         List.of(
             PROFILE, REMOVAL_TIMEOUT_MS, VoterReplacement.LOST_VOTER_MS, VoterPolicy.VOTERS_MIN));
   }

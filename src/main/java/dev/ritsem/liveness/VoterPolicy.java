@@ -18,8 +18,9 @@ public record VoterPolicy(Duration lostAfter, int votersMin) {
       Setting.ofInt("ritsem.cluster.min.voters", 3)
           .between(1, 9)
           .documentation(
-              "Once this many nodes with the role controller are running, the controller adds voters"
-                  + " until there are as many. 1: never. The same on all nodes.")
+              "Once this many nodes with the controller role are running, the quorum"
+                  + " automatically grows to this number of voters; 1 disables this. Use the same"
+                  + " value on all nodes.")
           .build();
 
   public static VoterPolicy of(Settings settings) {

@@ -33,8 +33,8 @@ final class VoterReplacement {
       Setting.ofLong("ritsem.cluster.lost.voter.ms", Duration.ofMinutes(15).toMillis())
           .rule("0, or at least 10000", ms -> ms == 0 || ms >= LOST_AFTER_MIN.toMillis())
           .documentation(
-              "How long a voter may be down before another node with the role controller keeps the"
-                  + " cluster's metadata in its place. 0: forever. The same on all nodes.")
+              "How long a voter may be down before another node with the controller role replaces"
+                  + " it in the quorum; 0 disables replacement. Use the same value on all nodes.")
           .build();
 
   /** How often the status of the quorum is checked. */

@@ -19,8 +19,8 @@ public final class NodeIdentity {
       Setting.ofInt("node.id")
           .atLeast(0)
           .documentation(
-              "The id of this node, unique in its cluster; 1 if neither it nor broker.id is set."
-                  + " The first start writes it to the data directories; it cannot change"
+              "The unique id of this node; 1 if neither node.id nor broker.id is set. It is"
+                  + " written to the data directories on the first start and cannot be changed"
                   + " afterwards.")
           .build();
 

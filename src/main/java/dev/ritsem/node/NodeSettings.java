@@ -35,15 +35,16 @@ public final class NodeSettings {
   public static final Setting<String> LOG_FORMAT =
       Setting.ofString("ritsem.log.format", "text")
           .oneOf("text", "json")
-          .documentation("text: lines for people. json: an object per line, for log collectors.")
+          .documentation(
+              "Log output format: text for human-readable lines, or json for one object per line.")
           .build();
 
   /** Where Kafka has its metadata log if it is not in the first log directory. */
   public static final Setting<String> METADATA_LOG_DIR =
       Setting.ofString("metadata.log.dir", "")
           .documentation(
-              "Where an Apache Kafka node, whose directories this node takes over, has kept the"
-                  + " metadata. This node's own are always in the first directory of log.dirs.")
+              "The metadata directory of the Apache Kafka node that this node takes over. Ritsem"
+                  + " always stores its own metadata in the first directory of log.dirs.")
           .build();
 
   private NodeSettings() {}
@@ -101,14 +102,14 @@ public final class NodeSettings {
                 ClusterSettings.section(),
                 SocketServerSettings.section(),
                 new SettingsCatalogue.Section(
-                    "Topics and their controller", "", ControllerSettings.ALL),
+                    "Topics and the controller", "", ControllerSettings.ALL),
                 ClusterTimings.section(),
                 new SettingsCatalogue.Section("Replicas", "", ReplicationSettings.all()),
                 new SettingsCatalogue.Section(
                     "Connections between brokers", "", PeerSettings.all()),
                 new SettingsCatalogue.Section(
-                    "Logs, and the defaults of topics",
-                    "Where a topic has no value of its own, the one here counts.",
+                    "Logs and topic defaults",
+                    "A topic config overrides the corresponding setting here.",
                     LogSettings.all()),
                 new SettingsCatalogue.Section("Compaction", "", CleanerSettings.all())));
     NodeFeatures.all().forEach(feature -> sections.addAll(feature.settings()));

@@ -27,9 +27,8 @@ public final class SchemaSettings {
               Stream.of(
                   Setting.ofList(URL_NAME)
                       .documentation(
-                          "The URLs of another schema registry, from which the console gets the"
-                              + " schemas of keys and values. If it is not set, they come from that"
-                              + " of the cluster.")
+                          "URLs of an external schema registry from which the console fetches key"
+                              + " and value schemas. Default: the built-in registry.")
                       .build(),
                   Setting.ofPassword(PREFIX + USER_INFO)
                       .documentation("The user and password for the registry: user:password.")

@@ -37,9 +37,9 @@ public final class ReplicationSettings {
   public static final Setting<Boolean> FLUSH_BEFORE_ACK =
       Setting.ofBoolean("ritsem.flush.before.ack", false)
           .documentation(
-              "Whether leaders and followers flush records before these count as replicated. Then"
-                  + " acknowledged records survive a power failure of all nodes, but the latency"
-                  + " includes that of the disk.")
+              "Whether leaders and followers flush records to disk (fsync) before the records are"
+                  + " considered replicated. Acknowledged records then survive a power failure of"
+                  + " all nodes, at the cost of higher latency.")
           .build();
 
   private ReplicationSettings() {}

@@ -17,15 +17,15 @@ public final class SaslSettings {
               BrokerSecurityConfigs.DEFAULT_SASL_SERVER_MAX_RECEIVE_SIZE)
           .atLeast(1)
           .unit("bytes")
-          .documentation("The largest request of a client that is not authenticated yet.")
+          .documentation("Maximum request size before a client has authenticated.")
           .build();
 
   public static final Setting<Integer> FAILED_AUTHENTICATION_DELAY_MS =
       Setting.ofInt("connection.failed.authentication.delay.ms", 100)
           .atLeast(0)
           .documentation(
-              "How long a client waits for the response to a wrong password; it makes guessing"
-                  + " slow.")
+              "Delay before responding to a failed authentication, to slow down password"
+                  + " guessing.")
           .build();
 
   static final Setting<String> INTER_BROKER_MECHANISM =
@@ -33,9 +33,9 @@ public final class SaslSettings {
               BrokerSecurityConfigs.SASL_MECHANISM_INTER_BROKER_PROTOCOL_CONFIG,
               SaslConfigs.DEFAULT_SASL_MECHANISM)
           .documentation(
-              "How this broker proves who it is at the SASL listeners of other brokers. Its user name"
-                  + " and password are options of the login module in the listener's"
-                  + " sasl.jaas.config for this mechanism.")
+              "The SASL mechanism for inter-broker connections. Set the broker's user name and"
+                  + " password as login module options in the listener's sasl.jaas.config for"
+                  + " this mechanism.")
           .build();
 
   private static final List<Setting<?>> ALL =
@@ -45,22 +45,23 @@ public final class SaslSettings {
                   SecurityConfigDefinitions.DEFAULT_MECHANISMS)
               .perListener()
               .documentation(
-                  "How clients of SASL listeners authenticate: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512,"
-                      + " OAUTHBEARER and GSSAPI.")
+                  "The SASL mechanisms enabled for clients. Supported: PLAIN, SCRAM-SHA-256,"
+                      + " SCRAM-SHA-512, OAUTHBEARER and GSSAPI.")
               .build(),
           Setting.ofPassword(SaslConfigs.SASL_JAAS_CONFIG)
               .perListener()
               .documentation(
-                  "The users of PLAIN in JAAS form, with the prefix of listener and mechanism:"
+                  "The JAAS configuration; prefix the setting with the listener and mechanism. To"
+                      + " define PLAIN users, write"
                       + " org.apache.kafka.common.security.plain.PlainLoginModule required, then"
                       + " user_<name>=\"<password>\" for each user, then a semicolon.")
               .build(),
           Setting.ofString(BrokerSecurityConfigs.SASL_SERVER_CALLBACK_HANDLER_CLASS_CONFIG)
               .perListener()
               .documentation(
-                  "The class that checks passwords or tokens instead of the built-in one, with the"
-                      + " prefix of listener and mechanism: an implementation of Kafka's"
-                      + " AuthenticateCallbackHandler. It may block.")
+                  "A custom implementation of Kafka's AuthenticateCallbackHandler that verifies"
+                      + " passwords or tokens. It may block. Prefix the setting with the listener"
+                      + " and mechanism.")
               .build(),
           Setting.ofLong(
                   BrokerSecurityConfigs.CONNECTIONS_MAX_REAUTH_MS_CONFIG,
@@ -69,48 +70,49 @@ public final class SaslSettings {
               .unit("ms")
               .perListener()
               .documentation(
-                  "After this long a client has to authenticate again, or is disconnected with its"
-                      + " next request. 0: never, unless its token expires.")
+                  "Time after which a client must reauthenticate, or be disconnected on its next"
+                      + " request. With 0, a session expires only when its token does.")
               .build(),
           INTER_BROKER_MECHANISM,
           MAX_RECEIVE_SIZE,
           FAILED_AUTHENTICATION_DELAY_MS,
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL,
-              "The public keys that sign the tokens of OAUTHBEARER: a JSON Web Key Set at an https,"
-                  + " http or file URL."),
+              "The https, http or file URL of the JSON Web Key Set (JWKS) used to verify"
+                  + " OAUTHBEARER tokens."),
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_EXPECTED_ISSUER,
-              "The issuer that tokens must name (claim iss)."),
+              "The expected token issuer (iss claim)."),
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_EXPECTED_AUDIENCE,
-              "The audiences of which tokens must name one (claim aud)."),
+              "The accepted token audiences. The aud claim must contain at least one of them."),
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_ALLOW_UNVERIFIED_ISSUER,
-              "Accepts tokens of any issuer if none is expected; otherwise the node does not"
-                  + " start."),
+              "Whether to accept tokens from any issuer when no expected issuer is configured. If"
+                  + " false, a missing expected issuer prevents startup."),
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_ALLOW_UNVERIFIED_AUDIENCE,
-              "Accepts tokens for any audience if none is expected; otherwise the node does not"
-                  + " start."),
+              "Whether to accept tokens for any audience when no expected audience is configured."
+                  + " If false, a missing expected audience prevents startup."),
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_SUB_CLAIM_NAME,
-              "The claim of a token that is the name of the user."),
+              "The token claim that contains the user name."),
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_SCOPE_CLAIM_NAME,
-              "The claim of a token that has its scopes."),
+              "The token claim that contains the scopes."),
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_CLOCK_SKEW_SECONDS,
-              "How many seconds the clocks of issuer and node may differ."),
+              "Allowed clock skew between the token issuer and this node, in seconds."),
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_JWKS_ENDPOINT_REFRESH_MS,
-              "How often the key set is read again; a token with an unknown key also causes it."),
+              "How often the JWKS is refreshed. A token with an unknown key also triggers a"
+                  + " refresh."),
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MS,
-              "The first pause after the key set could not be read; doubles each time."),
+              "Initial backoff after a failed JWKS request; doubles after each failure."),
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_JWKS_ENDPOINT_RETRY_BACKOFF_MAX_MS,
-              "The longest pause after the key set could not be read."),
+              "Maximum backoff between JWKS retries."),
           kafkas(
               SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS,
               "The class that checks tokens: an implementation of Kafka's JwtValidator."),
@@ -119,21 +121,22 @@ public final class SaslSettings {
               "The first part of the node's Kerberos principal, for example kafka."),
           kafkas(
               BrokerSecurityConfigs.SASL_KERBEROS_PRINCIPAL_TO_LOCAL_RULES_CONFIG,
-              "How a Kerberos principal becomes a user name: RULE:[n:format](match)s/from/to/, or"
-                  + " DEFAULT for its first part in the default realm; several with commas. The"
-                  + " first rule that matches counts, and a client without one is disconnected."),
+              "Comma-separated rules that map a Kerberos principal to a user name:"
+                  + " RULE:[n:format](match)s/from/to/, or DEFAULT for the first component of a"
+                  + " principal in the default realm. The first matching rule applies. If no rule"
+                  + " matches, the client is disconnected."),
           kafkas(
               SaslConfigs.SASL_KERBEROS_KINIT_CMD,
               "The command that renews the node's ticket, if it comes from a cache."),
           kafkas(
               SaslConfigs.SASL_KERBEROS_TICKET_RENEW_WINDOW_FACTOR,
-              "The share of a ticket's lifetime after which the node renews it."),
+              "Fraction of a Kerberos ticket's lifetime after which the node renews it."),
           kafkas(
               SaslConfigs.SASL_KERBEROS_TICKET_RENEW_JITTER,
-              "How much that share varies by chance."),
+              "Random jitter applied to the ticket renewal time."),
           kafkas(
               SaslConfigs.SASL_KERBEROS_MIN_TIME_BEFORE_RELOGIN,
-              "The shortest time between two logins of the node."));
+              "Minimum time between Kerberos login attempts."));
 
   private SaslSettings() {}
 
@@ -180,8 +183,8 @@ public final class SaslSettings {
   public static Section section() {
     return new Section(
         "SASL",
-        "For listeners of the protocols SASL_PLAINTEXT and SASL_SSL. Prefixes work as for TLS; a"
-            + " mechanism in lower case may follow the listener's name.",
+        "These settings apply to SASL_PLAINTEXT and SASL_SSL listeners. Listener prefixes work as"
+            + " for TLS; a lowercase mechanism name may follow the listener name.",
         ALL);
   }
 }

@@ -14,15 +14,15 @@ public final class TlsSettings {
   static final Setting<?> PRINCIPAL_BUILDER =
       kafkas(
           BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG,
-          "The class that decides which principal a connection has, on all listeners: an implementation"
-              + " of Kafka's KafkaPrincipalBuilder. For HTTP without a login, it sees the listener"
-              + " name HTTP.");
+          "An implementation of Kafka's KafkaPrincipalBuilder that determines the principal of"
+              + " each connection, on all listeners. For unauthenticated HTTP requests, the"
+              + " listener name is HTTP.");
 
   static final Setting<String> KEYSTORE_LOCATION =
       text(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)
           .documentation(
-              "The file with the node's private key and certificates. When it changes, connections"
-                  + " from then on use the new ones.")
+              "The key store file with the node's private key and certificates. When the file"
+                  + " changes, it is reloaded for new connections.")
           .build();
 
   static final Setting<String> KEYSTORE_TYPE =
@@ -36,8 +36,8 @@ public final class TlsSettings {
           .defaultValue(SecurityConfigDefinitions.NO_CLIENT_AUTH)
           .oneOf("none", "requested", "required")
           .documentation(
-              "Whether clients show a certificate. On a SASL_SSL listener only the value with"
-                  + " the listener's prefix counts.")
+              "Whether clients authenticate with a certificate (mutual TLS). On a SASL_SSL"
+                  + " listener, only the listener-prefixed setting applies.")
           .build();
 
   private static final List<Setting<?>> ALL =
@@ -57,11 +57,11 @@ public final class TlsSettings {
                   + " then PEM."),
           kafkas(
               SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG,
-              "The certificates that belong to the private key given as PEM text."),
+              "The certificate chain for ssl.keystore.key, in PEM format."),
           kafkas(
               SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG,
-              "The file with the certificate authorities whose client certificates are"
-                  + " accepted. Default: those of the JVM."),
+              "The trust store file with the certificate authorities used to verify client"
+                  + " certificates. Default: the JVM's trust store."),
           kafkas(
               SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG,
               "The format of the trust store: JKS, PKCS12 or PEM."),
@@ -74,62 +74,61 @@ public final class TlsSettings {
           CLIENT_AUTH,
           kafkas(
               BrokerSecurityConfigs.SSL_PRINCIPAL_MAPPING_RULES_CONFIG,
-              "How the distinguished name of a client's certificate becomes a user name:"
-                  + " RULE:pattern/replacement/ with L or U for lower or upper case, or DEFAULT"
-                  + " for the whole name; several with commas. The first rule that matches"
-                  + " counts, and a client without one is disconnected."),
+              "Comma-separated rules that map the distinguished name of a client certificate to a"
+                  + " user name: RULE:pattern/replacement/, optionally followed by L or U for"
+                  + " lowercase or uppercase, or DEFAULT for the whole name. The first matching"
+                  + " rule applies. If no rule matches, the client is disconnected."),
           PRINCIPAL_BUILDER,
           Setting.ofString(SecurityConfig.SECURITY_PROVIDERS_CONFIG)
               .documentation(
-                  "Security providers to add to the JVM's: class names of Kafka's"
-                      + " SecurityProviderCreator, with commas.")
+                  "Additional security providers: a comma-separated list of classes that"
+                      + " implement Kafka's SecurityProviderCreator.")
               .build(),
           kafkas(
               SslConfigs.SSL_ENABLED_PROTOCOLS_CONFIG, "The versions of TLS that clients may use."),
           kafkas(
               SslConfigs.SSL_PROTOCOL_CONFIG,
-              "The version of TLS for which the JVM's SSL context is made."),
+              "The TLS protocol used to create the JVM's SSLContext."),
           kafkas(
               SslConfigs.SSL_CIPHER_SUITES_CONFIG,
-              "The cipher suites that clients may use. Default: the usual ones. With this setting,"
-                  + " the JVM does TLS, as with ssl.provider."),
+              "The enabled cipher suites. Default: the standard suites. Like ssl.provider,"
+                  + " setting this selects the JVM's TLS implementation."),
           kafkas(
               SslConfigs.SSL_PROVIDER_CONFIG,
-              "The security provider of the JVM that does TLS, for example SunJSSE. Default:"
-                  + " none; BoringSSL does it, in half of the processor time, or the JVM's first"
-                  + " provider on platforms without it."),
+              "The JVM security provider for TLS, for example SunJSSE. By default the node uses"
+                  + " BoringSSL, which needs half the CPU time, or the JVM's first provider where"
+                  + " BoringSSL is unavailable."),
           kafkas(
               SslConfigs.SSL_KEYMANAGER_ALGORITHM_CONFIG,
-              "How the JVM chooses among the keys of the key store."),
+              "The algorithm of the JVM's key manager factory."),
           kafkas(
               SslConfigs.SSL_TRUSTMANAGER_ALGORITHM_CONFIG,
-              "How the JVM checks certificates of clients."),
+              "The algorithm of the JVM's trust manager factory."),
           kafkas(
               SslConfigs.SSL_SECURE_RANDOM_IMPLEMENTATION_CONFIG,
-              "The JVM's source of random numbers for TLS. Default: the JVM's."),
+              "The SecureRandom implementation for TLS. Default: chosen by the JVM."),
           kafkas(
               SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG,
-              "A class that makes the TLS engines: an implementation of Kafka's SslEngineFactory."),
+              "A custom implementation of Kafka's SslEngineFactory."),
           kafkas(
               SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG,
-              "How this broker compares the certificate of another broker with the host that it"
-                  + " connects to; empty: not at all."),
+              "The hostname verification algorithm for connections to other brokers. An empty"
+                  + " value disables hostname verification."),
           kafkas(
               BrokerSecurityConfigs.SSL_ALLOW_DN_CHANGES_CONFIG,
-              "Whether a certificate that replaces another while the node runs may have another"
-                  + " distinguished name."),
+              "Whether a certificate reloaded at runtime may have a different distinguished name."),
           kafkas(
               BrokerSecurityConfigs.SSL_ALLOW_SAN_CHANGES_CONFIG,
-              "Whether a certificate that replaces another while the node runs may lack some of"
-                  + " its alternative names."));
+              "Whether a certificate reloaded at runtime may omit subject alternative names of"
+                  + " the previous certificate."));
 
   private TlsSettings() {}
 
   public static Section section() {
     return new Section(
         "TLS",
-        "For listeners of the protocols SSL and SASL_SSL. With listener.name.<listener>. before its"
-            + " name, the listener in lower case, a setting counts for that listener alone.",
+        "These settings apply to SSL and SASL_SSL listeners. To configure a single listener, use"
+            + " the prefix listener.name.<listener>. with the listener name in lowercase.",
         ALL);
   }
 

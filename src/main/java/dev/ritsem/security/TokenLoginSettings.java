@@ -12,94 +12,96 @@ public final class TokenLoginSettings {
       List.of(
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL,
-              "Where brokers get their tokens: the https or http URL of an identity provider, or a"
-                  + " file URL."),
+              "The token endpoint for brokers: the https or http URL of an identity provider, or"
+                  + " a file URL."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_CLIENT_CREDENTIALS_CLIENT_ID,
-              "The client id of the brokers at the identity provider."),
+              "The brokers' OAuth client id."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_CLIENT_CREDENTIALS_CLIENT_SECRET,
-              "The secret that belongs to the client id."),
+              "The brokers' OAuth client secret."),
           Map.entry(SaslConfigs.SASL_OAUTHBEARER_SCOPE, "The scope that the brokers request."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_JWT_RETRIEVER_CLASS,
               "The class that gets tokens: an implementation of Kafka's JwtRetriever."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_FILE,
-              "The private key that signs the brokers' requests for tokens, instead of a secret."),
+              "The private key used to sign JWT assertions, as an alternative to a client secret."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_ASSERTION_PRIVATE_KEY_PASSPHRASE,
-              "The password of that key."),
+              "The passphrase of the private key that signs JWT assertions."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_ASSERTION_FILE,
-              "A signed request for tokens, instead of a key."),
+              "A file with a pre-signed JWT assertion, as an alternative to a private key."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_ASSERTION_TEMPLATE_FILE,
-              "Headers and claims for the signed requests, as JSON."),
+              "A JSON template with headers and claims for JWT assertions."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_ASSERTION_ALGORITHM,
-              "The algorithm of the signature: RS256 or ES256."),
+              "The algorithm used to sign JWT assertions: RS256 or ES256."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_ASSERTION_CLAIM_AUD,
-              "The audience in the signed requests."),
+              "The audience (aud claim) of JWT assertions."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_ASSERTION_CLAIM_ISS,
-              "The issuer in the signed requests."),
+              "The issuer (iss claim) of JWT assertions."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_ASSERTION_CLAIM_SUB,
-              "The subject in the signed requests."),
+              "The subject (sub claim) of JWT assertions."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_ASSERTION_CLAIM_EXP_SECONDS,
-              "For how many seconds a signed request is valid."),
+              "Lifetime of a JWT assertion, in seconds."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_ASSERTION_CLAIM_NBF_SECONDS,
-              "How many seconds before its creation a signed request begins to be valid."),
+              "Number of seconds by which the nbf (not before) claim of a JWT assertion is"
+                  + " backdated."),
           Map.entry(
               SaslConfigs.SASL_OAUTHBEARER_ASSERTION_CLAIM_JTI_INCLUDE,
-              "Whether each signed request has an id."),
+              "Whether each JWT assertion includes a unique id (jti claim)."),
           Map.entry(
               SaslConfigs.SASL_LOGIN_CONNECT_TIMEOUT_MS,
-              "The longest time to connect to the identity provider."),
+              "Timeout for connecting to the identity provider."),
           Map.entry(
               SaslConfigs.SASL_LOGIN_READ_TIMEOUT_MS,
-              "The longest wait for a response of the identity provider."),
+              "Timeout for a response from the identity provider."),
           Map.entry(
               SaslConfigs.SASL_LOGIN_RETRY_BACKOFF_MS,
-              "The first pause after a failed request for a token; doubles each time."),
+              "Initial backoff after a failed token request; doubles after each failure."),
           Map.entry(
               SaslConfigs.SASL_LOGIN_RETRY_BACKOFF_MAX_MS,
-              "The longest pause after failed requests for a token."),
+              "Maximum backoff between retries of a token request."),
           Map.entry(
               SaslConfigs.SASL_LOGIN_REFRESH_WINDOW_FACTOR,
-              "The share of a token's lifetime after which the broker gets another."),
+              "Fraction of a token's lifetime after which the broker refreshes it."),
           Map.entry(
               SaslConfigs.SASL_LOGIN_REFRESH_WINDOW_JITTER,
-              "How much that share varies by chance."),
+              "Random jitter applied to the token refresh time."),
           Map.entry(
               SaslConfigs.SASL_LOGIN_REFRESH_MIN_PERIOD_SECONDS,
-              "How many seconds a token is kept at least."),
+              "Minimum time before a token is refreshed, in seconds."),
           Map.entry(
               SaslConfigs.SASL_LOGIN_REFRESH_BUFFER_SECONDS,
-              "How many seconds before its expiry a token is replaced at the latest."),
+              "Minimum time between a token's refresh and its expiry, in seconds."),
           Map.entry(
               SaslConfigs.SASL_LOGIN_CLASS,
               "The class that logs the broker in: an implementation of Kafka's Login."),
           Map.entry(
               SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS,
-              "The class that gives the login its credentials: an implementation of Kafka's"
-                  + " AuthenticateCallbackHandler. Tokens of the settings above need Kafka's"
+              "The login callback handler: an implementation of Kafka's"
+                  + " AuthenticateCallbackHandler. To retrieve OAuth tokens, use Kafka's"
                   + " OAuthBearerLoginCallbackHandler."),
           Map.entry(
               SaslConfigs.SASL_CLIENT_CALLBACK_HANDLER_CLASS,
-              "The class that gives the mechanism the credentials of the login: an implementation"
-                  + " of Kafka's AuthenticateCallbackHandler."));
+              "The SASL client callback handler: an implementation of Kafka's"
+                  + " AuthenticateCallbackHandler."));
 
   private TokenLoginSettings() {}
 
   public static Section section() {
     return new Section(
         "Logins of brokers",
-        "For brokers that reach each other by SASL, see sasl.mechanism.inter.broker.protocol.",
+        "These settings apply to inter-broker SASL authentication; see"
+            + " sasl.mechanism.inter.broker.protocol.",
         DOCUMENTED.stream()
             .<Setting<?>>map(each -> SaslSettings.kafkas(each.getKey(), each.getValue()))
             .toList());

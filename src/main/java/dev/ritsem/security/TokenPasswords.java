@@ -23,7 +23,7 @@ public final class TokenPasswords {
   public static final Setting<Long> MAX_LIFETIME_MS =
       Setting.ofLong("delegation.token.max.lifetime.ms", 604_800_000L)
           .atLeast(1L)
-          .documentation("How long a delegation token can be valid, with all renewals.")
+          .documentation("Maximum lifetime of a delegation token, including renewals.")
           .build();
 
   public static final Setting<Long> EXPIRY_TIME_MS =
@@ -41,9 +41,9 @@ public final class TokenPasswords {
   private static final Setting<String> SECRET_KEY =
       Setting.ofPassword("delegation.token.secret.key")
           .documentation(
-              "The secret from which the passwords of delegation tokens are made; the same on all"
-                  + " nodes. Without it there are no delegation tokens. Another value makes all"
-                  + " tokens invalid.")
+              "The secret key from which delegation token passwords are derived. Use the same"
+                  + " value on all nodes. If not set, delegation tokens are disabled. Changing"
+                  + " the key invalidates all tokens.")
           .build();
 
   private static final String HMAC = "HmacSHA512";

@@ -34,8 +34,8 @@ public final class MetricsReporters implements MetricsObserver {
   public static final Setting<List<String>> CLASSES =
       Setting.ofList("metric.reporters", List.of())
           .documentation(
-              "Classes that get the node's metrics: implementations of Kafka's MetricsReporter. JMX"
-                  + " shows the metrics in any case.")
+              "Implementations of Kafka's MetricsReporter that receive the node's metrics. JMX"
+                  + " reporting is always enabled.")
           .build();
 
   /** Kafka's default. The beans exist without it. */

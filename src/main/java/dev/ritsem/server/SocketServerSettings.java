@@ -60,9 +60,10 @@ public record SocketServerSettings(
       Setting.ofList("advertised.listeners", List.of())
           .rule("a list of name://host:port with a host", Listener::areAdvertisable)
           .documentation(
-              "The addresses to which clients connect, for each named listener. For other"
-                  + " listeners a client gets the listener's host, or the address to which it has"
-                  + " connected if that host is a wildcard, or the listener is PLAINTEXT://localhost.")
+              "The addresses advertised to clients, per listener. A listener without an entry"
+                  + " advertises its own host. If that host is a wildcard, or the listener is"
+                  + " PLAINTEXT://localhost, it advertises the address that the client connected"
+                  + " to.")
           .build();
 
   static final Setting<List<String>> SECURITY_PROTOCOL_MAP =
@@ -88,8 +89,9 @@ public record SocketServerSettings(
       Setting.ofInt("socket.send.buffer.bytes", 262_144)
           .atLeast(-1)
           .documentation(
-              "SO_SNDBUF of each connection. A larger buffer helps distant clients, a smaller one"
-                  + " the processor's cache. -1: chosen by the operating system.")
+              "SO_SNDBUF of each connection. A larger buffer helps on high-latency networks; a"
+                  + " smaller buffer uses the CPU cache better. -1: chosen by the operating"
+                  + " system.")
           .build();
 
   static final Setting<Integer> RECEIVE_BUFFER_BYTES =
@@ -115,9 +117,10 @@ public record SocketServerSettings(
       Setting.ofLong("queued.max.request.bytes", -1L)
           .atLeast(-1L)
           .documentation(
-              "Maximum memory for requests without a response, also incomplete ones. At the limit"
-                  + " the node stops reading from sockets. One user, or address without a login,"
-                  + " gets at most as much as is free. -1: half of the JVM's maximum heap.")
+              "Maximum memory for in-flight requests, including partially received requests. At"
+                  + " the limit the node stops reading from sockets. A single user or"
+                  + " unauthenticated address may use no more memory than remains free. -1: half"
+                  + " of the JVM's maximum heap.")
           .build();
 
   static final Setting<Long> CONNECTION_REQUEST_MAX_BYTES =
@@ -147,8 +150,8 @@ public record SocketServerSettings(
       Setting.ofLong("ritsem.connection.frame.stall.max.ms", 30_000L)
           .atLeast(1L)
           .documentation(
-              "Time after which a connection with an incomplete request is closed: without new"
-                  + " data, or below 16 KB/s.")
+              "How long a partially received request may stall, or arrive at less than 16 KB/s,"
+                  + " before its connection is closed.")
           .build();
 
   static final Setting<Integer> MAX_CONNECTIONS =
@@ -157,10 +160,10 @@ public record SocketServerSettings(
           .atLeast(0)
           .unit("connections")
           .documentation(
-              "Maximum number of connections of the node, and with a listener's prefix of that"
-                  + " listener; further ones are closed at once. At most half of the files that the"
-                  + " process may open. Other nodes can always connect if they have a listener of"
-                  + " their own.")
+              "Maximum number of connections to the node or, with a listener prefix, to that"
+                  + " listener. Excess connections are closed immediately. Capped at half of the"
+                  + " process's open file limit. Other nodes can always connect through a"
+                  + " dedicated listener.")
           .perListener()
           .build();
 
@@ -170,9 +173,9 @@ public record SocketServerSettings(
           .atLeast(1)
           .unit("connections per second")
           .documentation(
-              "New connections of the whole node, and with a listener's prefix of that listener;"
-                  + " more have to wait until they are accepted."
-                  + " kafka-configs --entity-type ips limits those of single addresses.")
+              "Maximum rate of new connections to the node or, with a listener prefix, to that"
+                  + " listener. Excess connections wait to be accepted. For per-address limits,"
+                  + " use kafka-configs --entity-type ips.")
           .perListener()
           .build();
 
@@ -182,15 +185,16 @@ public record SocketServerSettings(
           .atLeast(0)
           .unit("connections")
           .documentation(
-              "Maximum number of connections per client address; further ones are closed at once."
-                  + " 0 counts only with overrides.")
+              "Maximum number of connections per client address. Excess connections are closed"
+                  + " immediately. 0 takes effect only together with"
+                  + " max.connections.per.ip.overrides.")
           .build();
 
   static final Setting<List<String>> MAX_CONNECTIONS_PER_IP_OVERRIDES =
       Setting.ofList("max.connections.per.ip.overrides", List.of())
           .dynamic()
           .rule("a list of address:count", ConnectionLimits::areOverrides)
-          .documentation("Exceptions from max.connections.per.ip: address:count.")
+          .documentation("Per-address overrides of max.connections.per.ip: address:count.")
           .build();
 
   /** Everything declared here, for the list of all settings. */

@@ -32,8 +32,8 @@ public final class EventLoops {
           .between(0, LOOPS_MAX)
           .unit("threads")
           .documentation(
-              "Event loops: threads that own sockets and logs and answer requests to the end."
-                  + " 0: one per two cores.")
+              "Number of event loop threads, which own the sockets and logs and process requests"
+                  + " to completion. 0: one thread per two cores.")
           .build();
 
   private static final int PAGE_BYTES = 8_192;

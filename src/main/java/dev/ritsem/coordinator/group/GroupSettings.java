@@ -45,7 +45,8 @@ public record GroupSettings(
           .oneOf("classic", "consumer", "share", "streams")
           .rule("with classic among them", names -> names.contains("classic"))
           .documentation(
-              "Group protocols that are served. Share groups need the feature share.version instead.")
+              "The enabled group protocols. Share groups are controlled by the share.version"
+                  + " feature instead.")
           .build();
 
   public static final Setting<Integer> COORDINATOR_THREADS =

@@ -32,21 +32,20 @@ public final class ShareCoordinatorSettings {
   public static final Setting<Integer> WRITE_TIMEOUT_MS =
       Setting.ofInt(PREFIX + "write.timeout.ms", 5_000)
           .atLeast(1)
-          .documentation("How long a change of the state may wait for the replicas.")
+          .documentation("Maximum time to wait for a share state update to be replicated.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> UPDATES_PER_SNAPSHOT =
       Setting.ofInt(PREFIX + "snapshot.update.records.per.snapshot", 500)
           .between(0, 500)
           .documentation(
-              "Changes of a share partition that are written between two snapshots of its state.")
+              "Number of updates written between two snapshots of a share partition's state.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> PRUNE_INTERVAL_MS =
       Setting.ofInt(PREFIX + "state.topic.prune.interval.ms", 300_000)
           .atLeast(1)
-          .documentation(
-              "How often records of that topic are deleted that newer ones have replaced.")
+          .documentation("How often obsolete records are pruned from the share group state topic.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> THREADS =

@@ -49,8 +49,8 @@ public record TransactionSettings(
               (int) TimeUnit.SECONDS.toMillis(10))
           .atLeast(1)
           .documentation(
-              "A transaction is aborted at its timeout; if that fails, the abort is retried"
-                  + " after this.")
+              "Retry interval for aborting a timed-out transaction. The first attempt is made as"
+                  + " soon as the transaction times out.")
           .build();
 
   public static final Setting<Integer> ID_EXPIRATION_MS =
@@ -76,7 +76,7 @@ public record TransactionSettings(
   public static final Setting<Integer> ADD_RETRY_BACKOFF_MS =
       Setting.ofInt("add.partitions.to.txn.retry.backoff.ms", 20)
           .atLeast(1)
-          .documentation("The pause before adding a partition is tried again.")
+          .documentation("Backoff before retrying to add a partition to a transaction.")
           .withoutEffect("adding a partition waits for the end of the previous transaction")
           .build();
 

@@ -29,7 +29,7 @@ public final class CleanerSettings {
       Setting.ofLong("log.cleaner.backoff.ms", 15_000L)
           .dynamic()
           .atLeast(0L)
-          .documentation("Pause when there is nothing to compact.")
+          .documentation("How long the log cleaner waits when there is nothing to compact.")
           .addTo(DECLARED);
 
   public static final Setting<Long> DEDUPE_BUFFER_SIZE =
@@ -38,9 +38,9 @@ public final class CleanerSettings {
           .atLeast(1L)
           .unit("bytes")
           .documentation(
-              "Maximum memory for the keys of all logs in compaction, 24 bytes per key; divided"
-                  + " among log.cleaner.threads. Allocated only during compactions, and never more"
-                  + " than a quarter of the heap.")
+              "Maximum memory for key deduplication, at 24 bytes per key, divided among"
+                  + " log.cleaner.threads. Allocated only during compaction and capped at a"
+                  + " quarter of the heap.")
           .addTo(DECLARED);
 
   public static final Setting<Double> IO_BUFFER_LOAD_FACTOR =
@@ -48,8 +48,8 @@ public final class CleanerSettings {
           .dynamic()
           .atLeast(0.0)
           .documentation(
-              "Maximum load factor of that memory. A higher one holds more keys, but finds them"
-                  + " more slowly.")
+              "Maximum load factor of the deduplication buffer. A higher value fits more keys but"
+                  + " slows down lookups.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> IO_BUFFER_SIZE =
@@ -66,7 +66,8 @@ public final class CleanerSettings {
           .atLeast(0.0)
           .unit("bytes/s")
           .documentation(
-              "Maximum rate at which all compactions together read and write. Records that are read count without compression.")
+              "Maximum combined read and write rate of the log cleaner. Reads are measured after"
+                  + " decompression.")
           .addTo(DECLARED);
 
   /** All settings of compaction. */

@@ -20,15 +20,16 @@ public final class LogSettings {
 
   public static final Setting<List<String>> LOG_DIRS =
       Setting.ofList("log.dirs")
-          .documentation("Directories of the partitions. If not set, log.dir is used.")
+          .documentation(
+              "Directories in which partition data is stored. If not set, log.dir is used.")
           .rule("at least one directory", dirs -> dirs.stream().anyMatch(dir -> !dir.isEmpty()))
           .addTo(DECLARED);
 
   public static final Setting<List<String>> LOG_DIR =
       Setting.ofList("log.dir", List.of("./data/single"))
           .documentation(
-              "Directories of the partitions if log.dirs is not set. A node cannot use a directory"
-                  + " inside another node's directory.")
+              "Directories in which partition data is stored if log.dirs is not set. They must"
+                  + " not be inside another node's directory.")
           .rule("at least one directory", dirs -> dirs.stream().anyMatch(dir -> !dir.isEmpty()))
           .addTo(DECLARED);
 
@@ -37,9 +38,8 @@ public final class LogSettings {
       Setting.ofList("cordoned.log.dirs", List.of())
           .dynamic()
           .documentation(
-              "Directories of log.dirs that get no new replicas, or * for all of them. A broker"
-                  + " whose directories are all listed gets no replicas of new partitions. Set it"
-                  + " for single brokers.")
+              "Directories in log.dirs that receive no new replicas, or * for all. A broker with"
+                  + " all directories cordoned is not assigned new partitions. Set it per broker.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> RECOVERY_THREADS_PER_DATA_DIR =
@@ -55,9 +55,9 @@ public final class LogSettings {
           .dynamic()
           .atLeast(-1L)
           .documentation(
-              "How long files are kept of partitions that the cluster's metadata do not have on"
-                  + " this node, since they were set aside; -1 forever. Files that Apache Kafka"
-                  + " has written are never removed.")
+              "How long stray partitions (found on disk but not assigned to this node) are kept"
+                  + " after they are set aside; -1 keeps them forever. Files written by Apache"
+                  + " Kafka are never deleted.")
           .addTo(DECLARED);
 
   public static final Setting<Long> SCRUB_INTERVAL_MS =
@@ -81,7 +81,7 @@ public final class LogSettings {
   public static final Setting<Long> RETENTION_CHECK_INTERVAL_MS =
       Setting.ofLong("log.retention.check.interval.ms", 300_000L)
           .atLeast(1L)
-          .documentation("Interval of the checks for expired segments.")
+          .documentation("How often to check for expired segments.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> FLUSH_OFFSET_CHECKPOINT_INTERVAL_MS =
@@ -100,8 +100,7 @@ public final class LogSettings {
 
   public static final Setting<Long> FLUSH_SCHEDULER_INTERVAL_MS =
       Setting.ofLong("log.flush.scheduler.interval.ms", Long.MAX_VALUE)
-          .documentation(
-              "Interval of the checks for logs that must be flushed because of their age.")
+          .documentation("How often to check whether a log is due to be flushed.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> PRODUCER_ID_EXPIRATION_MS =
@@ -152,14 +151,14 @@ public final class LogSettings {
           .dynamic()
           .atLeast(0L)
           .documentation(
-              "Maximum random reduction of a segment's maximum age, so that segments are not all"
-                  + " closed at once. If not set, log.roll.jitter.hours is used.")
+              "Maximum random jitter subtracted from the segment roll time, so that segments do"
+                  + " not all roll at once. If not set, log.roll.jitter.hours is used.")
           .addTo(DECLARED);
 
   static final Setting<Integer> ROLL_JITTER_HOURS =
       Setting.ofInt("log.roll.jitter.hours", 0)
           .atLeast(0)
-          .documentation("Maximum random reduction of a segment's maximum age.")
+          .documentation("Maximum random jitter subtracted from the segment roll time.")
           .addTo(DECLARED);
 
   static final Setting<Long> RETENTION_MS =
@@ -196,15 +195,15 @@ public final class LogSettings {
           .dynamic()
           .oneOf("compact", "delete")
           .documentation(
-              "The treatment of old segments: delete removes them, compact keeps the newest record"
-                  + " of each key.")
+              "The cleanup policy: delete removes old segments, compact keeps the latest record"
+                  + " for each key.")
           .addTo(DECLARED);
 
   static final Setting<Integer> INDEX_SIZE_MAX_BYTES =
       Setting.ofInt("log.index.size.max.bytes", 10 << 20)
           .dynamic()
           .atLeast(4)
-          .documentation("Maximum size of an index; a full index closes its segment.")
+          .documentation("Maximum size of an index file. A segment rolls when its index is full.")
           .addTo(DECLARED);
 
   static final Setting<Integer> INDEX_INTERVAL_BYTES =
@@ -239,7 +238,7 @@ public final class LogSettings {
 
   static final Setting<Boolean> PREALLOCATE =
       Setting.ofBoolean("log.preallocate", false)
-          .documentation("Whether segment files get their full size when they are created.")
+          .documentation("Whether new segment files are preallocated.")
           .withoutEffect("segment files grow as they are written")
           .addTo(DECLARED);
 
@@ -255,9 +254,9 @@ public final class LogSettings {
           .dynamic()
           .between(1, 2_147_483_639)
           .documentation(
-              "Maximum size of a record in a compressed batch, after decompression. It is checked"
-                  + " when the record is produced. All records of a batch together can have 128 MB,"
-                  + " or message.max.bytes if that is larger.")
+              "Maximum decompressed size of a record in a compressed batch, checked on produce. A"
+                  + " whole batch may decompress to 128 MB or message.max.bytes, whichever is"
+                  + " larger.")
           .addTo(DECLARED);
 
   static final Setting<String> MESSAGE_TIMESTAMP_TYPE =
@@ -308,7 +307,8 @@ public final class LogSettings {
       Setting.ofDouble("log.cleaner.min.cleanable.ratio", 0.5)
           .dynamic()
           .between(0.0, 1.0)
-          .documentation("Minimum share of uncompacted bytes for a compaction.")
+          .documentation(
+              "Minimum ratio of uncompacted bytes for a log to be eligible for compaction.")
           .addTo(DECLARED);
 
   static final Setting<Long> LOCAL_RETENTION_MS =
@@ -331,21 +331,26 @@ public final class LogSettings {
       Setting.ofLong("log.remote.copy.lag.ms", 0L)
           .dynamic()
           .atLeast(-1L)
-          .documentation("How old a closed segment is when it is tiered.")
+          .documentation(
+              "Age at which a closed segment becomes eligible for upload to remote storage.")
           .addTo(DECLARED);
 
   static final Setting<Long> REMOTE_COPY_LAG_BYTES =
       Setting.ofLong("log.remote.copy.lag.bytes", -1L)
           .dynamic()
           .atLeast(-1L)
-          .documentation("How much newer data there is when a closed segment is tiered.")
+          .documentation(
+              "Amount of newer data after which a closed segment becomes eligible for upload to"
+                  + " remote storage.")
           .addTo(DECLARED);
 
   static final Setting<String> COMPRESSION_TYPE =
       Setting.ofString("compression.type", "producer")
           .dynamic()
           .oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer")
-          .documentation("The compression of stored batches; producer keeps the producer's.")
+          .documentation(
+              "Compression codec for stored batches. The value producer retains the codec that"
+                  + " the producer used.")
           .addTo(DECLARED);
 
   static final Setting<Integer> COMPRESSION_GZIP_LEVEL =
@@ -353,21 +358,21 @@ public final class LogSettings {
           .dynamic()
           .rule(
               "between 1 and 9 or equal to -1", level -> level == -1 || (level >= 1 && level <= 9))
-          .documentation("The level, if compression.type is gzip.")
+          .documentation("Compression level if compression.type is gzip.")
           .addTo(DECLARED);
 
   static final Setting<Integer> COMPRESSION_LZ4_LEVEL =
       Setting.ofInt("compression.lz4.level", 9)
           .dynamic()
           .between(1, 17)
-          .documentation("The level, if compression.type is lz4.")
+          .documentation("Compression level if compression.type is lz4.")
           .addTo(DECLARED);
 
   static final Setting<Integer> COMPRESSION_ZSTD_LEVEL =
       Setting.ofInt("compression.zstd.level", 3)
           .dynamic()
           .between(-131_072, 22)
-          .documentation("The level, if compression.type is zstd.")
+          .documentation("Compression level if compression.type is zstd.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> MIN_INSYNC_REPLICAS =

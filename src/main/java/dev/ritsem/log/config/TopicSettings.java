@@ -37,8 +37,8 @@ public final class TopicSettings {
           .synonym(LogSettings.ROLL_JITTER_MS)
           .synonym(LogSettings.ROLL_JITTER_HOURS, hours -> TimeUnit.HOURS.toMillis(hours))
           .documentation(
-              "Maximum random reduction of segment.ms, so that segments are not all closed at"
-                  + " once.")
+              "Maximum random jitter subtracted from segment.ms, so that segments do not all roll"
+                  + " at once.")
           .build();
 
   public static final TopicSetting<Integer> SEGMENT_INDEX_BYTES =
@@ -171,16 +171,16 @@ public final class TopicSettings {
 
   public static final TopicSetting<Boolean> DEAD_LETTERS =
       TopicSetting.of(Setting.ofBoolean("errors.deadletterqueue.group.enable"), false)
-          .documentation(
-              "Whether share groups may use this topic for the records that they give up.")
+          .documentation("Whether share groups may use this topic as a dead-letter topic.")
           .build();
 
   /** A setting of Ritsem only. */
   public static final TopicSetting<Boolean> DELAYED_DELIVERY =
       TopicSetting.of(Setting.ofBoolean("ritsem.delayed.delivery.enable"), false)
           .documentation(
-              "Whether records of the topic with this name and the ending .delayed are appended to"
-                  + " this topic when they are due. Only Ritsem has this setting.")
+              "Whether delayed delivery is enabled: records in the companion topic with the"
+                  + " suffix .delayed are appended to this topic when they are due. Only Ritsem"
+                  + " has this setting.")
           .build();
 
   /** A setting of Ritsem only. */
@@ -189,17 +189,18 @@ public final class TopicSettings {
           .atLeast(-1L)
           .unit("ms")
           .documentation(
-              "How long after their timestamp records are delivered to consumers; -1 for no limit. The"
-                  + " header ritsem.expire.at of a record can end it earlier. Only Ritsem has this"
-                  + " setting.")
+              "Time to live of a record, measured from its timestamp; -1 for no limit. Expired"
+                  + " records are not delivered to consumers. The ritsem.expire.at header can set"
+                  + " an earlier expiry. Only Ritsem has this setting.")
           .build();
 
   /** A setting of Ritsem only. */
   public static final TopicSetting<String> MANAGED_BY =
       TopicSetting.of(Setting.ofString("ritsem.managed.by"), "")
           .documentation(
-              "The owner that 'ritsem apply --owner' has given to this topic: only it may change and"
-                  + " delete the topic from files. Only Ritsem has this setting.")
+              "The topic's owner, set by 'ritsem apply --owner'. Only this owner may change or"
+                  + " delete the topic through declarative configuration. Only Ritsem has this"
+                  + " setting.")
           .build();
 
   /** A setting of Ritsem only. */

@@ -31,16 +31,17 @@ public record BalanceSettings(
           .oneOf("off", "nodes", "load")
           .dynamic()
           .documentation(
-              "What moves by itself. nodes: new nodes get their share of the replicas, and those of"
-                  + " lost nodes are copied to others. load: disks and traffic are evened out, too."
-                  + " off: nothing.")
+              "Automatic balancing mode. nodes: move replicas to new nodes and re-replicate the"
+                  + " partitions of lost nodes. load: also balance disk usage and traffic. off:"
+                  + " no automatic balancing.")
           .build();
 
   public static final Setting<Long> LOST_NODE_MS =
       Setting.ofLong("ritsem.balance.lost.node.ms", Duration.ofMinutes(15).toMillis())
           .atLeast(1_000L)
           .dynamic()
-          .documentation("How long a node may be down before its replicas are copied to others.")
+          .documentation(
+              "How long a node may be down before its replicas are reassigned to other nodes.")
           .build();
 
   public static final Setting<Long> BYTES_PER_SECOND =
@@ -49,8 +50,8 @@ public record BalanceSettings(
           .unit("bytes/s")
           .dynamic()
           .documentation(
-              "How much each node sends, and receives, for moves of the balancer. Replicas that are"
-                  + " in sync are not slowed down.")
+              "Maximum rate at which each node sends, and receives, data for the balancer's"
+                  + " reassignments. In-sync replicas are not throttled.")
           .build();
 
   public static final Setting<List<String>> EXCLUDED_TOPICS =
@@ -60,8 +61,8 @@ public record BalanceSettings(
               names -> names.stream().allMatch(name -> name.matches("[a-zA-Z0-9._-]*\\*?")))
           .dynamic()
           .documentation(
-              "Topics whose replicas and leaders the balancer leaves where they are, except on nodes"
-                  + " that leave or are lost. A name that ends with * is a prefix.")
+              "Topics whose replicas and leaders the balancer does not move, except off nodes"
+                  + " that are leaving or lost. A trailing * matches a prefix.")
           .build();
 
   public static final Setting<Long> BUSY_PARTITION =
@@ -70,8 +71,9 @@ public record BalanceSettings(
           .unit("bytes/s")
           .dynamic()
           .documentation(
-              "A partition is hot if clients write and read at least this there, and its leader has"
-                  + " 1.5 times the mean traffic of a node, for ten minutes.")
+              "Client traffic threshold for hot partitions. A partition is hot if, for ten"
+                  + " minutes, its reads and writes reach this rate and its leader carries 1.5"
+                  + " times the average node's traffic.")
           .build();
 
   public static final List<Setting<?>> ALL =

@@ -15,22 +15,23 @@ public final class DynamicBrokerSettings {
   public static final Setting<Long> LEADER_THROTTLED_RATE =
       rate("leader.replication.throttled.rate")
           .documentation(
-              "A broker sends no more than this per second for replicas that the topic config"
-                  + " leader.replication.throttled.replicas names.")
+              "Maximum rate at which a broker sends data for the replicas listed in the topic"
+                  + " config leader.replication.throttled.replicas.")
           .build();
 
   /** The rate limit for fetching throttled replicas. */
   public static final Setting<Long> FOLLOWER_THROTTLED_RATE =
       rate("follower.replication.throttled.rate")
           .documentation(
-              "A broker copies no more than this per second for replicas that the topic config"
-                  + " follower.replication.throttled.replicas names.")
+              "Maximum rate at which a broker fetches data for the replicas listed in the topic"
+                  + " config follower.replication.throttled.replicas.")
           .build();
 
   /** Reset by reassignment tools together with the others. */
   public static final Setting<Long> LOG_DIR_THROTTLED_RATE =
       rate("replica.alter.log.dirs.io.max.bytes.per.second")
-          .documentation("A broker moves no more than this per second between its directories.")
+          .documentation(
+              "Maximum rate at which a broker moves replicas between its log directories.")
           .build();
 
   private static final List<Setting<?>> RATES =

@@ -42,23 +42,23 @@ public record ControllerSettings(
           .atLeast(1)
           .unit("events")
           .documentation(
-              "Number of events after which the controller saves a snapshot of the metadata. This"
-                  + " limits the events that a start replays.")
+              "Number of events between metadata snapshots. This limits how many events the"
+                  + " controller replays at startup.")
           .build();
 
   public static final Setting<Integer> QUOTA_WINDOW_NUM =
       Setting.ofInt("controller.quota.window.num", 11)
           .atLeast(1)
           .documentation(
-              "For how many samples an idle client saves up its quota of created and deleted"
-                  + " partitions.")
+              "Number of samples over which an idle client accumulates controller mutation quota"
+                  + " (partitions created and deleted).")
           .build();
 
   public static final Setting<Integer> QUOTA_WINDOW_SIZE_SECONDS =
       Setting.ofInt("controller.quota.window.size.seconds", 1)
           .atLeast(1)
           .unit("s")
-          .documentation("Length of such a sample.")
+          .documentation("Duration of each sample for controller mutation quotas.")
           .build();
 
   /** Every setting of the controller. */

@@ -29,7 +29,7 @@ public record ElectionSettings(
       Setting.ofInt("leader.imbalance.check.interval.seconds", 300)
           .atLeast(1)
           .unit("s")
-          .documentation("Interval of these elections.")
+          .documentation("How often the controller checks whether to elect preferred leaders.")
           .build();
 
   public static final Setting<Integer> LEADER_IMBALANCE_PER_BROKER_PERCENTAGE =
@@ -37,14 +37,16 @@ public record ElectionSettings(
           .between(0, 100)
           .unit("%")
           .documentation(
-              "Minimum percentage of a broker's preferred partitions with another leader for an"
-                  + " election. Kafka 4 has no such limit, which equals 0.")
+              "Leader imbalance that triggers a preferred leader election: the percentage of a"
+                  + " broker's preferred partitions that other brokers lead. Kafka 4 behaves as"
+                  + " if this were 0.")
           .build();
 
   public static final Setting<Integer> UNCLEAN_ELECTION_INTERVAL =
       Setting.ofInt("unclean.leader.election.interval.ms", 300_000)
           .atLeast(1)
-          .documentation("Interval of unclean elections for partitions without a leader.")
+          .documentation(
+              "How often unclean leader election is attempted for leaderless partitions.")
           .build();
 
   public static final List<Setting<?>> ALL =

@@ -41,18 +41,18 @@ public record ClusterSettings(
       Setting.ofString("ritsem.cluster.address")
           .rule("host:port", text -> NodeAddress.read(text).isPresent())
           .documentation(
-              "The address at which other nodes of the cluster connect to this one. Default: this"
-                  + " node's address in controller.quorum.voters; for a broker that is not listed"
-                  + " there, the host of its inter-broker listener, and that port plus 16429.")
+              "The address that other nodes use to connect to this node. Default: this node's"
+                  + " address in controller.quorum.voters; for a broker that is not listed there,"
+                  + " the host of its inter-broker listener and that listener's port plus 16429.")
           .build();
 
   public static final Setting<String> BIND_ADDRESS =
       Setting.ofString("ritsem.cluster.bind.address")
           .rule("host:port", text -> NodeAddress.read(text).isPresent())
           .documentation(
-              "The address on which this node listens for other nodes, if it differs from the one"
-                  + " to which they connect: behind a forwarded port, or on all interfaces"
-                  + " (0.0.0.0). Default: the listener of controller.listener.names, else"
+              "The bind address for inter-node connections, if it differs from the advertised"
+                  + " address: for example behind port forwarding, or to bind to all interfaces"
+                  + " (0.0.0.0). Default: the listener in controller.listener.names, otherwise"
                   + " ritsem.cluster.address.")
           .build();
 
@@ -71,17 +71,18 @@ public record ClusterSettings(
       Setting.ofString("security.inter.broker.protocol", "PLAINTEXT")
           .oneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")
           .documentation(
-              "Selects the inter-broker listener by its protocol, if the listener is named like"
-                  + " that. With PLAINTEXT, inter.broker.listener.name decides.")
+              "Selects the listener named after this security protocol as the inter-broker"
+                  + " listener. With PLAINTEXT, inter.broker.listener.name is used.")
           .build();
 
   static final Setting<List<String>> INTER_BROKER_ACCEPTED =
       Setting.ofList("ritsem.inter.broker.accepted.listeners", List.of())
           .documentation(
-              "Further listeners that accept connections of other nodes, while the cluster changes"
-                  + " its inter.broker.listener.name. Without controller.listener.names, control"
-                  + " messages can use their protocols too. With it, name a plaintext controller"
-                  + " listener here to accept its control messages while the cluster changes to TLS.")
+              "Additional listeners that accept inter-node connections during a rolling change of"
+                  + " inter.broker.listener.name. If controller.listener.names is not set,"
+                  + " control messages can also use these listeners' protocols. If it is set,"
+                  + " list a plaintext controller listener here to keep accepting its control"
+                  + " messages while you migrate to TLS.")
           .build();
 
   public ClusterSettings {
@@ -111,7 +112,7 @@ public record ClusterSettings(
   public static SettingsCatalogue.Section section() {
     return new SettingsCatalogue.Section(
         "The cluster",
-        "A node that is told of others in controller.quorum.voters is one of a cluster.",
+        "A node is part of a cluster if controller.quorum.voters lists other nodes.",
         List.of(
             VOTERS,
             QuorumRoles.BOOTSTRAP_SERVERS,

@@ -22,11 +22,11 @@ final class QuorumRoles {
       Setting.ofList("controller.quorum.voters", List.of())
           .rule("a list of id@host:port", list -> list.stream().allMatch(QuorumRoles::isVoter))
           .documentation(
-              "The nodes that keep the cluster's metadata, by number and inter-node address; the"
-                  + " same list on every node. A majority of them has to be there: 3 survive the"
-                  + " loss of one, 5 of two. A node without a list stands alone, and so does one"
-                  + " whose list names only itself and that has no address for other nodes"
-                  + " (ritsem.cluster.address or a listener of controller.listener.names).")
+              "The voters of the metadata quorum, by node id and inter-node address. Use the same"
+                  + " list on every node. A majority must be available: three voters tolerate one"
+                  + " failure, five tolerate two. A node runs standalone if it has no list, or if"
+                  + " it lists only itself and has no inter-node address (ritsem.cluster.address"
+                  + " or a listener in controller.listener.names).")
           .build();
 
   static final Setting<List<String>> BOOTSTRAP_SERVERS =
@@ -35,27 +35,28 @@ final class QuorumRoles {
               "a list of host:port",
               list -> list.stream().allMatch(text -> NodeAddress.read(text).isPresent()))
           .documentation(
-              "Where a node without controller.quorum.voters asks for the voters at its first start."
-                  + " In a new cluster the voters are the nodes at these addresses, and each of them"
-                  + " needs the same list; other nodes need one address that responds. 'ritsem"
-                  + " voters' changes them later.")
+              "Addresses used to discover the quorum on the first start if"
+                  + " controller.quorum.voters is not set. In a new cluster, the nodes at these"
+                  + " addresses become the voters and must all use the same list; other nodes"
+                  + " need only one reachable address. Use 'ritsem voters' to change the voters"
+                  + " later.")
           .build();
 
   static final Setting<List<String>> PROCESS_ROLES =
       Setting.ofList("process.roles", List.of())
           .oneOf("broker", "controller")
           .documentation(
-              "What the node does: broker has partitions and serves clients, controller keeps the"
-                  + " cluster's metadata if it is a voter. With controller.quorum.voters, its nodes"
-                  + " are controllers and others are not. Default: both for a node in that list,"
-                  + " else broker.")
+              "The roles of this node. A broker hosts partitions and serves clients; a controller"
+                  + " stores the cluster metadata if it is a voter. If controller.quorum.voters"
+                  + " is set, exactly the listed nodes are controllers. Default: both roles for a"
+                  + " listed node, otherwise broker.")
           .build();
 
   static final Setting<Boolean> AUTO_JOIN =
       Setting.ofBoolean("controller.quorum.auto.join.enable", false)
           .documentation(
-              "Whether a node with the role controller becomes a voter by itself. Without it, 'ritsem"
-                  + " voters --add' makes it one.")
+              "Whether a node with the controller role joins the quorum automatically. Otherwise,"
+                  + " add it with 'ritsem voters --add'.")
           .build();
 
   static final String CONTROLLER = "controller";

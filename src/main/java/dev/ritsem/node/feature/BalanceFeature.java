@@ -61,7 +61,9 @@ public final class BalanceFeature implements Feature {
   public List<SettingsCatalogue.Section> settings() {
     return List.of(
         new SettingsCatalogue.Section(
-            "Balancing", "The node with the controller moves replicas.", BalanceSettings.ALL));
+            "Balancing",
+            "The balancer runs on the active controller and reassigns replicas.",
+            BalanceSettings.ALL));
   }
 
   @Override

@@ -34,9 +34,11 @@ final class FirstUser {
   private static final Setting<String> FIRST_USER =
       Setting.ofPassword("ritsem.first.user")
           .documentation(
-              "A user for a cluster that has none, as Kafka's storage tool takes it after --add-scram:"
-                  + " SCRAM-SHA-512=[name=admin,iterations=8192,salt=...,saltedpassword=...], salt"
-                  + " and hashed password in base64. 'ritsem secure init' writes it.")
+              "The initial user, created if the cluster has no users. The format is that of"
+                  + " kafka-storage --add-scram:"
+                  + " SCRAM-SHA-512=[name=admin,iterations=8192,salt=...,saltedpassword=...],"
+                  + " with the salt and salted password in base64. 'ritsem secure init' generates"
+                  + " this setting.")
           .build();
 
   private FirstUser() {}

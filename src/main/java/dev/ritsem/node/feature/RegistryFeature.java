@@ -42,9 +42,9 @@ public final class RegistryFeature implements Feature {
       Setting.ofInt("ritsem.registry.port", 8_081)
           .between(0, PORT_MAX)
           .documentation(
-              "Port of the schema registry, at the host of ritsem.http.address. 0: only below"
-                  + " /registry at that address. It is there, too, if another program uses the"
-                  + " port.")
+              "Port of the schema registry, on the host of ritsem.http.address. If the port is 0"
+                  + " or in use, the registry is available only under /registry at"
+                  + " ritsem.http.address.")
           .build();
 
   private final HttpFeature http;
@@ -59,8 +59,7 @@ public final class RegistryFeature implements Feature {
 
   @Override
   public List<SettingsCatalogue.Section> settings() {
-    return List.of(
-        new SettingsCatalogue.Section("Schema registry of this node", "", List.of(PORT)));
+    return List.of(new SettingsCatalogue.Section("Built-in schema registry", "", List.of(PORT)));
   }
 
   /** The schemas of records, on any broker. */

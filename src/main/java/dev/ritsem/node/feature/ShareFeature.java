@@ -63,7 +63,7 @@ public final class ShareFeature implements Feature {
     return List.of(
         new SettingsCatalogue.Section("Share coordinator", "", ShareCoordinatorSettings.all()),
         new SettingsCatalogue.Section(
-            "Dead-letter topics of groups",
+            "Dead-letter topics",
             "",
             List.of(DeadLetterTopics.AUTO_CREATE, DeadLetterTopics.PREFIX)));
   }

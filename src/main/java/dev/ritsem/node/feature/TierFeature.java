@@ -26,11 +26,12 @@ public final class TierFeature implements Feature {
     return List.of(
         new SettingsCatalogue.Section(
             "Tiered storage",
-            "Topics with remote.storage.enable=true copy their closed segments to a remote storage.",
+            "Topics with remote.storage.enable=true upload their closed segments to remote"
+                + " storage.",
             TierSettings.all()),
         new SettingsCatalogue.Section(
             "Tiered storage in S3",
-            "They count if ritsem.tier begins with s3://.",
+            "These settings apply if ritsem.tier starts with s3://.",
             S3Settings.all()));
   }
 

@@ -24,7 +24,7 @@ public final class AccessSettings {
   static final Setting<String> AUTHORIZER_CLASS_NAME =
       Setting.ofString("authorizer.class.name", "")
           .documentation(
-              "What decides about the requests of clients. Empty: everything is allowed. "
+              "The authorizer for client requests. Empty: everything is allowed. "
                   + STANDARD
                   + ": the ACLs in the cluster's metadata. Otherwise a class that implements"
                   + " Kafka's Authorizer.")
@@ -32,16 +32,14 @@ public final class AccessSettings {
 
   static final Setting<String> SUPER_USERS =
       Setting.ofString("super.users", "")
-          .documentation(
-              "Principals that may do everything, for example User:admin;User:operator. They need no"
-                  + " ACLs.")
+          .documentation("Principals that bypass ACL checks, for example User:admin;User:operator.")
           .build();
 
   static final Setting<Boolean> ALLOW_EVERYONE =
       Setting.ofBoolean("allow.everyone.if.no.acl.found", false)
           .documentation(
-              "Whether every client may use a resource without ACLs. The first ACL closes it for all"
-                  + " others.")
+              "Whether all clients may access a resource that has no ACLs. Once the resource has"
+                  + " an ACL, access must be granted explicitly.")
           .build();
 
   private AccessSettings() {}

@@ -44,15 +44,16 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
   static final Setting<String> CREATE_TOPIC_POLICY =
       Setting.ofString("create.topic.policy.class.name", "")
           .documentation(
-              "A class that may refuse new topics: an implementation of Kafka's CreateTopicPolicy."
-                  + " The controller calls it, so all voters need it.")
+              "An implementation of Kafka's CreateTopicPolicy that validates new topics. It runs"
+                  + " on the controller, so install it on all voters.")
           .build();
 
   static final Setting<String> ALTER_CONFIG_POLICY =
       Setting.ofString("alter.config.policy.class.name", "")
           .documentation(
-              "A class that may refuse new configs of topics, brokers and groups: an implementation"
-                  + " of Kafka's AlterConfigPolicy. The controller calls it, so all voters need it.")
+              "An implementation of Kafka's AlterConfigPolicy that validates changes to topic,"
+                  + " broker and group configs. It runs on the controller, so install it on all"
+                  + " voters.")
           .build();
 
   private static final Logger logger = LoggerFactory.getLogger("Policies");

@@ -43,14 +43,14 @@ public final class DeadLetterTopics {
       Setting.ofBoolean("errors.deadletterqueue.auto.create.topics.enable")
           .defaultValue(false)
           .dynamic()
-          .documentation("Whether missing dead-letter topics of groups are created.")
+          .documentation("Whether missing dead-letter topics are created automatically.")
           .build();
 
   public static final Setting<String> PREFIX =
       Setting.ofString("errors.deadletterqueue.topic.name.prefix")
           .defaultValue("dlq.")
           .dynamic()
-          .documentation("How the names of dead-letter topics of groups must begin.")
+          .documentation("Required prefix of dead-letter topic names.")
           .build();
 
   private final ImagePublisher images;

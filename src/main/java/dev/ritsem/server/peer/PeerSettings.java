@@ -18,8 +18,7 @@ public record PeerSettings(int connectionsPerLeader, long handedOutBytesMax) {
           .between(1, PeerHandshake.CONNECTIONS_MAX)
           .unit("connections")
           .documentation(
-              "Number of connections to each broker that leads partitions which this broker"
-                  + " follows.")
+              "Number of replication connections from this broker to each broker that it follows.")
           .build();
 
   static final Setting<Integer> FETCH_RESPONSE_MAX_BYTES =

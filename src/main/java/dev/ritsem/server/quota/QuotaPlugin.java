@@ -41,8 +41,8 @@ public final class QuotaPlugin implements AutoCloseable {
   static final Setting<String> CALLBACK_CLASS =
       Setting.ofString("client.quota.callback.class", "")
           .documentation(
-              "A class that decides which quotas clients have, instead of the rules for users and"
-                  + " client ids: an implementation of Kafka's ClientQuotaCallback.")
+              "An implementation of Kafka's ClientQuotaCallback that determines client quotas,"
+                  + " replacing the built-in rules for users and client ids.")
           .build();
 
   private static final Map<QuotaType, ClientQuotaType> TYPES =

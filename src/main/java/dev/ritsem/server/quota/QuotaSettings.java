@@ -24,8 +24,8 @@ public record QuotaSettings(int samples, int sampleSeconds) {
           .atLeast(1)
           .unit("s")
           .documentation(
-              "Length of a sample for client quotas. Quotas of request time and of new connections"
-                  + " throttle for this long at most.")
+              "Duration of each sample for client quotas. Also the maximum throttle time for"
+                  + " request and connection rate quotas.")
           .build();
 
   /** The settings, for the list of all settings. */

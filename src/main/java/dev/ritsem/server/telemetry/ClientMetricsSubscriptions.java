@@ -31,7 +31,8 @@ public final class ClientMetricsSubscriptions {
   public static final Setting<Integer> TELEMETRY_BYTES_MAX =
       Setting.ofInt("telemetry.max.bytes", 1024 * 1024)
           .atLeast(1)
-          .documentation("The largest metrics push of a client (KIP-714), also after inflation.")
+          .documentation(
+              "Maximum size of a client metrics push (KIP-714), both compressed and decompressed.")
           .build();
 
   private static final int INTERVAL_MS_DEFAULT = 5 * 60 * 1_000;

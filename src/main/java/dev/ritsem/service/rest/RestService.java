@@ -26,9 +26,9 @@ public final class RestService implements Service {
       Setting.ofInt("ritsem.rest.port", 8_082)
           .between(0, PORT_MAX)
           .documentation(
-              "Port at which programs without a Kafka client write and read records, at the host of"
-                  + " ritsem.http.address. 0: only below /kafka at that address. It is there, too,"
-                  + " if another program uses the port.")
+              "Port of the REST API for producing and consuming records, on the host of"
+                  + " ritsem.http.address. If the port is 0 or in use, the API is available only"
+                  + " under /kafka at ritsem.http.address.")
           .build();
 
   @Override

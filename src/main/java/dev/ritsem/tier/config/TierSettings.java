@@ -26,30 +26,30 @@ public final class TierSettings {
               "s3://BUCKET/PREFIX or the path of a directory",
               tier -> !tier.contains("://") || tier.startsWith(S3_SCHEME))
           .documentation(
-              "Where closed segments of topics with remote.storage.enable=true are copied to:"
-                  + " s3://BUCKET/PREFIX, or the path of a directory that all nodes share. If it is"
-                  + " set, remote.log.storage.system.enable is true.")
+              "The remote storage location for topics with remote.storage.enable=true:"
+                  + " s3://BUCKET/PREFIX, or the path of a directory that all nodes share."
+                  + " Setting it implies remote.log.storage.system.enable=true.")
           .addTo(DECLARED);
 
   public static final Setting<Boolean> SYSTEM_ENABLE =
       Setting.ofBoolean("remote.log.storage.system.enable", false)
-          .documentation("Whether this node has tiered storage (KIP-405).")
+          .documentation("Whether tiered storage (KIP-405) is enabled on this node.")
           .addTo(DECLARED);
 
   public static final Setting<String> STORAGE_CLASS_NAME =
       Setting.ofString("remote.log.storage.manager.class.name")
           .rule(NOT_EMPTY, name -> !name.isEmpty())
           .documentation(
-              "A plugin for Kafka that stores segments, instead of the storage backends of ritsem.tier:"
-                  + " the name of a class that implements RemoteStorageManager.")
+              "The class name of a Kafka RemoteStorageManager plugin to use instead of the"
+                  + " built-in backends of ritsem.tier.")
           .addTo(DECLARED);
 
   public static final Setting<String> STORAGE_CLASS_PATH =
       Setting.ofString("remote.log.storage.manager.class.path")
           .documentation(
-              "Where the class of remote.log.storage.manager.class.name and its libraries are."
-                  + " Its classes come before the node's own. Entries are separated as in a class path of Java;"
-                  + " DIRECTORY/* stands for all jar files of a directory.")
+              "The Java class path of the RemoteStorageManager plugin and its libraries. It takes"
+                  + " precedence over the node's class path. DIRECTORY/* includes all jar files"
+                  + " in a directory.")
           .addTo(DECLARED);
 
   public static final Setting<String> STORAGE_PREFIX =
@@ -71,8 +71,8 @@ public final class TierSettings {
       Setting.ofInt("remote.log.metadata.custom.metadata.max.bytes", 128)
           .atLeast(0)
           .documentation(
-              "Maximum size of the metadata that a storage adds to a segment. With larger ones"
-                  + " the partition is no longer copied until it has a new leader.")
+              "Maximum size of the custom metadata that a storage backend attaches to a segment."
+                  + " If it is exceeded, uploads of the partition stop until its leader changes.")
           .addTo(DECLARED);
 
   public static final Setting<Long> INDEX_CACHE_TOTAL_SIZE_BYTES =
@@ -80,8 +80,8 @@ public final class TierSettings {
           .dynamic()
           .atLeast(1L)
           .documentation(
-              "Maximum size of the indexes of remote segments that are in memory. They take at most"
-                  + " a 32nd of the heap's size.")
+              "Maximum size of the in-memory cache of remote segment indexes. Capped at 1/32 of"
+                  + " the heap.")
           .addTo(DECLARED);
 
   public static final Setting<Long> INDEX_CACHE_TTL_MS =
@@ -118,40 +118,42 @@ public final class TierSettings {
       Setting.ofInt("remote.log.manager.thread.pool.size", 2)
           .atLeast(1)
           .documentation(
-              "The former name of remote.log.manager.follower.thread.pool.size, which counts if"
-                  + " both are set.")
+              "The former name of remote.log.manager.follower.thread.pool.size, which takes"
+                  + " precedence if both are set.")
           .addTo(DECLARED);
 
   public static final Setting<Long> TASK_INTERVAL_MS =
       Setting.ofLong("remote.log.manager.task.interval.ms", 30_000L)
           .atLeast(1L)
-          .documentation(
-              "Interval of the checks for segments to copy, and for remote segments to delete.")
+          .documentation("How often to check for segments to upload and remote segments to delete.")
           .addTo(DECLARED);
 
   public static final Setting<Long> TASK_RETRY_BACKOFF_MS =
       Setting.ofLong("remote.log.manager.task.retry.backoff.ms", 500L)
           .atLeast(1L)
-          .documentation("Wait before the first repetition after a failure of the remote storage.")
+          .documentation("Initial backoff before a failed remote storage operation is retried.")
           .addTo(DECLARED);
 
   public static final Setting<Long> TASK_RETRY_BACKOFF_MAX_MS =
       Setting.ofLong("remote.log.manager.task.retry.backoff.max.ms", 30_000L)
           .atLeast(1L)
-          .documentation("Maximum wait between repetitions; each wait is twice the one before.")
+          .documentation(
+              "Maximum backoff between retries of a remote storage operation. The backoff doubles"
+                  + " after each failure.")
           .addTo(DECLARED);
 
   public static final Setting<Double> TASK_RETRY_JITTER =
       Setting.ofDouble("remote.log.manager.task.retry.jitter", 0.2)
           .between(0.0, 0.5)
-          .documentation("By which part of itself a wait is randomly longer or shorter.")
+          .documentation(
+              "Random jitter applied to the retry backoff, as a fraction of the backoff.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> READER_THREADS =
       Setting.ofInt("remote.log.reader.threads", 10)
           .dynamic()
           .atLeast(1)
-          .documentation("Number of reads from the remote storage at the same time.")
+          .documentation("Maximum number of concurrent reads from remote storage.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> READER_MAX_PENDING_TASKS =
@@ -159,7 +161,8 @@ public final class TierSettings {
           .atLeast(1)
           .unit("reads")
           .documentation(
-              "Maximum number of waiting reads from the remote storage. Further ones fail.")
+              "Maximum number of queued reads from remote storage. Reads fail when the queue is"
+                  + " full.")
           .addTo(DECLARED);
 
   public static final Setting<Long> COPY_MAX_BYTES_PER_SECOND =
@@ -168,8 +171,8 @@ public final class TierSettings {
           .atLeast(1L)
           .unit("bytes/s")
           .documentation(
-              "Rate limit of this node for copies to the remote storage. Each segment delays the"
-                  + " next one until both conform to it.")
+              "Maximum rate at which this node uploads to remote storage, enforced by pausing"
+                  + " between segments.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> COPY_QUOTA_WINDOW_NUM =
@@ -223,8 +226,7 @@ public final class TierSettings {
       Setting.ofLong("remote.list.offsets.request.timeout.ms", 30_000L)
           .dynamic()
           .atLeast(1L)
-          .documentation(
-              "Maximum time in which an offset is looked up by its timestamp in the remote storage.")
+          .documentation("Timeout for looking up an offset by timestamp in remote storage.")
           .addTo(DECLARED);
 
   public static final Setting<Boolean> FOLLOWER_FETCH_LAST_TIERED_OFFSET_ENABLE =
@@ -251,8 +253,8 @@ public final class TierSettings {
           .atLeast(1L)
           .unit("bytes/s")
           .documentation(
-              "Rate limit of this node for the downloads of ritsem.tier.scrub.interval.ms. Each"
-                  + " segment delays the next one until both conform to it.")
+              "Maximum rate at which this node downloads remote segments for scrubbing"
+                  + " (ritsem.tier.scrub.interval.ms), enforced by pausing between segments.")
           .addTo(DECLARED);
 
   /** A verification must outlast the pause after which a lagging follower asks for it again. */

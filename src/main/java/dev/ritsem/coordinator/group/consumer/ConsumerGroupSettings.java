@@ -31,14 +31,14 @@ public record ConsumerGroupSettings(
   public static final Setting<Integer> MAX_SIZE =
       Setting.ofInt("group.consumer.max.size", Integer.MAX_VALUE)
           .atLeast(1)
-          .documentation("Maximum number of members of a group of the consumer protocol.")
+          .documentation("Maximum number of members in a group that uses the consumer protocol.")
           .addTo(DECLARED);
 
   public static final Setting<List<String>> ASSIGNORS =
       Setting.ofList("group.consumer.assignors", List.of("uniform", "range"))
           .oneOf("uniform", "range")
           .rule("a list that is not empty", names -> !names.isEmpty())
-          .documentation("Server-side assignors, the default one first.")
+          .documentation("Server-side assignors. The first is the default.")
           .addTo(DECLARED);
 
   public static final Setting<String> MIGRATION_POLICY =
@@ -51,8 +51,8 @@ public record ConsumerGroupSettings(
       Setting.ofInt("group.consumer.regex.refresh.interval.ms", 600_000)
           .atLeast(10_000)
           .documentation(
-              "How often pattern subscriptions are matched again, so that they follow changed"
-                  + " permissions. New topics are matched at once.")
+              "How often regex subscriptions are re-evaluated to pick up ACL changes. New topics"
+                  + " are matched immediately.")
           .addTo(DECLARED);
 
   /** All configs of groups. */

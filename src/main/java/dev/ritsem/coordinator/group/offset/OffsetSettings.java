@@ -19,15 +19,15 @@ public record OffsetSettings(
           .atLeast(1)
           .unit("min")
           .documentation(
-              "How long the offsets of a group are kept after its last member left; of consumers"
-                  + " without a group, and of topics that a living group no longer reads, after"
-                  + " the last commit.")
+              "How long committed offsets are retained after a group becomes empty. For"
+                  + " standalone consumers, and for topics that an active group no longer"
+                  + " subscribes to, retention starts at the last commit.")
           .build();
 
   public static final Setting<Long> RETENTION_CHECK_INTERVAL_MS =
       Setting.ofLong("offsets.retention.check.interval.ms", 600_000L)
           .atLeast(1L)
-          .documentation("Interval of the checks for expired offsets.")
+          .documentation("How often to check for expired offsets.")
           .build();
 
   public static final Setting<Integer> METADATA_MAX_BYTES =
@@ -48,7 +48,7 @@ public record OffsetSettings(
   public static final Setting<Integer> COMMIT_TIMEOUT_MS =
       Setting.ofInt("offsets.commit.timeout.ms", 5_000)
           .atLeast(1)
-          .documentation("How long a commit may wait for its replicas.")
+          .documentation("Maximum time to wait for an offset commit to be replicated.")
           .build();
 
   /** All settings of committed offsets. */

@@ -71,7 +71,7 @@ public final class ShareGroupSettings {
           new Range(5, 2, 10),
           new Range(2, 2, 5),
           new Range(10, 5, 25),
-          "How often a record is delivered at most.");
+          "Maximum number of delivery attempts for a record.");
 
   public static final GroupConfig<Integer> GROUP_RECORD_LOCKS =
       bounded(
@@ -79,7 +79,7 @@ public final class ShareGroupSettings {
           new Range(2_000, 100, 10_000),
           new Range(100, 100, 2_000),
           new Range(4_000, 2_000, 10_000),
-          "Records of a partition that may be in flight in a share group.");
+          "Maximum number of in-flight records per partition in a share group.");
 
   public static final GroupConfig<String> GROUP_OFFSET_RESET =
       ofGroup(
@@ -100,15 +100,16 @@ public final class ShareGroupSettings {
   public static final GroupConfig<Boolean> GROUP_RENEW =
       ofGroup(
           Setting.ofBoolean("share.renew.acknowledge.enable", true)
-              .documentation("Whether members may extend the time for which they hold a record.")
+              .documentation("Whether members may renew the acquisition lock on a record.")
               .build());
 
   public static final GroupConfig<Boolean> GROUP_KEY_ORDER =
       ofGroup(
           Setting.ofBoolean("ritsem.key.order.enable", false)
               .documentation(
-                  "Whether a share group receives a record only when all earlier ones of the"
-                      + " partition with the same key are finished.")
+                  "Whether a share group preserves per-key order: a record is delivered only"
+                      + " after all earlier records with the same key in its partition are"
+                      + " completed.")
               .build());
 
   public static final GroupConfig<String> GROUP_DEAD_LETTER_TOPIC =
@@ -116,8 +117,8 @@ public final class ShareGroupSettings {
           Setting.ofString("errors.deadletterqueue.topic.name")
               .defaultValue("")
               .documentation(
-                  "The topic for records that a group gives up; none if empty. Share groups give up what"
-                      + " they reject or receive too often.")
+                  "The group's dead-letter topic; empty for none. Share groups send it records"
+                      + " that are rejected or reach the delivery limit.")
               .build());
 
   public static final GroupConfig<Boolean> GROUP_DEAD_LETTER_COPIES =
@@ -125,8 +126,8 @@ public final class ShareGroupSettings {
           Setting.ofBoolean("errors.deadletterqueue.copy.record.enable")
               .defaultValue(false)
               .documentation(
-                  "Whether the dead-letter topic receives keys and values, besides headers with the"
-                      + " reason and the place.")
+                  "Whether dead-letter records include the original key and value, in addition to"
+                      + " headers with the failure reason and the record's origin.")
               .build());
 
   private ShareGroupSettings() {}

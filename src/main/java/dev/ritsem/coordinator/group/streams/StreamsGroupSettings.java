@@ -26,15 +26,15 @@ public final class StreamsGroupSettings {
       declare(
           "initial.rebalance.delay.ms",
           3_000,
-          "How long the first assignment of a streams group waits for more members. It does not"
-              + " wait longer when no member has joined for a third of this time.",
+          "How long a streams group waits for more members before its first assignment. The wait"
+              + " ends early when no member has joined for a third of this time.",
           null);
 
   private static final GroupConfig<Integer> GROUP_STANDBY_REPLICAS =
       declare(
           "num.standby.replicas",
           0,
-          "Copies of each task with state, besides the one that processes records.",
+          "Number of standby replicas for each stateful task.",
           Setting.ofInt("group.streams.max.standby.replicas", 2)
               .atLeast(0)
               .documentation("Maximum number of standby replicas that a streams group may set.")
@@ -49,8 +49,8 @@ public final class StreamsGroupSettings {
                   .rule("without duplicates", tags -> new HashSet<>(tags).size() == tags.size())
                   .rule("without empty tags", tags -> !tags.contains(""))
                   .documentation(
-                      "Client tags in which the copies of a task should differ, such as a rack or"
-                          + " zone."),
+                      "Client tags, such as rack or zone, across which a task and its standby"
+                          + " replicas are spread."),
           null,
           ALL);
 
@@ -58,8 +58,9 @@ public final class StreamsGroupSettings {
       declare(
           "num.warmup.replicas",
           2,
-          "How many tasks with state a streams group restores at a time before it moves them. With"
-              + " 0 tasks move at once, and so they do to clients before Kafka 4.4.",
+          "Maximum number of stateful tasks that a streams group warms up at a time before moving"
+              + " them. Tasks move immediately if this is 0 or the target client is older than"
+              + " Kafka 4.4.",
           Setting.ofInt("group.streams.max.warmup.replicas", 20)
               .atLeast(0)
               .documentation("Maximum number of warm-up replicas that a streams group may set.")
@@ -69,19 +70,20 @@ public final class StreamsGroupSettings {
       declare(
           "acceptable.recovery.lag",
           10_000,
-          "How many records a restored task may lack when it moves.",
+          "Maximum changelog lag, in records, at which a warm-up task is considered caught up.",
           null);
 
   private static final GroupConfig<Integer> GROUP_TASK_OFFSET_INTERVAL_MS =
       declare(
               "task.offset.interval.ms",
               60_000,
-              "How often members report the positions of their changelogs; at least every 5 s while they restore a task that is going to move.",
+              "How often members report their changelog offsets; at least every 5 s while they"
+                  + " warm up a task.",
               null)
           .atLeast(
               Setting.ofInt("group.streams.min.task.offset.interval.ms", 15_000)
                   .atLeast(1)
-                  .documentation("Lowest value of streams.task.offset.interval.ms of a group.")
+                  .documentation("Minimum streams.task.offset.interval.ms that a group may set.")
                   .addTo(ALL));
 
   private static final GroupConfig<String> GROUP_ASSIGNOR =

@@ -33,7 +33,7 @@ public record MemberIntervals(
             Range.from(1, 5_000),
             Range.from(1, 5_000),
             Range.from(1, 15_000),
-            "How often members send a heartbeat in the %s protocol while the group is at rest."
+            "How often members send a heartbeat in the %s protocol while the group is stable."
                 .formatted(type),
             brokers));
   }

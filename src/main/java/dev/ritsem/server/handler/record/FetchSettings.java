@@ -22,16 +22,16 @@ public record FetchSettings(int responseBytesMax, int sessionsMax, boolean rackA
       Setting.ofString("replica.selector.class", LEADER)
           .oneOf(LEADER, RACK_AWARE)
           .documentation(
-              "Which replica consumers are sent to: the leader, or, with the rack-aware one, an"
-                  + " in-sync replica in the rack that the consumer names in client.rack.")
+              "Selects the replica that consumers fetch from: the leader or, with the rack-aware"
+                  + " selector, an in-sync replica that matches the consumer's client.rack.")
           .build();
 
   static final Setting<Integer> FETCH_MAX_BYTES =
       Setting.ofInt("fetch.max.bytes", 57_671_680)
           .atLeast(1024)
           .documentation(
-              "The most record bytes in one fetch response, whatever the client allows. A single"
-                  + " larger batch is still returned.")
+              "Maximum record bytes in a fetch response, even if the client requests more. A"
+                  + " single larger batch is still returned.")
           .build();
 
   static final Setting<Integer> SESSION_CACHE_SLOTS =
@@ -39,8 +39,8 @@ public record FetchSettings(int responseBytesMax, int sessionsMax, boolean rackA
           .atLeast(0)
           .unit("sessions")
           .documentation(
-              "How many fetch sessions are kept. Clients without one name all their partitions"
-                  + " with every fetch.")
+              "Maximum number of incremental fetch sessions. Clients without a session send full"
+                  + " fetch requests.")
           .build();
 
   /** Everything declared here, for the list of all settings. */

@@ -64,8 +64,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
   public static final Setting<Boolean> AUTO_CREATE_TOPICS_ENABLE =
       Setting.ofBoolean("auto.create.topics.enable", true)
           .documentation(
-              "Whether a topic that a client asks for and that does not exist is created, with the"
-                  + " defaults of the cluster.")
+              "Whether a missing topic is created automatically, with the cluster's defaults,"
+                  + " when a client requests it.")
           .build();
 
   private static final int NO_BROKER = -1;

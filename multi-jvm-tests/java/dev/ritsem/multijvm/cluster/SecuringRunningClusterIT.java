@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A running cluster changes from PLAINTEXT to TLS, for clients and between nodes, by the steps of
- * docs/security.md, while clients write.
+ * docs/guides/secure/inter-node-tls.md, while clients write.
  */
 @Tag("nightly")
 @Timeout(600)

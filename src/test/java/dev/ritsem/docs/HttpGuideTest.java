@@ -11,27 +11,32 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The commands of docs/http.md, run one after the other, print what stands below them. */
+/** Runs the HTTP guide's commands in order and compares their output with the guide's. */
 @Tag("pre-merge")
 @Timeout(180)
 class HttpGuideTest {
-  private static final Path GUIDE = Path.of(System.getProperty("ritsem.home", "."), "docs/http.md");
+  private static final Path GUIDE =
+      Path.of(System.getProperty("ritsem.home", "."), "docs/guides/develop/http.md");
   private static final String URL = "localhost:8082";
+
+  /** A shell block, followed by a text block unless the command prints nothing. */
+  private static final Pattern EXAMPLE =
+      Pattern.compile("(?s)```sh\n(.*?)```(?:\n\n```text\n(.*?)\n```)?");
 
   /** A command as it stands in the guide, and what it prints. */
   private record Example(String command, String output) {}
 
   @Test
   void theCommandsPrintWhatTheGuideShows() throws Exception {
-    List<Example> examples = examples(Files.readAllLines(GUIDE));
+    List<Example> examples = examples(Files.readString(GUIDE));
     assertThat(examples).hasSizeGreaterThan(3);
     int port = FreePorts.next();
     try (RitsemCluster cluster =
@@ -52,29 +57,12 @@ class HttpGuideTest {
     }
   }
 
-  private static List<Example> examples(List<String> lines) {
-    List<Example> examples = new ArrayList<>();
-    StringBuilder command = new StringBuilder();
-    StringBuilder output = new StringBuilder();
-    boolean inside = false;
-    boolean continued = false;
-    for (String line : lines) {
-      boolean end = inside && line.equals("```");
-      if ((end || line.startsWith("$ ")) && command.length() > 0) {
-        examples.add(new Example(command.toString(), output.toString()));
-        command.setLength(0);
-        output.setLength(0);
-      }
-      if (line.startsWith("```")) {
-        inside = line.equals("```console");
-      } else if (inside && (line.startsWith("$ ") || continued)) {
-        command.append(continued ? line : line.substring(2)).append('\n');
-        continued = line.endsWith("\\");
-      } else if (inside) {
-        output.append(output.length() == 0 ? "" : "\n").append(line);
-      }
-    }
-    return examples;
+  private static List<Example> examples(String guide) {
+    return EXAMPLE
+        .matcher(guide)
+        .results()
+        .map(block -> new Example(block.group(1), Objects.requireNonNullElse(block.group(2), "")))
+        .toList();
   }
 
   private static String run(String command) throws IOException, InterruptedException {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The commands of docs/connect.md copy a table of PostgreSQL into a topic and that into another
+ * The commands of the Debezium guide copy a table of PostgreSQL into a topic and that into another
  * table. Both are equal in the end although the worker and a node are killed meanwhile.
  */
 @Tag("nightly")
@@ -40,14 +40,13 @@ class ConnectGuideIT {
   private final int port = FreePorts.next();
 
   @BeforeEach
-  void prepare() throws IOException {
+  void prepare() {
     assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
-    Files.createSymbolicLink(directory.resolve("scripts"), Checkout.root().resolve("scripts"));
   }
 
   @AfterEach
   void stopWorker() {
-    run("scripts/ritsem connect stop || true");
+    run("ritsem connect stop || true");
   }
 
   @Test
@@ -81,14 +80,14 @@ class ConnectGuideIT {
                   postgres
                       .sql("copy", rows.formatted("shop_public_rides"))
                       .equals(postgres.sql("shop", rows.formatted("rides"))),
-              () -> run("scripts/ritsem connect list || tail -n 50 connect/worker.log").out());
+              () -> run("ritsem connect list || tail -n 50 connect/worker.log").out());
       assertThat(postgres.sql("shop", "select count(*) from rides")).isEqualTo("1000");
     }
   }
 
-  /** Runs the commands of the page in their order. */
+  /** Runs the Debezium guide's commands, then the proxy setup of the Kafka Connect guide. */
   private void follow(PostgresServer postgres) throws IOException {
-    Matcher block = BLOCK.matcher(Files.readString(Checkout.root().resolve("docs/connect.md")));
+    Matcher block = BLOCK.matcher(GuideShell.page("integrate/debezium"));
     int files = 0;
     while (block.find()) {
       if (block.group(1) != null) {
@@ -101,6 +100,9 @@ class ConnectGuideIT {
       }
     }
     assertThat(files).isEqualTo(2);
+    String connect = GuideShell.page("integrate/kafka-connect");
+    GuideShell.commands(connect.substring(connect.indexOf("## Expose the REST API")))
+        .forEach(this::run);
   }
 
   /** Ends Kafka Connect itself, and not the command that starts it again. */
@@ -112,13 +114,10 @@ class ConnectGuideIT {
 
   private Verdict run(String command) {
     Verdict verdict =
-        ExternalProgram.command(
-            "",
-            "bash",
-            "-ec",
-            "cd '%s'; export RITSEM_BOOTSTRAP_SERVERS=%s RITSEM_CONNECT_OPTS=-Xmx400m; %s"
+        GuideShell.run(
+            directory,
+            "export RITSEM_BOOTSTRAP_SERVERS=%s RITSEM_CONNECT_OPTS=-Xmx400m; %s"
                 .formatted(
-                    directory,
                     cluster.bootstrap(),
                     command.replace(
                         "start --daemon", "start --daemon --listen 127.0.0.1:" + port)));

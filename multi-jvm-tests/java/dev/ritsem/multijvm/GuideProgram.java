@@ -7,14 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 
 /**
- * A section of docs/neighbours.md as a program: its code, compiled with the jars that it names, for
- * the node of a test.
+ * The code of a page in docs/guides/integrate, compiled with the artifacts that the page names and
+ * run against a test node.
  */
 final class GuideProgram {
   private static final Pattern ARTIFACT = Pattern.compile("`([\\w.]+):([\\w.-]+):([\\w.-]+)`");
@@ -60,34 +59,29 @@ final class GuideProgram {
       }
       """;
 
-  private final String title;
-  private final String section;
+  private final String guide;
+  private final String page;
   private final Path directory;
 
   /**
-   * @param title of the section
+   * @param guide the page's file name, without the extension
    * @param directory for all files of the program, also temporary ones
    */
-  GuideProgram(String title, Path directory) throws IOException {
-    this.title = title;
+  GuideProgram(String guide, Path directory) throws IOException {
+    this.guide = guide;
     this.directory = directory;
-    String page = Files.readString(Checkout.root().resolve("docs/neighbours.md"));
-    String heading = "\n## " + title + "\n";
-    assertThat(page).contains(heading);
-    String rest = page.substring(page.indexOf(heading) + heading.length());
-    int end = rest.indexOf("\n## ");
-    section = end < 0 ? rest : rest.substring(0, end);
+    page = GuideShell.page("integrate/" + guide);
   }
 
-  /** The only block of the section in that language. */
-  String block(String language) {
+  /** The only block of the page in that language. */
+  private String block(String language) {
     List<String> blocks =
         Pattern.compile("(?s)```" + language + "\n(.*?)```")
-            .matcher(section)
+            .matcher(page)
             .results()
             .map(block -> block.group(1))
             .toList();
-    assertThat(blocks).as("%s of %s", language, title).hasSize(1);
+    assertThat(blocks).as("%s of %s", language, guide).hasSize(1);
     return blocks.get(0);
   }
 
@@ -95,7 +89,7 @@ final class GuideProgram {
    * Compiles the code and starts it.
    *
    * @param packages whose classes the code uses
-   * @param jvmOptions besides those that the section names
+   * @param jvmOptions besides those that the page names
    */
   RunningProgram start(Reachable node, List<String> packages, String... jvmOptions)
       throws IOException {
@@ -120,12 +114,12 @@ final class GuideProgram {
                 classes.toString(),
                 source.toString());
     assertThat(result).as("exit code of the compiler for %s", source).isZero();
-    if (section.contains("```properties")) {
+    if (page.contains("```properties")) {
       Files.writeString(classes.resolve("application.properties"), here(block("properties"), node));
     }
     List<String> options = new ArrayList<>(List.of(jvmOptions));
     options.add("-Djava.io.tmpdir=" + directory);
-    JVM_OPTION.matcher(section).results().map(MatchResult::group).forEach(options::add);
+    JVM_OPTION.matcher(page).results().map(MatchResult::group).forEach(options::add);
     return jars.with(classes, options).startProgram("guide." + name);
   }
 
@@ -142,7 +136,7 @@ final class GuideProgram {
   }
 
   private String name() {
-    return "neighbour-" + title.toLowerCase(Locale.ROOT).replace(' ', '-');
+    return "neighbour-" + guide;
   }
 
   /** The project is written anew only when the page names other jars. */
@@ -151,11 +145,11 @@ final class GuideProgram {
         String.join(
             "",
             ARTIFACT
-                .matcher(section)
+                .matcher(page)
                 .results()
                 .map(jar -> DEPENDENCY.formatted(jar.group(1), jar.group(2), jar.group(3)))
                 .toList());
-    assertThat(dependencies).as("jars of %s", title).isNotEmpty();
+    assertThat(dependencies).as("jars of %s", guide).isNotEmpty();
     String text = POM.formatted(name(), dependencies);
     Path pom = Checkout.root().resolve("target/external/" + name() + ".xml");
     if (!Files.exists(pom) || !Files.readString(pom).equals(text)) {

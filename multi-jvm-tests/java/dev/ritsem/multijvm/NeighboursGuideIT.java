@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code of docs/neighbours.md runs with a node, and does what the page says. */
+/** Runs the programs in docs/guides/integrate and the shipped Prometheus configuration. */
 @Tag("nightly")
 @Timeout(900)
 class NeighboursGuideIT {
@@ -55,7 +55,7 @@ class NeighboursGuideIT {
     createTopics("lines", "words");
     write("lines", Stream.generate(() -> "to be or not to be").limit(RIDES));
     RunningProgram program =
-        program("Kafka Streams")
+        program("kafka-streams")
             .start(
                 node,
                 List.of(
@@ -94,7 +94,7 @@ class NeighboursGuideIT {
     createTopics("rides", "invoices");
     write("rides", Stream.of("1", "far", "2", "3"));
     RunningProgram program =
-        program("Spring Boot")
+        program("spring-boot")
             .start(
                 node,
                 List.of(
@@ -126,9 +126,8 @@ class NeighboursGuideIT {
               .all());
     }
     String settings =
-        program("Prometheus")
-            .block("yaml")
-            .replace("localhost:8080", "127.0.0.1:" + http)
+        Files.readString(Checkout.root().resolve("conf/monitoring/prometheus.yml"))
+            .replaceAll("targets: .*", "targets: [127.0.0.1:" + http + "]")
             .replace("scrape_interval: 15s", "scrape_interval: 1s\n  evaluation_interval: 1s");
     Path alerts = Checkout.root().resolve("conf/monitoring/alerts.yml");
     try (PrometheusServer prometheus = PrometheusServer.start(directory, settings, alerts)) {
@@ -146,7 +145,7 @@ class NeighboursGuideIT {
     createTopics("rides", "copies");
     write("rides", rides(0));
     RunningProgram program =
-        program("Flink")
+        program("flink")
             .start(
                 node,
                 List.of(
@@ -187,7 +186,7 @@ class NeighboursGuideIT {
 
   private void copyWithSpark() throws IOException {
     RunningProgram program =
-        program("Spark")
+        program("spark")
             .start(
                 node,
                 List.of("org.apache.spark.sql", "org.apache.spark.sql.streaming"),
@@ -202,8 +201,8 @@ class NeighboursGuideIT {
     }
   }
 
-  private GuideProgram program(String title) throws IOException {
-    return new GuideProgram(title, directory);
+  private GuideProgram program(String guide) throws IOException {
+    return new GuideProgram(guide, directory);
   }
 
   private void createTopics(String... names) {

@@ -14,7 +14,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The admin client in docs/streams.md. */
+/** The snippet of docs/guides/develop/admin.md. */
 @RitsemTest
 @Timeout(120)
 class AdminGuideTest {

@@ -25,10 +25,13 @@ import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.StartAt;
 import dev.ritsem.client.StopAt;
 import dev.ritsem.client.Subscriptions;
+import dev.ritsem.client.Transactional;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
 import dev.ritsem.testkit.TestTopic;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,7 +39,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -48,7 +53,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The consuming half of docs/streams.md. */
+/** The snippets of consume.md, exactly-once.md and queues.md in docs/guides/develop. */
 @RitsemTest
 @Timeout(120)
 class ConsumingGuideTest {
@@ -108,13 +113,7 @@ class ConsumingGuideTest {
       throws Exception {
     write(system, servers, topic, LINES);
     ConsumerSettings<String, String> consumerSettings = settings(servers);
-    get(
-        admin.incrementalAlterConfig(
-            new ConfigResource(ConfigResource.Type.GROUP, "workers"),
-            List.of(
-                new AlterConfigOp(
-                    new ConfigEntry("share.auto.offset.reset", "earliest"),
-                    AlterConfigOp.OpType.SET))));
+    startWorkersAtEarliest(admin);
     DrainingControl<Done> control =
         Consumer.shareSource(consumerSettings.withGroupId("workers"), Subscriptions.topics(topic))
             .mapAsyncUnordered(
@@ -128,6 +127,50 @@ class ConsumingGuideTest {
     await(() -> billed.size() >= LINES.size());
     get(control.drainAndShutdown(system.executionContext()));
     assertThat(billed).hasSameElementsAs(LINES);
+  }
+
+  @Test
+  @RitsemTest
+  void kafkasShareConsumer(ActorSystem<Void> system, Admin admin, @BootstrapServers String servers)
+      throws Exception {
+    write(system, servers, "jobs", LINES);
+    startWorkersAtEarliest(admin);
+
+    Map<String, Object> config =
+        Map.of(
+            "bootstrap.servers", servers,
+            "group.id", "workers",
+            "share.acknowledgement.mode", "explicit");
+    try (KafkaShareConsumer<String, String> consumer =
+        new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(List.of("jobs"));
+      while (isRunning()) {
+        for (ConsumerRecord<String, String> job : consumer.poll(Duration.ofSeconds(1))) {
+          consumer.acknowledge(job, work(job) ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
+        }
+        consumer.commitSync();
+      }
+    }
+
+    assertThat(billed).hasSameElementsAs(LINES);
+  }
+
+  private boolean isRunning() {
+    return billed.size() < LINES.size();
+  }
+
+  private boolean work(ConsumerRecord<String, String> job) {
+    return billed.add(job.value());
+  }
+
+  private static void startWorkersAtEarliest(Admin admin) throws Exception {
+    get(
+        admin.incrementalAlterConfig(
+            new ConfigResource(ConfigResource.Type.GROUP, "workers"),
+            List.of(
+                new AlterConfigOp(
+                    new ConfigEntry("share.auto.offset.reset", "earliest"),
+                    AlterConfigOp.OpType.SET))));
   }
 
   private CompletionStage<Done> bill(ConsumerRecord<String, String> record) {
@@ -166,6 +209,38 @@ class ConsumingGuideTest {
   }
 
   @Test
+  void exactlyOnce(
+      ActorSystem<Void> system,
+      Admin admin,
+      @BootstrapServers String servers,
+      @TestTopic String from,
+      @TestTopic String to)
+      throws Exception {
+    write(system, servers, from, LINES);
+    ConsumerSettings<String, String> consumerSettings =
+        ConsumerSettings.create(new StringDeserializer(), new StringDeserializer())
+            .withBootstrapServers(servers)
+            .withGroupId("invoicing")
+            .withAutoOffsetReset("earliest");
+    ProducerSettings<String, String> producerSettings =
+        ProducerSettings.create(new StringSerializer(), new StringSerializer())
+            .withBootstrapServers(servers);
+    DrainingControl<Done> control =
+        Transactional.source(consumerSettings, Subscriptions.topics(from))
+            .map(
+                message ->
+                    ProducerEnvelope.single(
+                        new ProducerRecord<String, String>(to, "paid " + message.record().value()),
+                        message.committableOffset()))
+            .toMat(Transactional.sink(producerSettings, "invoicing-1"), DrainingControl::create)
+            .run(system);
+
+    assertThat(take(system, servers, to, 3)).containsExactly("paid one", "paid two", "paid three");
+    get(control.drainAndShutdown(system.executionContext()));
+    await(() -> committed(admin, "invoicing", from) == 3);
+  }
+
+  @Test
   void invalidRecords(
       ActorSystem<Void> system,
       Admin admin,
@@ -185,7 +260,7 @@ class ConsumingGuideTest {
             .withBootstrapServers(servers);
     Queue<Integer> numbers = new ConcurrentLinkedQueue<>();
 
-    Sink<CommittableMessage<Deserialized<byte[]>, Deserialized<Integer>>, ?> asideSink =
+    Sink<CommittableMessage<Deserialized<byte[]>, Deserialized<Integer>>, ?> deadLetterSink =
         Flow.<CommittableMessage<Deserialized<byte[]>, Deserialized<Integer>>>create()
             .map(
                 message ->
@@ -195,7 +270,7 @@ class ConsumingGuideTest {
     DrainingControl<Done> control =
         Consumer.committableSource(
                 consumerSettings.withGroupId("careful"), Subscriptions.topics(topic))
-            .divertTo(asideSink, message -> !message.record().value().isReadable())
+            .divertTo(deadLetterSink, message -> !message.record().value().isReadable())
             .map(
                 message -> {
                   numbers.add(message.record().value().get());

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes inside of programs, as docs/streams.md shows them. */
+/** The snippets of docs/guides/develop/embed-a-node.md. */
 @Timeout(120)
 class EmbeddingGuideTest {
   @TempDir Path data;

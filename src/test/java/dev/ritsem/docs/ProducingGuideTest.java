@@ -34,7 +34,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The producing half of docs/streams.md. */
+/** The snippets of docs/guides/develop/produce.md. */
 @RitsemTest
 @Timeout(120)
 class ProducingGuideTest {
@@ -103,17 +103,17 @@ class ProducingGuideTest {
       @TestTopic String deadLetters)
       throws Exception {
     ProducerSettings<String, String> producerSettings = settings(servers);
-    ProducerSettings<String, String> patient =
+    ProducerSettings<String, String> withDeadLetters =
         producerSettings.withRejectionPolicy(RejectionPolicy.deadLetter(deadLetters));
 
-    ProducerSettings<String, String> choosy =
+    ProducerSettings<String, String> strictForAudit =
         producerSettings.withRejectionPolicy(
             rejection ->
                 rejection.topic().startsWith("audit")
                     ? new RejectionPolicy.Stop()
                     : new RejectionPolicy.Skip());
 
-    for (ProducerSettings<String, String> each : List.of(patient, choosy)) {
+    for (ProducerSettings<String, String> each : List.of(withDeadLetters, strictForAudit)) {
       get(
           Source.from(LINES)
               .map(line -> new ProducerRecord<String, String>(topic, line))

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Encrypted connections, as docs/streams.md shows them. */
+/** The TLS and SASL snippets of docs/guides/develop/add-the-library.md. */
 @Tag("pre-merge")
 @Timeout(120)
 class SecurityGuideTest {

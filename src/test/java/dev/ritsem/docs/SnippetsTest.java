@@ -18,10 +18,22 @@ import org.junit.jupiter.params.provider.ValueSource;
  * regard to indentation, in a test of this package.
  */
 class SnippetsTest {
+  private static final Path GUIDES = Path.of("docs/guides");
   private static final Path TESTS = Path.of("src/test/java/dev/ritsem/docs");
 
   @ParameterizedTest
-  @ValueSource(strings = {"docs/streams.md", "docs/from-alpakka-kafka.md"})
+  @ValueSource(
+      strings = {
+        "develop/add-the-library.md",
+        "develop/produce.md",
+        "develop/consume.md",
+        "develop/exactly-once.md",
+        "develop/admin.md",
+        "develop/embed-a-node.md",
+        "develop/test.md",
+        "develop/queues.md",
+        "migrate/from-alpakka-kafka.md"
+      })
   void everySnippetIsPartOfARunningTest(String guide) throws IOException {
     List<List<String>> sources = new ArrayList<>();
     try (Stream<Path> files = Files.list(root().resolve(TESTS))) {
@@ -29,9 +41,10 @@ class SnippetsTest {
         sources.add(essence(Files.readAllLines(file)));
       }
     }
-    List<List<String>> snippets = snippets(Files.readAllLines(root().resolve(guide)));
+    List<List<String>> snippets =
+        snippets(Files.readAllLines(root().resolve(GUIDES).resolve(guide)));
 
-    assertThat(snippets).as("snippets of %s", guide).hasSizeGreaterThan(3);
+    assertThat(snippets).as("snippets of %s", guide).isNotEmpty();
     assertThat(snippets)
         .allSatisfy(
             snippet ->
@@ -46,11 +59,12 @@ class SnippetsTest {
         essence(
             Files.readAllLines(
                 root().resolve("examples/src/main/java/dev/ritsem/examples/JobQueue.java")));
+    Path guide = root().resolve(GUIDES).resolve("develop/delayed-delivery.md");
 
-    assertThat(snippets(Files.readAllLines(root().resolve("docs/queues.md"))))
-        .filteredOn(snippet -> Collections.indexOfSubList(example, snippet) >= 0)
-        .as("parts of JobQueue in docs/queues.md")
-        .hasSize(2);
+    assertThat(snippets(Files.readAllLines(guide)))
+        .as("parts of JobQueue in %s", guide)
+        .hasSize(2)
+        .allMatch(snippet -> Collections.indexOfSubList(example, snippet) >= 0);
   }
 
   private static List<List<String>> snippets(List<String> lines) {

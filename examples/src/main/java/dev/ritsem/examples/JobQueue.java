@@ -23,8 +23,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * Works on the jobs of a topic, together with all other workers. A job that fails is repeated after
- * a pause; after the third attempt it goes to the dead-letter topic of the group. docs/queues.md
- * creates the topics.
+ * a pause; after the third attempt it goes to the dead-letter topic of the group.
+ * docs/guides/develop/delayed-delivery.md creates the topics.
  */
 public final class JobQueue {
   private static final int ATTEMPTS_MAX = 3;

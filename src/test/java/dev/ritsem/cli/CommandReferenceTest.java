@@ -1,10 +1,7 @@
 package dev.ritsem.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.ritsem.docs.GeneratedPage;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,7 +13,6 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Generates the command reference from picocli's model and compares it with the committed page. */
 class CommandReferenceTest {
-  private static final Path PAGE = Path.of("docs/reference/commands.md");
   private static final Set<String> COMMON_OPTIONS = Set.of("--help", "--version", "--verbose");
 
   private static final String INTRODUCTION =
@@ -50,11 +46,7 @@ class CommandReferenceTest {
 
   @Test
   void thePageMatchesTheCommands() throws IOException {
-    Path generated = Files.writeString(Path.of("target/commands.md"), render());
-
-    assertThat(PAGE)
-        .as("to update the page: cp %s %s", generated, PAGE)
-        .hasSameBinaryContentAs(generated);
+    GeneratedPage.check("commands.md", render());
   }
 
   private static String render() {
@@ -104,9 +96,7 @@ class CommandReferenceTest {
   }
 
   private static String prose(String[] lines) {
-    return String.join(" ", lines)
-        .replaceAll("[*|]", "\\\\$0")
-        .replace("<", "&lt;")
+    return GeneratedPage.escape(String.join(" ", lines))
         .replaceAll("--[a-z][a-z-]*|\\$[A-Z_]+", "`$0`");
   }
 

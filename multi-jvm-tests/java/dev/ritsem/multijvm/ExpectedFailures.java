@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * The tests of Apache Kafka that fail on Ritsem. Each reason is {@link #INTERNALS}, or the first
- * cell of a row in docs/compatibility.md.
+ * cell of a row in docs/reference/kafka-compatibility.md.
  *
  * @param reasons by {@code Class#method}
  */
@@ -26,14 +26,16 @@ record ExpectedFailures(Map<String, String> reasons) {
    * @throws IllegalStateException if a reason is not documented, or a test is named twice
    */
   static ExpectedFailures read() throws IOException {
-    String documented = Files.readString(Checkout.root().resolve("docs/compatibility.md"));
+    String documented =
+        Files.readString(Checkout.root().resolve("docs/reference/kafka-compatibility.md"));
     Map<String, String> reasons = new TreeMap<>();
     String reason = "";
     for (String line : Files.readAllLines(FILE)) {
       if (line.startsWith("[")) {
         reason = line.substring(1, line.length() - 1);
         if (!reason.equals(INTERNALS) && !documented.contains("\n| " + reason + " |")) {
-          throw new IllegalStateException("docs/compatibility.md has no row " + reason);
+          throw new IllegalStateException(
+              "docs/reference/kafka-compatibility.md has no row " + reason);
         }
       } else if (!line.isBlank() && !line.startsWith("#") && reasons.put(line, reason) != null) {
         throw new IllegalStateException(line + " is listed twice");

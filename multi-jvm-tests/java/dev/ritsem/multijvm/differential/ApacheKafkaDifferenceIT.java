@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Compatibility with Apache Kafka 4.4.0, which gets every request that Ritsem gets. What the two
- * answer is the same, field by field, but for what docs/compatibility.md lists.
+ * answer is the same, field by field, but for what docs/reference/kafka-compatibility.md lists.
  */
 @Tag("pre-merge")
 class ApacheKafkaDifferenceIT {
@@ -98,7 +98,7 @@ class ApacheKafkaDifferenceIT {
     kafka = both.get(0).address();
     ritsem = both.get(1).address();
     KnownDifferences known =
-        KnownDifferences.read(Checkout.root().resolve("docs/compatibility.md"));
+        KnownDifferences.read(Checkout.root().resolve("docs/reference/kafka-compatibility.md"));
     duel = new Duel(kafka, ritsem, known::contains);
     calls = new ArrayList<>(ServedApis.common(kafka, ritsem));
     List<Duel.Outcome> tries = new ArrayList<>();

@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The differences in docs/compatibility.md: the rows of its table with the columns API, field,
- * Apache Kafka, Ritsem, reason. A {@code *} matches any text.
+ * The differences in docs/reference/kafka-compatibility.md: the rows of its table with the columns
+ * API, field, Apache Kafka, Ritsem, reason. A {@code *} matches any text.
  */
 final class KnownDifferences {
-  private static final String HEADING = "| API | field | Apache Kafka | Ritsem | reason |";
+  private static final String HEADING = "| API | Field | Apache Kafka | Ritsem | Reason |";
   private static final int COLUMNS = 5;
 
   /** One row of the table. */

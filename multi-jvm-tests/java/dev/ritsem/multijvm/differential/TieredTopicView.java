@@ -112,7 +112,7 @@ final class TieredTopicView implements AutoCloseable {
     offsets("after deletion of local records: ", ORDERS);
     delete(-1);
     offsets("empty: ", ORDERS);
-    // Here Apache Kafka names deleted records: see docs/compatibility.md.
+    // Here Apache Kafka names deleted records: see docs/reference/kafka-compatibility.md.
     seen.keySet()
         .removeAll(
             List.of(

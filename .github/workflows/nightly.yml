@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [analysis, unit, cluster, groups, transactions, takeover, differential, upstream, attack, release, other]
+        part: [analysis, unit, cluster, groups, transactions, takeover, differential, upstream, attack, release, docs, other]
     # --init reaps the nodes that tests kill. The full-disk tests mount a tmpfs, which needs --privileged.
     container:
       image: debian:12

@@ -47,7 +47,8 @@ class LinksTest {
 
   @Test
   void reportsEachKindOfProblem(@TempDir Path root) throws IOException {
-    Path docs = Files.createDirectories(root.resolve("docs/target")).getParent();
+    Path docs = root.resolve("docs");
+    Files.createDirectories(docs.resolve("target"));
     Files.writeString(docs.resolve("target/generated.md"), "[ignored](gone.md)");
     Files.writeString(docs.resolve("orphan.md"), "[itself](orphan.md)");
     Files.writeString(docs.resolve("a.md"), "# 1. Set `a.b`\n# Again\n# Again\n[b](b.md)");
@@ -87,7 +88,8 @@ class LinksTest {
       if (file.toString().endsWith(".md")) {
         MarkdownPage page = MarkdownPage.parse(text);
         pages.put(file, page);
-        page.links().forEach(link -> references.add(new Reference(file, file.getParent(), link)));
+        Path directory = file.resolveSibling(".");
+        page.links().forEach(link -> references.add(new Reference(file, directory, link)));
       } else if (text.contains("docs/")) {
         MENTION
             .matcher(text)

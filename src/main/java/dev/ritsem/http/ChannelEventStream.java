@@ -4,6 +4,7 @@ import dev.ritsem.model.SharedBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -67,7 +68,7 @@ final class ChannelEventStream implements EventStream {
       return;
     }
     wasReady = ready;
-    write(Unpooled.wrappedBuffer(COMMENT));
+    var unused = write(Unpooled.wrappedBuffer(COMMENT));
     run(this::checkLogin);
   }
 
@@ -79,29 +80,31 @@ final class ChannelEventStream implements EventStream {
 
   @Override
   public void send(String name, byte[] json) {
-    write(
-        Unpooled.wrappedBuffer(
-            ("event: " + name + "\ndata: ").getBytes(StandardCharsets.UTF_8),
-            json,
-            "\n\n".getBytes(StandardCharsets.UTF_8)));
+    var unused =
+        write(
+            Unpooled.wrappedBuffer(
+                ("event: " + name + "\ndata: ").getBytes(StandardCharsets.UTF_8),
+                json,
+                "\n\n".getBytes(StandardCharsets.UTF_8)));
   }
 
   @Override
   public void send(byte[] events, Runnable next) {
-    memory.add(events.length);
-    channel
-        .writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(events)))
+    write(Unpooled.wrappedBuffer(events))
         .addListener(
             sent -> {
-              memory.add(-events.length);
               if (sent.isSuccess()) {
                 run(next);
               }
             });
   }
 
-  private void write(ByteBuf bytes) {
-    var unused = channel.writeAndFlush(new DefaultHttpContent(bytes));
+  private ChannelFuture write(ByteBuf bytes) {
+    int size = bytes.readableBytes();
+    memory.add(size);
+    return channel
+        .writeAndFlush(new DefaultHttpContent(bytes))
+        .addListener(sent -> memory.add(-size));
   }
 
   @Override

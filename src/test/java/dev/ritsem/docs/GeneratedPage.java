@@ -39,7 +39,10 @@ public final class GeneratedPage {
 
   /** Escapes plain text for a paragraph or a table cell. */
   public static String escape(String text) {
-    return text.replaceAll("[*|]", "\\\\$0").replace("__", "\\_\\_").replace("<", "&lt;");
+    return text.replaceAll("[*|]", "\\\\$0")
+        .replace("__", "\\_\\_")
+        .replace("<", "&lt;")
+        .replace("](", "]\\(");
   }
 
   /** Formats a name or value as inline code. */

@@ -42,6 +42,9 @@ final class WarmUpScenario {
     medianOfLastGroup(rounds, CPU)
         .figures()
         .forEach((name, value) -> measurement.put("warm_" + name, value));
+    measurement.put(
+        "other_cores",
+        Math.max(measurement.get("cold_other_cores"), measurement.get("warm_other_cores")));
     measurement.put("warm_up_s", elapsedS);
     measurement.put("stable", isStable(rounds) ? 1 : 0);
   }

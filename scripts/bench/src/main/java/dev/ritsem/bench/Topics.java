@@ -2,16 +2,21 @@ package dev.ritsem.bench;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Topics of the scenarios, and what is written to them. */
@@ -34,6 +39,22 @@ final class Topics {
   static void create(String topic, int partitions, int replicationFactor) throws Exception {
     begin(topic, partitions, replicationFactor);
     awaitLeaders(topic, partitions, replicationFactor);
+    awaitServed(topic, partitions);
+  }
+
+  /**
+   * Kafka lists a leader before it serves. If it then rejects a producer's first batch and accepts
+   * the second, the first is retried as out of order until the delivery timeout.
+   */
+  private static void awaitServed(String topic, int partitions) {
+    List<TopicPartition> all =
+        IntStream.range(0, partitions).mapToObj(index -> new TopicPartition(topic, index)).toList();
+    // Unlike the admin client, a consumer retries if a broker does not know the topic yet.
+    try (KafkaConsumer<byte[], byte[]> consumer =
+        new KafkaConsumer<>(
+            Parameters.consumer(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+      consumer.endOffsets(all, Duration.ofSeconds(LEADERS_LIMIT_S));
+    }
   }
 
   /**

@@ -187,13 +187,16 @@ class ControllerActorTest {
     for (int topic = 0; topic < 20; topic++) {
       answer(create(controller, "topic-" + topic));
     }
+    // Akka skips a snapshot while it deletes the previous one's events, until more events arrive.
+    Patience.awaitAsserted(
+        () -> {
+          answer(controller.ask(new ReserveProducerIds()));
+          assertThat(journal.persistedInStorage(ControllerActor.PERSISTENCE_ID.id()))
+              .as("events that two snapshots have made superfluous are gone")
+              .hasSizeLessThan(15);
+        });
     ClusterImage before = publisher.current();
     stop(first);
-    Patience.awaitAsserted(
-        () ->
-            assertThat(journal.persistedInStorage(ControllerActor.PERSISTENCE_ID.id()))
-                .as("events that two snapshots have made superfluous are gone")
-                .hasSizeLessThan(15));
 
     ImagePublisher republished = new ImagePublisher();
     registerNode(new ControllerProxy(spawn(3, republished), actors.system(), republished));

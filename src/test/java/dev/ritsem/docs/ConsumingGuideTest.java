@@ -83,6 +83,29 @@ class ConsumingGuideTest {
   }
 
   @Test
+  @RitsemTest
+  void theExampleOfTheReadme(ActorSystem<Void> system, @BootstrapServers String servers)
+      throws Exception {
+    List<String> lines = LINES;
+    ConsumerSettings<String, String> consumerSettings = settings(servers);
+    ProducerSettings<String, String> producerSettings =
+        ProducerSettings.create(new StringSerializer(), new StringSerializer())
+            .withBootstrapServers(servers);
+
+    Source.from(lines)
+        .map(line -> new ProducerRecord<String, String>("rides", line))
+        .runWith(Producer.sink(producerSettings), system);
+
+    CompletionStage<List<String>> firstRides =
+        Consumer.plainSource(consumerSettings, Subscriptions.topics("rides"))
+            .map(ConsumerRecord::value)
+            .take(3)
+            .runWith(Sink.seq(), system);
+
+    assertThat(get(firstRides)).isEqualTo(lines);
+  }
+
+  @Test
   void aMemberOfAGroup(
       ActorSystem<Void> system,
       Admin admin,

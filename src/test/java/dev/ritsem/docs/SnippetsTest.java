@@ -24,6 +24,7 @@ class SnippetsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "../../README.md",
         "develop/add-the-library.md",
         "develop/produce.md",
         "develop/consume.md",

@@ -1,23 +1,22 @@
 package dev.ritsem.bench;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
 
 /**
  * The warm-up of a new broker: rounds of writes and reads, until the CPU time per GB written has
- * stopped falling. The first round gives the {@code cold_} figures, and the median of the last
- * rounds gives the {@code warm_} figures. {@code stable} is 0 if the time limit came first.
+ * stopped falling. The first round gives the {@code cold_} figures, and the mean of the last rounds
+ * gives the {@code warm_} figures. {@code stable} is 0 if the time limit came first.
  */
 final class WarmUpScenario {
   private static final int PARTITIONS = 6;
   private static final int WRITE_S = 6;
   private static final String CPU = "broker_cpu_s_per_gb";
 
-  /** Rounds are compared in groups of this size, because single rounds are too noisy. */
-  private static final int GROUP = 3;
+  /** Rounds are averaged in groups. The size is even, because fast and slow rounds alternate. */
+  private static final int GROUP = 4;
 
   private static final double TOLERANCE = 0.1;
 
@@ -39,9 +38,9 @@ final class WarmUpScenario {
       elapsedS = (System.nanoTime() - start) / 1e9;
     } while (!isStable(rounds) && elapsedS < limitS);
     rounds.get(0).figures().forEach((name, value) -> measurement.put("cold_" + name, value));
-    medianOfLastGroup(rounds, CPU)
-        .figures()
-        .forEach((name, value) -> measurement.put("warm_" + name, value));
+    for (String name : rounds.get(0).figures().keySet()) {
+      measurement.put("warm_" + name, meanOfLastGroup(rounds, name));
+    }
     measurement.put(
         "other_cores",
         Math.max(measurement.get("cold_other_cores"), measurement.get("warm_other_cores")));
@@ -72,17 +71,18 @@ final class WarmUpScenario {
     if (rounds.size() < 2 * GROUP) {
       return false;
     }
-    String share = MeasuredProcess.COMPILER_SHARE;
-    double now = medianOfLastGroup(rounds, CPU).get(CPU);
-    double before = medianOfLastGroup(rounds.subList(0, rounds.size() - GROUP), CPU).get(CPU);
-    return Math.abs(now - before) <= TOLERANCE * before
-        && medianOfLastGroup(rounds, share).get(share) <= COMPILER_SHARE_MAX;
+    List<Measurement> earlier = rounds.subList(0, rounds.size() - GROUP);
+    double before = meanOfLastGroup(earlier, CPU);
+    return Math.abs(meanOfLastGroup(rounds, CPU) - before) <= TOLERANCE * before
+        && meanOfLastGroup(earlier, MeasuredProcess.COMPILER_SHARE) <= COMPILER_SHARE_MAX
+        && meanOfLastGroup(rounds, MeasuredProcess.COMPILER_SHARE) <= COMPILER_SHARE_MAX;
   }
 
-  private static Measurement medianOfLastGroup(List<Measurement> rounds, String figure) {
-    List<Measurement> group =
-        new ArrayList<>(rounds.subList(Math.max(0, rounds.size() - GROUP), rounds.size()));
-    group.sort(Comparator.comparingDouble(round -> round.get(figure)));
-    return group.get(group.size() / 2);
+  private static double meanOfLastGroup(List<Measurement> rounds, String figure) {
+    return rounds.stream()
+        .skip(Math.max(0, rounds.size() - GROUP))
+        .mapToDouble(round -> round.get(figure))
+        .average()
+        .orElseThrow();
   }
 }

@@ -62,7 +62,7 @@ class LargeSegmentRepairIT {
       Deadline.in(PATIENCE)
           .await(
               "the repair",
-              () -> leader.log().contains("no damaged offsets are left"),
+              () -> leader.log().contains("all damaged offsets resolved"),
               cluster::logTails);
       repair = reading.elapsed();
     }

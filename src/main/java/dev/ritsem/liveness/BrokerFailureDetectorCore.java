@@ -372,20 +372,20 @@ final class BrokerFailureDetectorCore {
 
   private @Nullable String reason(BrokerId id, Session session, long now) {
     if (hasCrashed(id, session.brokerEpoch(), now)) {
-      return "its process has ended";
+      return "its process has exited";
     }
     Long member = session.member();
     if (member != null && removed.contains(member)) {
-      return "the cluster removed its member";
+      return "its node was removed from the cluster";
     }
     if (member == null) {
       List<Member> known = members.values().stream().filter(m -> m.broker().equals(id)).toList();
       if (known.isEmpty()) {
-        return "its node is no member of the cluster";
+        return "its node is not a cluster member";
       }
       boolean silent = now - session.heartbeatAt() > SILENT_HEARTBEATS * heartbeatNanos;
       if (silent && known.stream().noneMatch(Member::reachable)) {
-        return "its member is unreachable, and it sends no heartbeats";
+        return "its node is unreachable and sends no heartbeats";
       }
     }
     if (now - session.heartbeatAt() > sessionNanos) {

@@ -348,13 +348,17 @@ final class BrokerSessionActor extends AbstractBehavior<BrokerSessionActor.Comma
     leaseExpired = lease.isExpired();
     if (leaseExpired) {
       if (!core.isLeaving()) {
-        getContext().getLog().warn("Lease expired: rejecting requests for led partitions");
+        getContext()
+            .getLog()
+            .warn("Lease expired: rejecting requests for the partitions that this broker leads");
       }
       session.notifyLapse();
       core.sendHeartbeatNow(now);
     } else {
       if (leaseHeldBefore) {
-        getContext().getLog().info("Lease renewed: serving led partitions again");
+        getContext()
+            .getLog()
+            .info("Lease renewed: serving the partitions that this broker leads again");
       }
       leaseHeldBefore = true;
     }

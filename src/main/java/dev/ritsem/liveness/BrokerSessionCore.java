@@ -193,9 +193,9 @@ final class BrokerSessionCore {
       } else if (now - since > duplicateNanos) {
         fail(
             error,
-            "node.id %s is in use by another broker of this cluster, which is alive: give this node"
+            "node.id %s is in use by another live broker in this cluster: give this node"
                     .formatted(self)
-                + " an id of its own, or stop the other one");
+                + " a unique id, or stop the other broker");
       }
     }
   }

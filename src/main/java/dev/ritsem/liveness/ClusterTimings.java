@@ -62,7 +62,7 @@ public record ClusterTimings(
     }
     if (heartbeat.multipliedBy(2).compareTo(lease) >= 0) {
       throw new IllegalArgumentException(
-          "one late response to heartbeats every %s would end a lease of %s"
+          "with heartbeats every %s, one late response would expire a lease of %s"
               .formatted(heartbeat, lease));
     }
   }

@@ -177,7 +177,7 @@ public final class ControllerSingleton extends AbstractBehavior<ControllerMessag
   private Behavior<ControllerMessage> onTerminated(Terminated stopped) {
     getContext()
         .getLog()
-        .error("the controller has stopped; the metadata of the cluster cannot change any more");
+        .error("The controller has stopped; the cluster metadata can no longer be changed");
     return Behaviors.stopped();
   }
 

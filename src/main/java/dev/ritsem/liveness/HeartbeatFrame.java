@@ -244,7 +244,7 @@ public final class HeartbeatFrame {
   private static String text(ByteBuffer frame) {
     short length = frame.getShort();
     if (length < 0 || length > frame.remaining()) {
-      throw new IllegalArgumentException("a text of " + length + " bytes");
+      throw new IllegalArgumentException("invalid string length " + length);
     }
     byte[] bytes = new byte[length];
     frame.get(bytes);
@@ -252,7 +252,7 @@ public final class HeartbeatFrame {
   }
 
   private static IllegalArgumentException unknown(byte type) {
-    return new IllegalArgumentException("type " + type);
+    return new IllegalArgumentException("unknown frame type " + type);
   }
 
   private static <T> T read(ByteBuffer frame, String what, Supplier<T> fields) {
@@ -260,10 +260,11 @@ public final class HeartbeatFrame {
     try {
       read = fields.get();
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw new MalformedException("a %s is malformed: %s".formatted(what, e), e);
+      throw new MalformedException("malformed %s: %s".formatted(what, e), e);
     }
     if (frame.hasRemaining()) {
-      throw new MalformedException("%d bytes follow a %s".formatted(frame.remaining(), what), null);
+      throw new MalformedException(
+          "%d trailing bytes after a %s".formatted(frame.remaining(), what), null);
     }
     return read;
   }

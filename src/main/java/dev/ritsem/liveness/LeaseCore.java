@@ -53,7 +53,7 @@ final class LeaseCore {
     this.leaseNanos = timings.lease().toNanos();
     this.expiredAt = now;
     if (this.voters.isEmpty()) {
-      throw new IllegalArgumentException("a lease without voters");
+      throw new IllegalArgumentException("a lease requires at least one voter");
     }
   }
 

@@ -166,7 +166,9 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
 
   private Behavior<Command> onRequested(Requested command) {
     if (request != null) {
-      refuse(command.ask(), timedOut("The voters change one at a time, and a change is under way"));
+      refuse(
+          command.ask(),
+          timedOut("Another voter change is in progress; voters change one at a time"));
       return this;
     }
     request = command.ask();
@@ -250,7 +252,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
   private Behavior<Command> onStatusArrived(StatusArrived command) {
     QuorumStatus status = command.status();
     if (status == null || status.members().isEmpty() || image.version() == 0) {
-      return later(timedOut("The controller has not read the metadata yet"));
+      return later(timedOut("The controller has not loaded the metadata yet"));
     }
     VoterChange change = change();
     BrokerId added = change != null && change.added() ? change.voter() : null;
@@ -258,7 +260,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
     if (added != null && candidate == null && !status.members().contains(added)) {
       return later(
           timedOut(
-              "Node %s is not in the cluster, or its process.roles lack the controller"
+              "Node %s is not in the cluster, or its process.roles does not include controller"
                   .formatted(added)));
     }
     Step step =
@@ -269,7 +271,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
       return this;
     }
     if (!isLastChangeKnown()) {
-      return later(timedOut("Not all nodes have learned of the last change of the voters"));
+      return later(timedOut("The previous voter change has not reached all nodes yet"));
     }
     if (step instanceof Name name) {
       name(name.voters());
@@ -282,7 +284,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
   /** A controller whose journal fails meanwhile sends no response. */
   private void name(List<Voter> voters) {
     timers.startSingleTimer(new Continue(), RESPONSE_LIMIT);
-    getContext().getLog().info("Naming the voters of the metadata: {}", voters);
+    getContext().getLog().info("Publishing the metadata quorum voters: {}", voters);
     Ask<QuorumStatus> current = request;
     parts
         .controller()
@@ -333,7 +335,7 @@ final class VoterChanges extends AbstractBehavior<VoterChanges.Command> {
    * request continues with it.
    */
   private Behavior<Command> end(WireException reason) {
-    getContext().getLog().info("The voters stay as they are: {}", reason.getMessage());
+    getContext().getLog().info("Voters not changed: {}", reason.getMessage());
     Ask<QuorumStatus> refused = request;
     request = null;
     working = false;

@@ -117,21 +117,21 @@ final class VoterReplacement {
     }
     Optional<VoterStatus> unsure = silent.stream().filter(one -> !isLost(one)).findFirst();
     if (unsure.isPresent()) {
-      return waiting(lost.get(), "voter %s is silent, too".formatted(unsure.get().id()));
+      return waiting(lost.get(), "voter %s is not responding either".formatted(unsure.get().id()));
     }
     int present = members.size() - silent.size();
     // An even number of voters survives no more losses than the odd one below it.
     if (members.size() % 2 == 0) {
       return present >= majority(members.size() - 1)
           ? removal(lost.get())
-          : waiting(lost.get(), "too few others respond");
+          : waiting(lost.get(), "too few other voters are responding");
     }
     if (present + 1 < majority(members.size() + 1)) {
-      return waiting(lost.get(), "too few others respond");
+      return waiting(lost.get(), "too few other voters are responding");
     }
 
     if (others.isEmpty()) {
-      return waiting(lost.get(), "no other node runs with the role controller");
+      return waiting(lost.get(), "no other node with the controller role is running");
     }
     return attempts
         .next(others, nanoTime)
@@ -140,7 +140,7 @@ final class VoterReplacement {
             () ->
                 waiting(
                     lost.get(),
-                    "nodes %s did not catch up in time, and are tried again later"
+                    "nodes %s did not catch up in time and will be retried later"
                         .formatted(others)));
   }
 
@@ -167,7 +167,7 @@ final class VoterReplacement {
   private Decision growth(List<BrokerId> members, BrokerId next) {
     return new Decision(
         new VoterChange(next, NO_DIRECTORY, true),
-        "The metadata have %d of %d voters (%s); adding node %s"
+        "The metadata quorum has %d of %d voters (%s); adding node %s"
             .formatted(members.size(), votersMin, VoterPolicy.VOTERS_MIN, next));
   }
 
@@ -216,7 +216,7 @@ final class VoterReplacement {
   }
 
   private String describe(VoterStatus lost) {
-    return "Voter %s of the metadata has not responded for %,d s"
+    return "Metadata voter %s has not responded for %,d s"
         .formatted(lost.id(), lostAfter.toSeconds());
   }
 

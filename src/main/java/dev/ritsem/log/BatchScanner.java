@@ -168,7 +168,8 @@ final class BatchScanner {
     bufferedFrom = from;
     if (read < count) {
       throw new IOException(
-          "the file ends at %d; it should have bytes up to %d".formatted(from + read, end));
+          "unexpected end of file at position %d; expected data up to position %d"
+              .formatted(from + read, end));
     }
     return 0;
   }

@@ -80,7 +80,8 @@ public record ClosedLog(
           new Retention(view, config, flushedUpTo, nowMs).newestOfFirstSegmentMs(),
           view.epochs());
     } catch (IOException e) {
-      LOG.debug("{}: the next start opens the log", id, e);
+      LOG.debug(
+          "{}: cannot summarize the closed log; it will be opened at the next startup", id, e);
       return null;
     }
   }

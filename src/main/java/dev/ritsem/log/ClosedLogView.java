@@ -94,7 +94,7 @@ record ClosedLogView(ClosedLog log, LeaderEpochs epochs, Supplier<CompletableFut
   private WireException notOpen() {
     CompletableFuture<Void> unused = whenOpen.get();
     return new WireException(
-        ErrorCode.NOT_LEADER_OR_FOLLOWER, "The log was not used for long and is being opened");
+        ErrorCode.NOT_LEADER_OR_FOLLOWER, "The log was idle and is being reopened");
   }
 
   @Override

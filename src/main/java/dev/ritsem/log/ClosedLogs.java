@@ -73,7 +73,7 @@ public final class ClosedLogs {
     } catch (NoSuchFileException e) {
       return closed;
     } catch (CorruptFileException e) {
-      LOG.warn("{}; opening all logs at once", e.getMessage());
+      LOG.warn("{}; opening all logs immediately", e.getMessage());
       closed.changed = true;
     }
     disk.delete(file);
@@ -93,7 +93,7 @@ public final class ClosedLogs {
               .mapToLong(Disk.Entry::sizeInBytes)
               .sum();
     } catch (IOException e) {
-      LOG.debug("{} is opened at the start, which reports its fault", files, e);
+      LOG.debug("{} will be opened at startup, which will report the error", files, e);
       return false;
     }
   }
@@ -187,7 +187,7 @@ public final class ClosedLogs {
     if (end < 0
         || !text.startsWith(VERSION)
         || !text.substring(end).equals(CHECKSUM + checksum(text.substring(0, end)) + "\n")) {
-      throw new CorruptFileException(file, "its version is unknown or its checksum is wrong");
+      throw new CorruptFileException(file, "unknown version or checksum mismatch");
     }
     return text.substring(VERSION.length(), end).lines().map(ClosedLogs::log).toList();
   }

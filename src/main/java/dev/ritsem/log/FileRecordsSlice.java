@@ -46,7 +46,8 @@ final class FileRecordsSlice implements RecordsSlice {
     long sent = open.transferTo(at, remaining, channel);
     if (sent == 0 && open.size() <= at) {
       throw new EOFException(
-          "%s ends at %d; bytes from %d on were promised".formatted(file.path(), open.size(), at));
+          "%s ends at position %d; expected data starting at position %d"
+              .formatted(file.path(), open.size(), at));
     }
     return sent;
   }
@@ -57,7 +58,8 @@ final class FileRecordsSlice implements RecordsSlice {
     int read = open.read(bytes, position);
     if (read < sizeInBytes) {
       throw new EOFException(
-          "%s holds %d of %d bytes from %d on".formatted(file.path(), read, sizeInBytes, position));
+          "%s contains only %d of the %d bytes expected at position %d"
+              .formatted(file.path(), read, sizeInBytes, position));
     }
     return bytes.flip();
   }
@@ -69,7 +71,7 @@ final class FileRecordsSlice implements RecordsSlice {
     int read = open.read(bytes, position + from);
     if (read < wanted) {
       throw new EOFException(
-          "%s holds %d of %d bytes from %d on"
+          "%s contains only %d of the %d bytes expected at position %d"
               .formatted(file.path(), read, wanted, position + from));
     }
     target.position(target.position() + wanted);

@@ -34,7 +34,7 @@ record FollowerBatches(ByteBuffer buffer, long firstOffset, long lastOffset, lon
       if (batch.baseOffset() < nextOffset) {
         throw new WireException(
             ErrorCode.OFFSET_OUT_OF_RANGE,
-            "The batch at offset %d for %s begins before %d, where the log goes on"
+            "The batch at offset %d for %s starts before the next expected offset %d"
                 .formatted(batch.baseOffset(), partition, nextOffset));
       }
       firstOffset = firstOffset < 0 ? batch.baseOffset() : firstOffset;

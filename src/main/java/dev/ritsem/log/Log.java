@@ -290,7 +290,7 @@ public final class Log implements Checkpointed {
       snapshots.write(logEndOffset, producers.all());
       chain.begin(logEndOffset, clock.nowMs());
     } catch (IOException e) {
-      throw new LogIoException("begin a segment in", directory, e);
+      throw new LogIoException("create a segment in", directory, e);
     }
     tailOffset = NO_TAIL;
     changedSinceOpen = true;
@@ -557,7 +557,7 @@ public final class Log implements Checkpointed {
         flusher.close(directory, view, producers.isEmpty() ? null : snapshots.at(logEndOffset));
       }
     } catch (IOException e) {
-      throw breakDown("it could not be closed in order", e);
+      throw breakDown("it could not be closed cleanly", e);
     } finally {
       releaseSegments();
     }

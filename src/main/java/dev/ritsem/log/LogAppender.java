@@ -61,7 +61,7 @@ final class LogAppender {
     if (producers.mayRepeatDamaged(batch, openedMs) && log.nowMs() - openedMs < RETRY_MS_MAX) {
       throw new WireException(
           ErrorCode.KAFKA_STORAGE_ERROR,
-          "Partition %s has damaged records, of which this batch may be a duplicate; send it again after the repair"
+          "Partition %s has damaged records, so this batch cannot be checked for duplicates; retry after the repair"
               .formatted(log.id().topicPartition()));
     }
   }
@@ -124,7 +124,7 @@ final class LogAppender {
       producers.appended(buffer, active.transactionIndex());
     } catch (IOException | RuntimeException e) {
       // The batches are in the file, but the states of producers and readers are unknown.
-      throw log.breakDown("what was appended could not be taken into account", e);
+      throw log.breakDown("the log state could not be updated after an append", e);
     }
     log.appended(RecordBatch.at(buffer, buffer.position()).baseOffset(), lastOffset, position);
   }
@@ -142,7 +142,7 @@ final class LogAppender {
       active.cutTornBytes(file);
     } catch (IOException e) {
       failure.addSuppressed(e);
-      throw log.breakDown("the torn rest of an append cannot be removed", failure);
+      throw log.breakDown("a partially written append could not be rolled back", failure);
     }
   }
 }

@@ -50,7 +50,7 @@ public final class LogCleaning {
       return CleanableLog.of(
           view, log.config(), flusher.closedUpTo(), cleanedUpToOffset, log.nowMs());
     } catch (IOException e) {
-      throw new LogIoException("look through", log.directory(), e);
+      throw new LogIoException("scan", log.directory(), e);
     }
   }
 
@@ -95,7 +95,7 @@ public final class LogCleaning {
         snapshots.remove(source.baseOffset());
       }
     } catch (IOException e) {
-      throw log.breakDown("a cleaned segment is not quite in its place", e);
+      throw log.breakDown("a cleaned segment was only partially swapped in", e);
     }
     cleaned.putInPlace();
     log.publish();

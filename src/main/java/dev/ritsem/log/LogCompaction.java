@@ -188,7 +188,7 @@ public final class LogCompaction implements LogWork {
   private OffsetMap offsets() {
     OffsetMap map = newest;
     if (map == null) {
-      throw new IllegalStateException("the keys are not known yet");
+      throw new IllegalStateException("the offset map has not been built yet");
     }
     return map;
   }
@@ -197,7 +197,7 @@ public final class LogCompaction implements LogWork {
     BatchCleaner with = cleaner;
     SegmentCopy.Buffers both = buffers;
     if (with == null || both == null) {
-      throw new IllegalStateException("nothing is planned yet");
+      throw new IllegalStateException("the compaction has not been planned yet");
     }
     boolean transactions = false;
     for (Segment source : sources) {

@@ -188,7 +188,7 @@ final class LogLoader {
       long baseOffset = LogFileNames.offset(file.name(), LogFileNames.LOG).orElseThrow();
       if (file.sizeInBytes() > Integer.MAX_VALUE) {
         throw new CorruptFileException(
-            file.path(), file.sizeInBytes() + " bytes are more than a segment can have");
+            file.path(), file.sizeInBytes() + " bytes exceeds the maximum segment size");
       }
       Segment segment =
           Segment.existing(
@@ -293,7 +293,8 @@ final class LogLoader {
       boolean gap = i > from && segment.baseOffset() != logEndOffset;
       if (gap && segment.baseOffset() > state.flushedOffset()) {
         LOG.warn(
-            "{}: removing the segments from offset {} on; the log before them ends at {}",
+            "{}: removing the segments starting at offset {}; the preceding log ends at"
+                + " offset {}",
             directory,
             segment.baseOffset(),
             logEndOffset);

@@ -195,7 +195,7 @@ public final class LogMove implements LogWork {
         return;
       }
       if (!allOnline) {
-        throw new IOException("another copy may lie in a log directory that is offline");
+        throw new IOException("another copy may exist in an offline log directory");
       }
       for (Place other : others) {
         if (disk.exists(other.pathOf(id.topicPartition()).resolve(MARK))) {
@@ -205,7 +205,7 @@ public final class LogMove implements LogWork {
       }
       disk.delete(mark);
     } catch (IOException e) {
-      throw new LogIoException("end the move of", partition, e);
+      throw new LogIoException("complete the move of", partition, e);
     }
   }
 

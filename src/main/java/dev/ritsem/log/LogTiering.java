@@ -104,7 +104,7 @@ public final class LogTiering {
           || !verifier.damage().isEmpty()) {
         throw new CorruptFileException(
             closed.records(),
-            "damaged offsets %s; it is copied after its repair"
+            "damaged offsets %s; it will be uploaded after it is repaired"
                 .formatted(verifier.damage().stream().map(Damage::offsets).toList()));
       }
     } catch (IOException e) {
@@ -154,7 +154,7 @@ public final class LogTiering {
     try {
       return largest == RecordBatch.NO_TIMESTAMP ? segment.lastModifiedMs() : largest;
     } catch (IOException e) {
-      throw new LogIoException("look at", segment.file().path(), e);
+      throw new LogIoException("read the modification time of", segment.file().path(), e);
     }
   }
 

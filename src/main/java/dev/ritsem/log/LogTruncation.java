@@ -101,7 +101,7 @@ final class LogTruncation {
       replayProducers(endOffset);
       log.truncated(nextLogStartOffset, endOffset);
     } catch (IOException e) {
-      throw log.breakDown("a truncation stopped half-way", e);
+      throw log.breakDown("a truncation did not complete", e);
     }
   }
 

@@ -50,7 +50,7 @@ public final class PartitionMetadataFile {
       AtomicFile.replace(disk, file, content(id.topicId()));
     } else if (!found.get().isOf(id.topicId())) {
       throw new IOException(
-          "it belongs to a topic of the id %s, not %s".formatted(found.get().id(), id.topicId()));
+          "it belongs to topic id %s, not %s".formatted(found.get().id(), id.topicId()));
     } else if (found.get().checksum() != Checksum.CONFIRMED) {
       addChecksum(disk, file, content(id.topicId()));
     }
@@ -95,7 +95,7 @@ public final class PartitionMetadataFile {
       Checksum checksum = lines.size() == 2 ? Checksum.NONE : Checksum.INCOMPLETE;
       if (lines.size() > 2 && text.endsWith("\n")) {
         if (!lines.get(2).equals(CHECKSUM + " " + checksum(id))) {
-          throw new IllegalArgumentException("the checksum is wrong");
+          throw new IllegalArgumentException("checksum mismatch");
         }
         checksum = Checksum.CONFIRMED;
       }

@@ -139,7 +139,8 @@ public interface RemoteLog {
     private static WireException notAvailable() {
       return new WireException(
           ErrorCode.REPLICA_NOT_AVAILABLE,
-          "The records are in the remote storage, and its segments are not known yet");
+          "The records are in remote storage, and the remote segment metadata is not"
+              + " loaded yet");
     }
   }
 }

@@ -75,7 +75,7 @@ public record RemoteStart(long logStartOffset, long startOffset, ByteBuffer stat
       }
       return LeaderEpochs.of(entries);
     } catch (BufferUnderflowException e) {
-      throw damaged("the leader epochs are cut off");
+      throw damaged("the leader epochs are truncated");
     }
   }
 

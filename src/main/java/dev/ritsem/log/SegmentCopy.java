@@ -181,7 +181,7 @@ final class SegmentCopy {
 
   private void append(ByteBuffer batches) throws IOException {
     if (!target.fits(batches.remaining(), target.baseOffset())) {
-      throw new IOException("what was cleaned is larger than a segment can be");
+      throw new IOException("the cleaned data exceeds the maximum segment size");
     }
     target.append(batches, file);
     target.appended(batches, indexIntervalBytes);

@@ -47,7 +47,7 @@ final class SegmentFile {
    */
   synchronized DiskFile acquireForWriting() throws IOException {
     if (open != null && !appendable) {
-      throw new IllegalStateException(path + " is open for reading");
+      throw new IllegalStateException(path + " is open read-only");
     }
     appendable = true;
     return acquire();

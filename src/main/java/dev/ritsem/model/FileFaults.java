@@ -86,15 +86,15 @@ public final class FileFaults {
     } else if (fault instanceof FileAlreadyExistsException
         || fault instanceof NotDirectoryException
         || message.contains("Not a directory")) {
-      text = path + " is, or lies below, a file where a directory is needed";
+      text = path + " or one of its parents is a file, not a directory";
     } else if (message.contains("No space left on device") || message.contains("quota exceeded")) {
       text =
           "the disk is full%s: free space on it, or use another one"
               .formatted(path.equals(message) ? "" : " (" + path + ")");
     } else if (message.contains(TOO_MANY_FILES)) {
       text =
-          "too many open files: raise the limit of the process (ulimit -n, or LimitNOFILE of its"
-              + " service)";
+          "too many open files: raise the process limit (ulimit -n, or LimitNOFILE in"
+              + " the systemd unit)";
     } else if (message.contains("Read-only file system")) {
       text = path + " is on a file system that is mounted read-only";
     }

@@ -48,7 +48,7 @@ final class PatternSize {
         size++;
       }
       if (size > sizeMax || enclosing.size() > DEPTH_MAX) {
-        return "too large, repetitions and nesting counted";
+        return "too large once repetitions and nesting are expanded";
       }
     }
     return "";

@@ -61,7 +61,8 @@ public final class PatternThread {
       return CompletableFuture.failedFuture(
           new CompletionException(
               new WireException(
-                  ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many patterns wait to be matched")));
+                  ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                  "Too many patterns are waiting to be matched")));
     }
   }
 }

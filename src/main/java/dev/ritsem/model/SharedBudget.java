@@ -151,7 +151,7 @@ public final class SharedBudget<K> {
   private void detach(Claim claim) {
     Owner owner = owners.get(claim.owner);
     if (owner == null) {
-      throw new IllegalStateException("a claim without an owner");
+      throw new IllegalStateException("the claim has no owner");
     }
     largestOwners.remove(owner);
     owner.largestClaims.remove(claim);

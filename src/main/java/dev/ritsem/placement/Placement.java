@@ -125,7 +125,7 @@ public final class Placement {
   public PlacedPartition create(int count) {
     PlacedPartition partition = add(List.of(nextLeader(brokers).orElseThrow().id()));
     if (!grow(partition, count)) {
-      throw new IllegalArgumentException(count + " replicas need as many open brokers");
+      throw new IllegalArgumentException("not enough eligible brokers for " + count + " replicas");
     }
     return partition;
   }

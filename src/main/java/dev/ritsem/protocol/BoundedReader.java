@@ -201,7 +201,7 @@ final class BoundedReader implements Readable {
   private void checkLength(int length) {
     if (length < 0 || length > buffer.remaining()) {
       throw malformed(
-          "a field announces " + length + " bytes where " + buffer.remaining() + " are left");
+          "a field declares " + length + " bytes, but " + buffer.remaining() + " remain");
     }
   }
 

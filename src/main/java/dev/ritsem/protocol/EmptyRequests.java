@@ -31,7 +31,7 @@ final class EmptyRequests {
       }
       return known.newInstance();
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("no request of " + api + " can be made", e);
+      throw new IllegalStateException("cannot instantiate a request for " + api, e);
     }
   }
 }

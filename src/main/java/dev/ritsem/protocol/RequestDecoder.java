@@ -58,7 +58,7 @@ public final class RequestDecoder {
     } catch (MalformedRequestException e) {
       throw e;
     } catch (BufferUnderflowException e) {
-      throw BoundedReader.malformed("the frame ends within a field");
+      throw BoundedReader.malformed("the frame ends in the middle of a field");
     } catch (UnsupportedVersionException e) {
       throw new MalformedRequestException(Reason.UNSUPPORTED_VERSION, String.valueOf(e));
     } catch (RuntimeException e) {
@@ -73,7 +73,7 @@ public final class RequestDecoder {
     int correlationId = frame.getInt();
     if (!table.serves(key)) {
       throw new MalformedRequestException(
-          Reason.UNKNOWN_API, "API key " + key + " (version " + version + ") is not served here");
+          Reason.UNKNOWN_API, "API key " + key + " (version " + version + ") is not supported");
     }
     ApiKeys api = ApiKeys.forId(key);
     if (!table.serves(key, version)) {
@@ -93,7 +93,7 @@ public final class RequestDecoder {
     if (api != ApiKeys.API_VERSIONS) {
       throw new MalformedRequestException(
           Reason.UNSUPPORTED_VERSION,
-          "version " + version + " of " + api.name + " is not served here");
+          "version " + version + " of " + api.name + " is not supported");
     }
     return new RequestFrame(
         api, (short) 0, correlationId, null, new ApiVersionsRequestData(), true);
@@ -105,7 +105,7 @@ public final class RequestDecoder {
       return null;
     }
     if (length > frame.remaining()) {
-      throw BoundedReader.malformed("the client id ends outside the frame");
+      throw BoundedReader.malformed("the client id extends beyond the frame");
     }
     int start = frame.position();
     frame.position(start + length);
@@ -132,7 +132,7 @@ public final class RequestDecoder {
   static void skipTags(BoundedReader reader) {
     int tags = reader.readUnsignedVarint();
     if (tags < 0 || tags > TAGS_MAX) {
-      throw BoundedReader.malformed("a header announces " + tags + " tagged fields");
+      throw BoundedReader.malformed("invalid tagged field count " + tags + " in the header");
     }
     for (int i = 0; i < tags; i++) {
       int tag = reader.readUnsignedVarint();

@@ -62,7 +62,7 @@ public final class ResponseDecoder {
     } catch (MalformedRequestException e) {
       throw e;
     } catch (BufferUnderflowException e) {
-      throw BoundedReader.malformed("the response ends within a field");
+      throw BoundedReader.malformed("the response ends in the middle of a field");
     } catch (RuntimeException e) {
       throw BoundedReader.malformed(String.valueOf(e.getMessage()));
     }

@@ -41,7 +41,7 @@ public final class WireRecords implements BaseRecords {
    */
   @Override
   public RecordsSend<? extends BaseRecords> toSend() {
-    throw new UnsupportedOperationException("records of this broker are sent by slice");
+    throw new UnsupportedOperationException("these records can only be sent as a slice");
   }
 
   /**
@@ -65,7 +65,7 @@ public final class WireRecords implements BaseRecords {
     if (records == null) {
       return NOTHING.duplicate();
     }
-    throw new IllegalArgumentException("records of an unknown kind: " + records.getClass());
+    throw new IllegalArgumentException("unknown records type: " + records.getClass());
   }
 
   /** The same in a buffer of their own, which stays valid after the release of the message. */

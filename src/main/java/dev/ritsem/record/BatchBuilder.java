@@ -146,7 +146,7 @@ public final class BatchBuilder implements AutoCloseable {
       @Nullable ByteBuffer value,
       List<RecordHeader> headers) {
     if (built) {
-      throw new IllegalStateException("the batch is built; it takes no more records");
+      throw new IllegalStateException("cannot append records to a batch that is already built");
     }
     if (timestampMs < RecordBatch.NO_TIMESTAMP) {
       throw new IllegalArgumentException("timestamp " + timestampMs + " is negative");

@@ -155,7 +155,7 @@ public final class BatchFilter {
           }
         });
     if (buffer.overflowed()) {
-      throw corrupt("written anew it is larger than a batch can be");
+      throw corrupt("the rewritten batch exceeds the maximum batch size");
     }
     ByteBuffer written = buffer.buffer();
     int size = written.position();
@@ -190,7 +190,7 @@ public final class BatchFilter {
   private static void skipTo(long end, RecordCursor records) {
     long rest = end - records.consumed();
     if (rest < 0) {
-      throw new MalformedRecordsException("a record is not as long as it says");
+      throw new MalformedRecordsException("a record does not match its declared length");
     }
     records.skip((int) rest);
   }

@@ -29,7 +29,7 @@ final class BoundedDecompression extends InputStream {
     try {
       read = codec.read(target, offset, length);
     } catch (RuntimeException e) {
-      throw new IOException("broken compressed records: " + e.getMessage(), e);
+      throw new IOException("corrupt compressed records: " + e.getMessage(), e);
     }
     if (read > 0) {
       readBytes += read;
@@ -45,7 +45,7 @@ final class BoundedDecompression extends InputStream {
     try {
       codec.close();
     } catch (RuntimeException e) {
-      throw new IOException("broken compressed records: " + e.getMessage(), e);
+      throw new IOException("corrupt compressed records: " + e.getMessage(), e);
     }
   }
 }

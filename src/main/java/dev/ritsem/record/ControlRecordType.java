@@ -51,7 +51,7 @@ public enum ControlRecordType {
       throw new IllegalArgumentException(
           "the key of a control record has "
               + recordKey.remaining()
-              + " bytes; it needs "
+              + " bytes; expected "
               + KEY_BYTES);
     }
     short version = recordKey.getShort(recordKey.position());

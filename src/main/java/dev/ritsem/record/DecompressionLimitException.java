@@ -11,6 +11,6 @@ public final class DecompressionLimitException extends IOException {
   }
 
   DecompressionLimitException(long limit, String what) {
-    super("the compressed records hold more than " + limit + " " + what);
+    super("the compressed records contain more than " + limit + " " + what);
   }
 }

@@ -47,7 +47,7 @@ public record EndTransactionMarker(ControlRecordType outcome, int coordinatorEpo
     ByteBuffer value = controlRecord.value();
     if (key == null || value == null || value.remaining() < VALUE_BYTES) {
       throw new IllegalArgumentException(
-          "the control record at offset " + controlRecord.offset() + " is cut off");
+          "the control record at offset " + controlRecord.offset() + " is truncated");
     }
     return new EndTransactionMarker(
         ControlRecordType.of(key), value.getInt(value.position() + Short.BYTES));

@@ -48,7 +48,7 @@ public final class FieldReader {
   public String string() {
     String text = nullableString();
     if (text == null) {
-      throw new IllegalArgumentException("a string is null that must not be");
+      throw new IllegalArgumentException("a non-nullable string is null");
     }
     return text;
   }
@@ -102,7 +102,7 @@ public final class FieldReader {
   public int arrayLength() {
     int length = nullableArrayLength();
     if (length < 0) {
-      throw new IllegalArgumentException("an array is null that must not be");
+      throw new IllegalArgumentException("a non-nullable array is null");
     }
     return length;
   }
@@ -111,7 +111,7 @@ public final class FieldReader {
     int length = flexible ? unsignedVarint() - 1 : buffer.getInt();
     if (length > buffer.remaining()) {
       throw new IllegalArgumentException(
-          "an array of " + length + " elements in " + buffer.remaining() + " bytes");
+          "invalid array length " + length + " with " + buffer.remaining() + " bytes remaining");
     }
     return length;
   }
@@ -157,7 +157,7 @@ public final class FieldReader {
       int tag = unsignedVarint();
       int length = unsignedVarint();
       if (length < 0 || length > buffer.remaining()) {
-        throw new IllegalArgumentException("a tagged field of " + length + " bytes");
+        throw new IllegalArgumentException("invalid tagged field length " + length);
       }
       int end = buffer.position() + length;
       field.accept(tag);
@@ -167,7 +167,8 @@ public final class FieldReader {
 
   private byte[] raw(int length) {
     if (length < 0 || length > buffer.remaining()) {
-      throw new IllegalArgumentException(length + " bytes in " + buffer.remaining());
+      throw new IllegalArgumentException(
+          "cannot read " + length + " bytes with " + buffer.remaining() + " remaining");
     }
     byte[] content = new byte[length];
     buffer.get(content);
@@ -183,6 +184,6 @@ public final class FieldReader {
         return value;
       }
     }
-    throw new IllegalArgumentException("a varint of more than five bytes");
+    throw new IllegalArgumentException("a varint is longer than 5 bytes");
   }
 }

@@ -59,7 +59,7 @@ public final class FieldWriter {
     }
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     if (utf8.length > Short.MAX_VALUE) {
-      throw new IllegalArgumentException("a string of " + utf8.length + " bytes does not fit");
+      throw new IllegalArgumentException("a string of " + utf8.length + " bytes is too long");
     }
     if (flexible) {
       unsignedVarint(utf8.length + 1);

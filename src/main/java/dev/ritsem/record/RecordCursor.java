@@ -228,6 +228,6 @@ final class RecordCursor {
   }
 
   private static MalformedRecordsException endOfRecords() {
-    return new MalformedRecordsException("the batch ends within a record");
+    return new MalformedRecordsException("the batch ends in the middle of a record");
   }
 }

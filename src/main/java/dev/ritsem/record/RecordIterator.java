@@ -145,7 +145,7 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
       LogRecord record = readRecord();
       index++;
       if (index == count && !records.atEnd()) {
-        throw new MalformedRecordsException("the batch goes on after its last record");
+        throw new MalformedRecordsException("the batch has trailing bytes after its last record");
       }
       return record;
     } catch (MalformedRecordsException | UncheckedIOException e) {
@@ -185,7 +185,8 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     }
     List<RecordHeader> headers = readHeaders(headerCount);
     if (records.consumed() != end) {
-      throw new MalformedRecordsException("record %d is not as long as it says".formatted(index));
+      throw new MalformedRecordsException(
+          "record %d does not match its declared length".formatted(index));
     }
     return new LogRecord(offset, timestamp, key, value, headers);
   }
@@ -217,14 +218,14 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
       return List.of();
     }
     if (headerCount < 0) {
-      throw new MalformedRecordsException("a record announces " + headerCount + " headers");
+      throw new MalformedRecordsException("invalid header count " + headerCount);
     }
     List<RecordHeader> headers = new ArrayList<>();
     long keptBytes = 0;
     for (int i = 0; i < headerCount; i++) {
       int keyLength = records.readVarint();
       if (keyLength < 0) {
-        throw new MalformedRecordsException("a header's key announces " + keyLength + " bytes");
+        throw new MalformedRecordsException("invalid header key length " + keyLength);
       }
       if (outline && (i >= OUTLINE_HEADERS_MAX || keptBytes >= OUTLINE_HEADER_BYTES_MAX)) {
         isCut = true;

@@ -102,13 +102,13 @@ final class RecordsCheck {
       }
       if (records.consumed() != end) {
         throw new MalformedRecordsException(
-            "record %d announces %d bytes but has %d"
+            "record %d declares %d bytes but has %d"
                 .formatted(index, length, length + records.consumed() - end));
       }
       apply(index, timestampDelta, hasKey);
     }
     if (!records.atEnd()) {
-      throw new MalformedRecordsException("the batch goes on after its last record");
+      throw new MalformedRecordsException("the batch has trailing bytes after its last record");
     }
   }
 
@@ -125,7 +125,7 @@ final class RecordsCheck {
   private void skipHeaders(RecordCursor records) {
     int count = records.readVarint();
     if (count < 0) {
-      throw new MalformedRecordsException("a record announces " + count + " headers");
+      throw new MalformedRecordsException("invalid header count " + count);
     }
     if (count > rules.headersMax()) {
       throw new MalformedRecordsException(
@@ -137,7 +137,7 @@ final class RecordsCheck {
     for (int i = 0; i < count; i++) {
       int keyLength = records.readVarint();
       if (keyLength < 0) {
-        throw new MalformedRecordsException("a header's key announces " + keyLength + " bytes");
+        throw new MalformedRecordsException("invalid header key length " + keyLength);
       }
       if (schemas != null) {
         schemas.readHeader(records, keyLength);

@@ -191,7 +191,7 @@ public final class SchemaScan {
       // The first byte is 0, and then this is the id.
       return prefix == (prefix & 0xFFFF_FFFFL)
           ? problem(NamedSchema.of((int) prefix))
-          : "Its %s has no schema: use a serialiser with the schema registry".formatted(name);
+          : "Its %s has no schema: use a schema registry serializer".formatted(name);
     }
 
     private String problem(NamedSchema schema) {

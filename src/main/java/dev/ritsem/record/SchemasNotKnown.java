@@ -13,7 +13,7 @@ public final class SchemasNotKnown extends RuntimeException {
   private final transient Set<NamedSchema> values;
 
   SchemasNotKnown(Set<NamedSchema> keys, Set<NamedSchema> values) {
-    super("Schemas are not known yet", null, false, false);
+    super("Schemas are not loaded yet", null, false, false);
     this.keys = Set.copyOf(keys);
     this.values = Set.copyOf(values);
   }

@@ -50,7 +50,7 @@ final class SnappyInput extends InputStream {
     }
     int version = input.getInt(input.position() + Long.BYTES);
     if (version < FRAMING_VERSION_MIN) {
-      throw new IOException("snappy framing of version " + version);
+      throw new IOException("unsupported snappy framing version " + version);
     }
     input.position(input.position() + FRAMING_HEADER_BYTES);
     return true;
@@ -86,7 +86,7 @@ final class SnappyInput extends InputStream {
       } else if (!isAtNextStream()) {
         nextBlock(nextLength());
       } else if (!skipHeader(input)) {
-        throw new IOException("a damaged header between snappy streams");
+        throw new IOException("corrupt header between snappy streams");
       }
     }
     return true;
@@ -98,12 +98,16 @@ final class SnappyInput extends InputStream {
 
   private int nextLength() throws IOException {
     if (input.remaining() < Integer.BYTES) {
-      throw new EOFException("snappy block length cut off");
+      throw new EOFException("truncated snappy block length");
     }
     int length = input.getInt();
     if (length <= 0 || length > input.remaining()) {
       throw new IOException(
-          "snappy block of " + length + " bytes, where " + input.remaining() + " are left");
+          "invalid snappy block length "
+              + length
+              + " with "
+              + input.remaining()
+              + " bytes remaining");
     }
     return length;
   }
@@ -115,7 +119,8 @@ final class SnappyInput extends InputStream {
     input.get(compressed, 0, length);
     int size = Snappy.uncompressedLength(compressed, 0, length);
     if (size < 0 || size > (long) length * EXPANSION_MAX) {
-      throw new IOException("snappy block of " + length + " bytes claims to hold " + size);
+      throw new IOException(
+          "snappy block of " + length + " bytes declares an invalid uncompressed size of " + size);
     }
     if (block.length < size) {
       block = new byte[size];

@@ -147,7 +147,8 @@ final class CurrentRole implements ReplicaRole.Owner {
       return false;
     }
     logger.error(
-        "{}: offsets {} are lost, because no replica that was asked has them. This replica leads, and new records get these offsets",
+        "{}: offsets {} are lost, because none of the queried replicas has them. This"
+            + " replica is now the leader, and new records will reuse these offsets",
         log.id().topicPartition(),
         new OffsetRange(end, log.integrity().requiredEnd()));
     log.integrity().acceptEnd();

@@ -74,7 +74,7 @@ public final class DiskSpaceMetrics implements MetricsSource {
       try {
         found.put(directory, disk.space(directory));
       } catch (IOException e) {
-        log.debug("The free space of {} is not known", directory, e);
+        log.debug("Cannot determine the free space of {}", directory, e);
       }
     }
     spaces = found;

@@ -230,7 +230,7 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
       next.start = log.tiering().start().orElse(null);
     } catch (LogIoException e) {
       logger.warn(
-          "{}: a follower cannot begin after the copied records",
+          "{}: cannot bootstrap a follower from remote storage",
           partition.id().topicPartition(),
           e);
     } finally {

@@ -174,7 +174,7 @@ public final class IsrProposals extends AbstractBehavior<IsrProposals.Command> {
     boolean again;
     if (results == null) {
       logger.info(
-          "No answer from the controller to {} ISR proposals ({}); trying again in {} ms",
+          "No response from the controller to {} ISR proposals ({}); retrying in {} ms",
           answered.asked().size(),
           String.valueOf(answered.fault()),
           RETRY_DELAY.toMillis());

@@ -195,7 +195,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
         role.lead(open, lead.committed(), lead.recovery());
         manifests.sendIfSealedOrTrimmed(open);
       } catch (RuntimeException | Error fault) {
-        fail("the leader's role cannot be taken", fault);
+        fail("cannot become leader", fault);
       }
     } else if (assigned instanceof PartitionCommand.Follow follow) {
       role.follow(open, follow.leaderEpoch(), follow.leader(), follow.recovery());

@@ -296,7 +296,8 @@ public final class PartitionHandle implements Partition {
       return now.role() == Role.OFFLINE
           ? CompletableFuture.failedStage(
               new WireException(
-                  now.offlineReason(), "This broker has no role for " + id.topicPartition()))
+                  now.offlineReason(),
+                  "This broker is neither leader nor follower for " + id.topicPartition()))
           : CompletableFuture.completedStage(List.of());
     }
     if (resting != null) {
@@ -410,7 +411,7 @@ public final class PartitionHandle implements Partition {
         switch (error) {
           case KAFKA_STORAGE_ERROR -> "The log of " + id.topicPartition() + " is offline";
           case UNKNOWN_TOPIC_OR_PARTITION -> null;
-          default -> "This broker does not lead " + id.topicPartition();
+          default -> "This broker is not the leader for " + id.topicPartition();
         };
     return AppendResult.failed(error, message, now.leaderEpoch().value());
   }

@@ -84,7 +84,7 @@ public record PartitionRead(
     if (end.leaderEpoch() == NO_EPOCH) {
       throw new WireException(
           ErrorCode.OFFSET_OUT_OF_RANGE,
-          "The log holds nothing of epoch " + request.lastFetchedEpoch() + " or before");
+          "The log has no records of epoch " + request.lastFetchedEpoch() + " or earlier");
     }
     boolean diverges =
         end.leaderEpoch() < request.lastFetchedEpoch() || end.offset() < request.offset();

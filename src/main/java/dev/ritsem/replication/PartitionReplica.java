@@ -267,8 +267,8 @@ public final class PartitionReplica
   }
 
   private void onRecoveryFailed(RecoveryFailed failed) {
-    owner.tell(new PartitionCommand.GoOffline("The decisions of the replica cannot be read"));
-    report("cannot read the replica's decisions", failed.getFailure());
+    owner.tell(new PartitionCommand.GoOffline("The replica's journal cannot be read"));
+    report("cannot read the replica's journal", failed.getFailure());
   }
 
   private Effect<ReplicaEvent, ReplicaState> onAssign(ReplicaState state, Assign assign) {
@@ -281,7 +281,7 @@ public final class PartitionReplica
     try {
       decision = core.follow(state, assignment);
     } catch (IllegalStateException broken) {
-      owner.tell(new PartitionCommand.GoOffline("The replica's metadata contradicts itself"));
+      owner.tell(new PartitionCommand.GoOffline("The replica's metadata is inconsistent"));
       report("the controller's decisions contradict each other", broken);
       return Effect().none();
     }
@@ -405,7 +405,7 @@ public final class PartitionReplica
   private void onOwnerFailed(Throwable fault) {
     ownerFailed = true;
     partition.goOffline(ErrorCode.KAFKA_STORAGE_ERROR);
-    report("the owner of the log stopped", fault);
+    report("the partition actor stopped", fault);
   }
 
   private void report(String what, @Nullable Throwable fault) {

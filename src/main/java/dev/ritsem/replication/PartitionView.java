@@ -33,7 +33,8 @@ public record PartitionView(
     boolean offline = role == Role.OFFLINE;
     if (offline != (log == null) || offline == (offlineReason == ErrorCode.NONE)) {
       throw new IllegalArgumentException(
-          "an offline replica has a reason and no log, any other a log and no reason: "
+          "an offline replica must have a reason and no log, and any other replica a"
+              + " log and no reason: "
               + role
               + ", "
               + offlineReason);
@@ -89,13 +90,13 @@ public record PartitionView(
       if (currentLeaderEpoch < leaderEpoch) {
         throw new WireException(
             ErrorCode.FENCED_LEADER_EPOCH,
-            "The leader epoch is %d, the request has %d"
+            "The current leader epoch is %d, but the request has %d"
                 .formatted(leaderEpoch, currentLeaderEpoch));
       }
       if (currentLeaderEpoch > leaderEpoch) {
         throw new WireException(
             ErrorCode.UNKNOWN_LEADER_EPOCH,
-            "The leader epoch is %d, the request has %d"
+            "The current leader epoch is %d, but the request has %d"
                 .formatted(leaderEpoch, currentLeaderEpoch));
       }
     }

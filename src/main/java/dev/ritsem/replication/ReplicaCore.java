@@ -56,7 +56,7 @@ final class ReplicaCore {
     }
     if (!Objects.equals(leader(state.role()), assignment.leader())) {
       throw new IllegalStateException(
-          "leader epoch %s was decided as %s at partition epoch %d, and now it is said to be %s"
+          "leader epoch %s was recorded as %s at partition epoch %d, which conflicts with %s"
               .formatted(state.leaderEpoch(), state.role(), state.partitionEpoch(), assignment));
     }
     return Optional.empty();

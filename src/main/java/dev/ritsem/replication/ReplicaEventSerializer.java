@@ -117,7 +117,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
     } else if (object instanceof ReplicaState state) {
       return requiresRecords(state) ? STATE_WITH_LOG : STATE;
     }
-    throw new IllegalArgumentException("not a replica's event or state: " + object.getClass());
+    throw new IllegalArgumentException("not a replica event or state: " + object.getClass());
   }
 
   @Override
@@ -143,7 +143,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
     } catch (IOException | IllegalArgumentException e) {
       NotSerializableException fault =
           new NotSerializableException(
-              "%d bytes are not a replica's %s: %s".formatted(bytes.length, manifest, e));
+              "cannot deserialize %d bytes as replica %s: %s".formatted(bytes.length, manifest, e));
       fault.initCause(e);
       throw fault;
     }
@@ -327,7 +327,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
 
   private static void expect(JsonToken found, JsonToken expected) throws IOException {
     if (found != expected) {
-      throw new IOException("found " + found + " in place of " + expected);
+      throw new IOException("found " + found + " instead of " + expected);
     }
   }
 }

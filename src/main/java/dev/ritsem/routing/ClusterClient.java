@@ -101,7 +101,7 @@ public final class ClusterClient {
             metadata -> {
               if (metadata.brokers().find(broker) == null) {
                 throw new BrokerNotAvailableException(
-                    "Node %d is down, or is not a part of this cluster".formatted(broker));
+                    "Node %d is down or is not part of this cluster".formatted(broker));
               }
               return at(new BrokerId(broker), api, request, response);
             });

@@ -83,7 +83,7 @@ public final class Retries implements AutoCloseable {
               } else if (passedMs(beganAt) + pauseMs > timeoutMs) {
                 result.completeExceptionally(
                     new TimeoutException(
-                        "%s failed for %d ms, last with: %s"
+                        "%s failed for %d ms; last error: %s"
                             .formatted(what, timeoutMs, cause.getMessage()),
                         cause));
               } else {

@@ -145,7 +145,7 @@ final class DeletedTieredTopics {
       }
     } catch (InterruptedException | RuntimeException | IOException | RemoteStorageException e) {
       logger.warn(
-          "Remote segments of deleted topics remain for now; trying again in {} ms",
+          "Cannot delete the remote segments of deleted topics; retrying in {} ms",
           waitMs.getAsLong(),
           e);
       search.nextNanos = later();
@@ -174,7 +174,7 @@ final class DeletedTieredTopics {
                     new FindTieredTopics(
                         left.stream().map(DeletedTieredTopics::topic).distinct().toList())),
                 CONTROLLER_LIMIT,
-                "the controller cannot be asked for the tiered topics"));
+                "cannot get the tiered topics from the controller"));
     left.removeIf(
         segment ->
             tiered.contains(topic(segment)) || isOfPresent(image.find(topic(segment)), segment));
@@ -183,9 +183,9 @@ final class DeletedTieredTopics {
     }
     boolean complete = transfer.deleteAll(left);
     logger.info(
-        "{} remote segments of topics that are deleted, or not tiered any more, were left: {}",
+        "Found {} leftover remote segments of topics that are deleted or no longer" + " tiered: {}",
         left.size(),
-        complete ? "they are deleted now" : "those whose copy may still run are deleted later");
+        complete ? "deleted them" : "segments that may still be uploading will be deleted later");
     return complete;
   }
 

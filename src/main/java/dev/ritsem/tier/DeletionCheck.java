@@ -113,7 +113,8 @@ final class DeletionCheck {
     try {
       node.threads().execute(this::run);
     } catch (RejectedExecutionException e) {
-      logger.debug("{}: no object is verified, because the node stops", log.name(), e);
+      logger.debug(
+          "{}: skipping remote segment verification because the node is stopping", log.name(), e);
     }
   }
 

@@ -69,7 +69,7 @@ final class Downloads {
     queue.executeOrShed(
         topic,
         () -> run(download),
-        () -> refused.accept(new IOException("too many reads wait for the remote storage")));
+        () -> refused.accept(new IOException("too many reads are waiting for remote storage")));
   }
 
   private void run(Runnable download) {
@@ -107,7 +107,8 @@ final class Downloads {
       delayed.decrementAndGet();
       refused.accept(
           new IOException(
-              "too many reads wait for %s".formatted(TierSettings.FETCH_MAX_BYTES_PER_SECOND)));
+              "too many reads are waiting for %s"
+                  .formatted(TierSettings.FETCH_MAX_BYTES_PER_SECOND)));
       return;
     }
     var unused =

@@ -210,7 +210,7 @@ final class PartLoader {
       if (keep != null) {
         return null;
       }
-      throw new IOException("responses use all memory for records of the remote storage");
+      throw new IOException("pending responses are using all the memory for remote records");
     }
     boolean filled = false;
     try {
@@ -247,7 +247,7 @@ final class PartLoader {
       } catch (IOException | RemoteStorageException | RuntimeException e) {
         // Only read_committed consumers need them; their next fetch tries again and reports the
         // failure.
-        logger.debug("{}: the aborted transactions are not known", segment.remoteLogSegmentId(), e);
+        logger.debug("{}: cannot load the aborted transactions", segment.remoteLogSegmentId(), e);
       }
     }
     return part;

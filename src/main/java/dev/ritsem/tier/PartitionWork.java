@@ -206,7 +206,8 @@ final class PartitionWork {
     if (!tiered.refresh()) {
       delay.because(
           tiered.metadataProblem(),
-          "Copies go on when the metadata is there. If its topic lacks a leader, start its nodes");
+          "Uploads resume when the metadata is loaded. If the metadata topic has no"
+              + " leader, start the nodes that host it");
       return NOT_LOADED_MS;
     }
     if (stoppedEpoch == epoch
@@ -235,8 +236,9 @@ final class PartitionWork {
       long waitMs = copyLimit.begin(next.get().sizeInBytes());
       if (waitMs > 0) {
         delay.because(
-            "%s delays the copies of this node".formatted(TierSettings.COPY_MAX_BYTES_PER_SECOND),
-            "Raise it, or wait");
+            "%s is throttling this node's uploads"
+                .formatted(TierSettings.COPY_MAX_BYTES_PER_SECOND),
+            "Raise the limit, or wait");
         return Math.min(waitMs, intervalMs());
       }
       if (!tiered.copy(next.get())) {
@@ -252,11 +254,11 @@ final class PartitionWork {
     OptionalLong undecided = tiered.openTransaction();
     if (tiered.awaitsListing(sources.clock().nowMs())) {
       delay.because(
-          "the metadata of remote segments does not list the last upload",
+          "the remote segment metadata does not list the last upload",
           "Check the plugin in remote.log.metadata.manager.class.name");
     } else if (undecided.isPresent()) {
       delay.because(
-          "a transaction is open since offset " + undecided.getAsLong(),
+          "a transaction has been open since offset " + undecided.getAsLong(),
           "'ritsem transactions find-hanging' shows whether its producer is gone");
     } else {
       delay.end();
@@ -306,8 +308,9 @@ final class PartitionWork {
         delay.because(
             "the remote storage failed: " + e.getMessage(),
             e instanceof SegmentTransfer.CustomMetadataException
-                ? "Raise the limit and restart the nodes: copies go on with the next leader"
-                : "Repair the storage, its keys or its settings: copies are repeated by themselves");
+                ? "Raise the limit and restart the nodes: uploads resume with the next leader"
+                : "Check the remote storage, its credentials and its settings: uploads are"
+                    + " retried automatically");
       }
       return pauseAfter(e, failures++, "the remote storage failed");
     }
@@ -325,7 +328,7 @@ final class PartitionWork {
     long nextMs = (long) (pauseMs * (1 + jitter * (2 * sources.random().nextDouble() - 1)));
     if (before == 0) {
       logger.warn(
-          "{}-{}: {}; trying again in {} ms",
+          "{}-{}: {}; retrying in {} ms",
           name().topic(),
           name().partition(),
           what,

@@ -60,7 +60,7 @@ final class RemoteBatchCache {
     int capacity = Math.max(PART_BYTES, size);
     if (!canHold(size)) {
       throw new IOException(
-          "a batch of %,d bytes does not fit into the %,d bytes for remote records, which grow with the heap"
+          "a batch of %,d bytes does not fit into the remote record cache of %,d bytes; increase the heap size"
               .formatted(size, bytesMax));
     }
     while (bytes + capacity > bytesMax) {

@@ -100,7 +100,10 @@ final class RemoteIndexes {
     try {
       ByteBuffer unused = index(segment, IndexType.OFFSET);
     } catch (IOException | RemoteStorageException e) {
-      logger.debug("{}: parts are read one after the other", segment.remoteLogSegmentId(), e);
+      logger.debug(
+          "{}: cannot read the offset index; reading the segment sequentially",
+          segment.remoteLogSegmentId(),
+          e);
     }
   }
 

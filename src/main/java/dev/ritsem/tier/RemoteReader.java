@@ -118,7 +118,7 @@ final class RemoteReader {
 
   /** Ends the downloads that have not ended: threads may wait for them. */
   void close() {
-    IOException stopping = new IOException("the node stops");
+    IOException stopping = new IOException("the node is stopping");
     underWay.values().forEach(download -> download.completeExceptionally(stopping));
     services.streams().close();
   }
@@ -243,7 +243,7 @@ final class RemoteReader {
         reported.remove(reported.iterator().next());
       }
     }
-    logger.warn("{}: records of the remote storage cannot be read", topic, failure);
+    logger.warn("{}: cannot read records from remote storage", topic, failure);
   }
 
   private static Uuid id(RemoteLogSegmentMetadata segment) {

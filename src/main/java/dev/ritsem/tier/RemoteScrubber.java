@@ -114,7 +114,7 @@ final class RemoteScrubber {
     } catch (Exception | LinkageError e) {
       failed = true;
       logger.warn(
-          "The remote segment {} cannot be verified; trying again within a day",
+          "The remote segment {} cannot be verified; retrying within a day",
           segment.remoteLogSegmentId(),
           e);
     }
@@ -191,7 +191,7 @@ final class RemoteScrubber {
 
   /** Fails the requests that still wait; the thread has ended. */
   void close() {
-    IOException stopping = new IOException("the node stops");
+    IOException stopping = new IOException("the node is stopping");
     requested.values().forEach(result -> result.completeExceptionally(stopping));
   }
 }

@@ -65,7 +65,7 @@ final class RemoteTimeSearches {
             search.completeExceptionally(
                 new WireException(
                     ErrorCode.UNKNOWN_SERVER_ERROR,
-                    "Too many searches wait for the remote storage")));
+                    "Too many offset lookups are waiting for remote storage")));
     long limit = givenLimitMs > 0 ? givenLimitMs : limitMs.getAsLong();
     Future<?> end =
         timer.schedule(
@@ -73,7 +73,8 @@ final class RemoteTimeSearches {
               if (search.completeExceptionally(
                   new WireException(
                       ErrorCode.REQUEST_TIMED_OUT,
-                      "The remote storage was searched for %d ms".formatted(limit)))) {
+                      "The offset lookup in remote storage timed out after %d ms"
+                          .formatted(limit)))) {
                 reader.searchWasLate();
               }
             },
@@ -130,7 +131,7 @@ final class RemoteTimeSearches {
             reader.read(
                 segment, offset, RemoteBatchCache.PART_BYTES, /* atLeastOneBatch= */ true, end);
         if (read == null) {
-          throw new IOException("other readers need the memory for remote records");
+          throw new IOException("other readers are using the memory for remote records");
         }
         ByteBuffer batches = read.records().toByteBuffer();
         read.records().release();

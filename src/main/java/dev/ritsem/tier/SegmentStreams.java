@@ -111,7 +111,7 @@ final class SegmentStreams implements Closeable {
       int read = records.read(buffer, 0, Math.min(buffer.length, to.remaining()));
       if (read < 0) {
         throw new EOFException(
-            "the remote storage gave %d of %d bytes of %s from %d on"
+            "the remote storage returned only %d of %d bytes of %s at position %d"
                 .formatted(to.position(), to.limit(), segment.remoteLogSegmentId(), position));
       }
       to.put(buffer, 0, read);
@@ -174,7 +174,8 @@ final class SegmentStreams implements Closeable {
       try {
         closer.execute(() -> close(stream));
       } catch (RejectedExecutionException e) {
-        logger.warn("The remote storage does not close its streams: {} wait for that", CLOSING_MAX);
+        logger.warn(
+            "Remote storage streams are not closing: {} are waiting to be closed", CLOSING_MAX);
       }
     }
   }
@@ -183,7 +184,7 @@ final class SegmentStreams implements Closeable {
     try {
       stream.records().close();
     } catch (IOException e) {
-      logger.debug("A stream of the remote storage was not closed", e);
+      logger.debug("Cannot close a remote storage stream", e);
     }
   }
 

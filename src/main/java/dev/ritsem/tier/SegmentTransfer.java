@@ -199,7 +199,7 @@ final class SegmentTransfer {
     int bytes = custom.map(CustomMetadata::value).map(value -> value.length).orElse(0);
     if (bytes > customMetadataBytesMax) {
       throw new CustomMetadataException(
-          "The storage adds %d bytes of metadata to a segment of %s-%d. %s allows %d"
+          "The storage backend added %d bytes of custom metadata to a segment of %s-%d, but %s allows %d"
               .formatted(
                   bytes,
                   partition.topic(),
@@ -216,7 +216,7 @@ final class SegmentTransfer {
     } catch (RemoteStorageException | IOException e) {
       // The failure of the copy is logged.
       logger.debug(
-          "The rest of a failed copy remains in the remote storage for now: {}",
+          "Cannot yet delete the remains of a failed upload from remote storage: {}",
           started.remoteLogSegmentId(),
           e);
     }
@@ -303,6 +303,6 @@ final class SegmentTransfer {
   }
 
   private void await(CompletableFuture<Void> written) throws IOException, InterruptedException {
-    waits.await(written, METADATA_LIMIT, "The metadata of remote segments cannot be written");
+    waits.await(written, METADATA_LIMIT, "Cannot write remote segment metadata");
   }
 }

@@ -61,14 +61,14 @@ final class StorageCalls {
     }
     if (interrupted) {
       throw new InterruptedIOException(
-          "the remote storage did not respond in %d s, or the node stops".formatted(limitS));
+          "the remote storage did not respond in %d s, or the node is stopping".formatted(limitS));
     }
     return result;
   }
 
   private synchronized void begin(Thread thread) throws InterruptedIOException {
     if (closed) {
-      throw new InterruptedIOException("the node stops");
+      throw new InterruptedIOException("the node is stopping");
     }
     running.add(thread);
   }

@@ -219,7 +219,7 @@ final class TieredLog implements RemoteLog {
             () ->
                 new WireException(
                     ErrorCode.REPLICA_NOT_AVAILABLE,
-                    "No segment in the remote storage has offset " + offset));
+                    "No remote segment contains offset " + offset));
   }
 
   @Override
@@ -250,7 +250,8 @@ final class TieredLog implements RemoteLog {
         reader.aborted(copied, segmentWith(copied, fromOffset), fromOffset);
     if (known == null) {
       throw new WireException(
-          ErrorCode.REPLICA_NOT_AVAILABLE, "The aborted transactions have to be read again");
+          ErrorCode.REPLICA_NOT_AVAILABLE,
+          "The aborted transactions must be reloaded from remote storage");
     }
     return known.stream()
         .filter(one -> one.lastOffset() >= fromOffset && one.firstOffset() < upToOffset)
@@ -268,6 +269,6 @@ final class TieredLog implements RemoteLog {
 
   private static WireException notKnown() {
     return new WireException(
-        ErrorCode.REPLICA_NOT_AVAILABLE, "The segments in the remote storage are not known yet");
+        ErrorCode.REPLICA_NOT_AVAILABLE, "The remote segment metadata is not loaded yet");
   }
 }

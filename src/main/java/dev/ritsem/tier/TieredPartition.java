@@ -189,7 +189,7 @@ final class TieredPartition {
   /** What the metadata of the remote segments waits for. */
   String metadataProblem() {
     return (metadata instanceof SegmentHistory own ? own.waitsFor(name) : Optional.<String>empty())
-        .orElse("the metadata of its remote segments is being read");
+        .orElse("its remote segment metadata is loading");
   }
 
   /** Without those of later tiered epochs, which a node that is cut off does not know. */

@@ -230,8 +230,7 @@ public final class TieredStorage {
     try {
       check();
     } catch (RuntimeException e) {
-      logger.error(
-          "Looking for segments to copy failed; trying again in {} ms", CHECK_INTERVAL_MS, e);
+      logger.error("Cannot check for segments to upload; retrying in {} ms", CHECK_INTERVAL_MS, e);
     }
   }
 

@@ -24,12 +24,12 @@ public final class BindFaults {
           .formatted(port, PortHolder.find(port).map(holder -> " by " + holder).orElse(""));
     }
     if (text.contains("Cannot assign requested address")) {
-      return ("%s is not an address of this machine; use one that is, or no host to listen at all"
-              + " of them")
+      return ("%s is not an address of this machine; use a local address, or omit the host"
+              + " to listen on all interfaces")
           .formatted(host);
     }
     if (text.contains("Permission denied")) {
-      return "user %s may not listen at port %d%s"
+      return "user %s is not permitted to listen on port %d%s"
           .formatted(
               System.getProperty("user.name"),
               port,

@@ -133,11 +133,11 @@ public final class BlockingBrokerConnection {
     }
     int size = read(Integer.BYTES, deadline).getInt();
     if (size < Integer.BYTES || size > limits.maxFrameBytes()) {
-      throw new IOException("the broker announces a response of " + size + " bytes");
+      throw new IOException("invalid response size of " + size + " bytes from the broker");
     }
     ResponseDecoder.Decoded response = ResponseDecoder.decode(api, version, read(size, deadline));
     if (response.correlationId() != correlationId) {
-      throw new IOException("the broker responded to another request");
+      throw new IOException("the broker's response does not match the request");
     }
     return response.body();
   }

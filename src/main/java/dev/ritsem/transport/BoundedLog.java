@@ -46,7 +46,7 @@ public final class BoundedLog {
       leftOut = 0;
     }
     if (before > 0) {
-      log.info("{} ({} such lines before it were left out)", message.get(), before);
+      log.info("{} ({} similar messages suppressed)", message.get(), before);
     } else {
       log.info("{}", message.get());
     }

@@ -37,7 +37,8 @@ public record BrokerAddress(int brokerId, String host, int port) {
       }
     }
     if (addresses.isEmpty()) {
-      throw new IllegalArgumentException("bootstrap.servers '" + servers + "' names no broker");
+      throw new IllegalArgumentException(
+          "bootstrap.servers '" + servers + "' contains no broker address");
     }
     return List.copyOf(addresses);
   }

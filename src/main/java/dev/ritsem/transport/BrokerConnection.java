@@ -96,7 +96,7 @@ public final class BrokerConnection {
       loop.execute(() -> start(call));
     } catch (RejectedExecutionException e) {
       call.answer.completeExceptionally(
-          new DisconnectException("The client's threads have ended."));
+          new DisconnectException("The client's threads have terminated."));
     }
     return call.answer;
   }
@@ -230,7 +230,7 @@ public final class BrokerConnection {
         call.answer.whenComplete(
             (answer, failure) -> {
               if (failure != null) {
-                connectFailed("no versions were agreed upon: " + Dialler.reason(failure));
+                connectFailed("API version negotiation failed: " + Dialler.reason(failure));
               } else {
                 onVersions(opened, version, (ApiVersionsResponseData) answer);
               }
@@ -335,7 +335,7 @@ public final class BrokerConnection {
       // Responses come in order, so none can come before the overdue one.
       long timeoutMs = options.requestTimeoutMs();
       String reason =
-          "%s did not answer within %s"
+          "%s did not respond within %s"
               .formatted(
                   address, timeoutMs % 1_000 == 0 ? timeoutMs / 1_000 + " s" : timeoutMs + " ms");
       if (isReady()) {

@@ -23,7 +23,7 @@ public record ClientNetwork(InetAddress first) {
     try {
       return new ClientNetwork(InetAddress.getByAddress(address));
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("an address of another length", e);
+      throw new IllegalStateException("invalid IP address length", e);
     }
   }
 }

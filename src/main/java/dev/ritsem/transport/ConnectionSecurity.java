@@ -66,7 +66,7 @@ public interface ConnectionSecurity {
   default ConnectionSecurity withSaslPlain(String username, String password) {
     if (isInvalidForPlain(username) || isInvalidForPlain(password)) {
       throw new IllegalArgumentException(
-          "SASL/PLAIN needs a user name and a password that are not empty and have no NUL in them");
+          "SASL/PLAIN requires a non-empty user name and password without NUL characters");
     }
     return withSasl(SaslLogin.plain(username, password));
   }

@@ -96,7 +96,7 @@ public record Dialler(
           .map(address -> new InetSocketAddress(address, broker.port()))
           .toList();
     } catch (UnknownHostException e) {
-      throw new CompletionException("the name cannot be resolved: " + e.getMessage(), null);
+      throw new CompletionException("the host name cannot be resolved: " + e.getMessage(), null);
     }
   }
 
@@ -153,11 +153,11 @@ public record Dialler(
       root = root.getCause();
     }
     if (root instanceof CertificateExpiredException) {
-      return "the certificate of the other side has expired (%s): renew it there"
+      return "the peer's certificate has expired (%s): renew it on the peer"
           .formatted(root.getMessage());
     }
     if (root instanceof CertificateNotYetValidException) {
-      return "the certificate of the other side is not valid yet (%s): compare the clocks"
+      return "the peer's certificate is not valid yet (%s): check the clocks of both machines"
           .formatted(root.getMessage());
     }
     return root.getMessage() == null

@@ -206,10 +206,10 @@ public final class FrameAssembler {
   private int checkLength(int length) {
     if (length < 0 || length > frameBytesMax) {
       if (length >>> Short.SIZE == TLS_HANDSHAKE) {
-        throw new FrameLengthException("it uses TLS, and this listener does not");
+        throw new FrameLengthException("the peer uses TLS, but this listener does not");
       }
       throw new FrameLengthException(
-          "a frame announces %d bytes; allowed are %d".formatted(length, frameBytesMax));
+          "invalid frame size of %d bytes; the maximum is %d".formatted(length, frameBytesMax));
     }
     return length;
   }
@@ -267,7 +267,7 @@ public final class FrameAssembler {
   private void appendToBacklog(ByteBuf bytes) {
     ByteBuf waiting = backlog;
     if (waiting == null) {
-      throw new IllegalStateException("nothing waits");
+      throw new IllegalStateException("there is no backlog");
     }
     ByteBuf both = bytes.alloc().directBuffer(waiting.readableBytes() + bytes.readableBytes());
     both.writeBytes(waiting).writeBytes(bytes);

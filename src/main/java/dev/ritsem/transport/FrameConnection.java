@@ -294,7 +294,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    end("the other side closed the connection");
+    end("the peer closed the connection");
   }
 
   @Override
@@ -305,8 +305,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
     if (cause instanceof IOException) {
       // The peer has closed the connection, or a file was shorter than expected: no response is
       // possible.
-      closeReason =
-          closeReason == null ? "the connection broke: " + cause.getMessage() : closeReason;
+      closeReason = closeReason == null ? "connection error: " + cause.getMessage() : closeReason;
       closeChannel();
     } else {
       close("the connection failed: " + cause);
@@ -456,7 +455,7 @@ public final class FrameConnection extends ChannelInboundHandlerAdapter
       sender.flush();
     }
     if (channel == null) {
-      eventLoop().execute(() -> end("the connection was given up"));
+      eventLoop().execute(() -> end("the connection was aborted"));
     } else {
       closeChannel();
     }

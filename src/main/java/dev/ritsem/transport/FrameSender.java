@@ -82,7 +82,7 @@ public final class FrameSender {
   public void written(int bytes) {
     ByteBuf buffer = pending;
     if (buffer == null) {
-      throw new IllegalStateException("written without room for it");
+      throw new IllegalStateException("bytes were written without reserving buffer space");
     }
     buffer.writerIndex(buffer.writerIndex() + bytes);
     flushLater();

@@ -65,7 +65,7 @@ public final class ListenerProbe {
         return null;
       }
       boolean login = demandsLogin(connected);
-      return login && client == SecurityProtocol.PLAINTEXT ? "a login" : null;
+      return login && client == SecurityProtocol.PLAINTEXT ? "authentication" : null;
     } catch (EOFException | SocketException e) {
       return !usesTls && speaksTls() ? "TLS" : null;
     }
@@ -96,10 +96,10 @@ public final class ListenerProbe {
     DataInputStream in = new DataInputStream(connected.getInputStream());
     int length = in.readInt();
     if (length == HTTP) {
-      throw new ProtocolException("it speaks HTTP; clients need the port of a listener");
+      throw new ProtocolException("it speaks HTTP; use the port of a Kafka listener");
     }
     if (length < 0 || length > RESPONSE_BYTES_MAX) {
-      throw new EOFException("no response of Kafka's protocol");
+      throw new EOFException("no Kafka protocol response");
     }
     SaslHandshakeResponseData response =
         (SaslHandshakeResponseData)
@@ -127,7 +127,7 @@ public final class ListenerProbe {
     } catch (SocketTimeoutException | SocketException e) {
       return false;
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has TLS", e);
+      throw new IllegalStateException("TLS is not available", e);
     }
   }
 }

@@ -70,12 +70,13 @@ public final class OpenSslEngineFactory extends DefaultSslEngineFactory {
       return;
     }
     if (!OpenSsl.isAvailable()) {
-      log.info("TLS uses the JVM's engines: {}", OpenSsl.unavailabilityCause().getMessage());
+      log.info(
+          "Using the JDK's TLS implementation: {}", OpenSsl.unavailabilityCause().getMessage());
       return;
     }
     try {
       if (!accepts(keystore()) || !accepts(truststore())) {
-        log.info("TLS uses the JVM's engines: there are keys other than RSA, P-256 and P-384");
+        log.info("Using the JDK's TLS implementation: found keys other than RSA, P-256 and P-384");
         return;
       }
       TrustManagerFactory trust =

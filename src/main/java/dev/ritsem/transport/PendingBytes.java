@@ -16,6 +16,6 @@ public final class PendingBytes implements MessageSizeEstimator.Handle {
     if (message instanceof FileRegion region) {
       return Math.toIntExact(region.count());
     }
-    throw new IllegalArgumentException("not sent here: " + message.getClass());
+    throw new IllegalArgumentException("unsupported outbound message type: " + message.getClass());
   }
 }

@@ -88,7 +88,7 @@ final class PendingCalls {
     frame.flip();
     Call call = sent.peek();
     if (call == null || call.correlationId != ResponseDecoder.correlationId(frame)) {
-      throw new IllegalStateException("the broker responds to what was not requested");
+      throw new IllegalStateException("the broker sent a response without a matching request");
     }
     ApiMessage response = ResponseDecoder.decode(call.api, call.version, frame).body();
     sent.remove();

@@ -60,7 +60,7 @@ public final class SaslLogin implements AutoCloseable {
       this.manager =
           LoginManager.acquireLoginManager(context, mechanism, loginClass(mechanism), configs);
     } catch (LoginException e) {
-      throw new KafkaException("cannot log in by " + mechanism + ": " + e.getMessage(), e);
+      throw new KafkaException("cannot authenticate with " + mechanism + ": " + e.getMessage(), e);
     }
   }
 
@@ -138,7 +138,7 @@ public final class SaslLogin implements AutoCloseable {
     try {
       return InetAddress.getByName(host).getHostName();
     } catch (UnknownHostException e) {
-      throw new SaslException("the name of " + host + " cannot be resolved", e);
+      throw new SaslException("the host name " + host + " cannot be resolved", e);
     }
   }
 

@@ -58,10 +58,11 @@ record SaslSecurity(
       Exchange exchange, String host, SaslHandshakeResponseData answer) {
     if (answer.errorCode() == ErrorCode.UNSUPPORTED_SASL_MECHANISM.code()) {
       throw new UnsupportedSaslMechanismException(
-          "the broker does not take %s but %s".formatted(mechanism, answer.mechanisms()));
+          "the broker does not support %s; its enabled mechanisms are %s"
+              .formatted(mechanism, answer.mechanisms()));
     } else if (answer.errorCode() != ErrorCode.NONE.code()) {
       throw new SaslAuthenticationException(
-          "the broker rejects authentication by %s: %s"
+          "the broker rejected %s authentication: %s"
               .formatted(mechanism, ErrorCode.of(answer.errorCode())));
     }
     SaslLogin login = logins.get();

@@ -379,6 +379,6 @@ class ToolsTest {
   @Test
   void theConfigsOfAnUnknownNodeAreRefusedWithTheReason() {
     assertThat(client("configs", "--describe", "--broker", "99").err())
-        .contains("Node 99 is down, or is not a part of this cluster");
+        .contains("Node 99 is down or is not part of this cluster");
   }
 }

@@ -97,7 +97,7 @@ class UnreachableBrokerTest {
       http.join();
 
       assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
-      assertThat(run.err()).contains("(it speaks HTTP; clients need the port of a listener)");
+      assertThat(run.err()).contains("(it speaks HTTP; use the port of a Kafka listener)");
     }
   }
 

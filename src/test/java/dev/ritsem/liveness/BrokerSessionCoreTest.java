@@ -50,7 +50,7 @@ class BrokerSessionCoreTest {
     assertThat(session.dueAt()).isNull();
     WireException failure = Objects.requireNonNull(session.failure());
     assertThat(failure.error()).isEqualTo(ErrorCode.DUPLICATE_BROKER_REGISTRATION);
-    assertThat(failure).hasMessageContaining("node.id 2 is in use by another broker");
+    assertThat(failure).hasMessageContaining("node.id 2 is in use by another live broker");
   }
 
   @Test

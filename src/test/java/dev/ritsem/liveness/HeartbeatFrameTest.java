@@ -79,14 +79,14 @@ class HeartbeatFrameTest {
     assertThatThrownBy(() -> HeartbeatFrame.readHeartbeat(ByteBuffer.allocate(0)))
         .isInstanceOf(MalformedException.class);
     assertThatThrownBy(() -> HeartbeatFrame.readWelcome(ByteBuffer.wrap(new byte[] {18, 0})))
-        .hasMessageContaining("1 bytes follow a welcome");
+        .hasMessageContaining("1 trailing bytes after a welcome");
   }
 
   private static void tolerate(Runnable reading) {
     try {
       reading.run();
     } catch (MalformedException expected) {
-      assertThat(expected).hasMessageMatching("(a \\w+ is malformed|\\d+ bytes follow).*");
+      assertThat(expected).hasMessageMatching("(malformed \\w+:|\\d+ trailing bytes after).*");
     }
   }
 

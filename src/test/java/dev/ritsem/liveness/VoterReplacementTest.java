@@ -187,7 +187,7 @@ class VoterReplacementTest {
     downSince.put(node(3), LOST_MINUTES - 1);
     pass(1, nodes(NODES));
     assertThat(members).hasSize(5);
-    assertThat(reason).contains("Voter 2 ").contains("voter 3 is silent, too");
+    assertThat(reason).contains("Metadata voter 2 ").contains("voter 3 is not responding either");
     downSince.remove(node(3));
     pass(1, nodes(NODES));
     assertThat(members).isEqualTo(Set.of(node(1), node(3), node(4), node(5), node(6)));
@@ -198,7 +198,7 @@ class VoterReplacementTest {
     members = new TreeSet<>(nodes(3));
     downSince.put(node(2), 0);
     pass(LOST_MINUTES, List.of());
-    assertThat(reason).contains("Voter 2 ").contains("adding node 5 ");
+    assertThat(reason).contains("Metadata voter 2 ").contains("adding node 5 ");
     pass(4, List.of(node(2), node(6)));
     assertThat(members).isEqualTo(Set.of(node(1), node(3), node(6)));
   }
@@ -225,8 +225,8 @@ class VoterReplacementTest {
     pass(LOST_MINUTES, nodes(NODES));
     assertThat(reason)
         .isEqualTo(
-            "Voter 2 of the metadata has not responded for 900 s, and cannot be replaced yet: no"
-                + " other node runs with the role controller");
+            "Metadata voter 2 has not responded for 900 s, and cannot be replaced yet: no"
+                + " other node with the controller role is running");
   }
 
   @Test

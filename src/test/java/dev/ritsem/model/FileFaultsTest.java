@@ -44,8 +44,8 @@ class FileFaultsTest {
   @Test
   void aFileInPlaceOfADirectoryIsReported(@TempDir Path home) throws IOException {
     Path file = Files.createFile(home.resolve("file"));
-    assertThat(fault(file)).contains("is, or lies below, a file where a directory is needed");
-    assertThat(fault(file.resolve("below"))).contains("a file where a directory is needed");
+    assertThat(fault(file)).contains("or one of its parents is a file, not a directory");
+    assertThat(fault(file.resolve("below"))).contains("is a file, not a directory");
   }
 
   private static String fault(Path directory) {

@@ -56,7 +56,8 @@ class KafkaReleaseTest {
     Files.move(data.resolve("again/a/" + KAFKA_METADATA), data.resolve("a/" + KAFKA_METADATA));
     assertThatThrownBy(this::start).hasMessageContaining("ritsem takeover");
     Files.delete(data.resolve("a/ritsem-released"));
-    assertThatThrownBy(this::start).hasMessageContaining("an Apache Kafka node has run with it");
+    assertThatThrownBy(this::start)
+        .hasMessageContaining("partitions written by an Apache Kafka node");
     approve();
     try (StartedNode node = start()) {
       assertThat(ClusterContents.of(node.bootstrapServers()))

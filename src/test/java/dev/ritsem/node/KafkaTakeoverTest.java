@@ -106,7 +106,7 @@ class KafkaTakeoverTest {
           """
           | add remote.log.storage.system.enable=true, and on brokers
           remote.log.storage.system.enable=true | which cannot be used
-          remote.log.storage.system.enable=true;remote.log.storage.manager.class.name=a.B | there is no class a.B
+          remote.log.storage.system.enable=true;remote.log.storage.manager.class.name=a.B | class a.B not found
           ritsem.tier=/tier | remove ritsem.tier, and keep Kafka's
           process.roles=controller;remote.log.storage.system.enable=true |
           """)

@@ -73,7 +73,7 @@ class PlacementTest {
     assertThat(placement.grow(partition, 2)).isFalse();
     assertThat(placement.nextLeader(placement.brokers())).contains(placement.broker(1));
     assertThatThrownBy(() -> placement.create(2))
-        .hasMessage("2 replicas need as many open brokers");
+        .hasMessage("not enough eligible brokers for 2 replicas");
   }
 
   @Test

@@ -70,8 +70,7 @@ class SchemaScanTest {
     assertThat(refusal.recordErrors())
         .containsExactly(
             new RecordError(1, "not registered"),
-            new RecordError(
-                3, "Its value has no schema: use a serialiser with the schema registry"));
+            new RecordError(3, "Its value has no schema: use a schema registry serializer"));
   }
 
   @Test

@@ -39,7 +39,7 @@ class RetriesTest {
 
     assertThatThrownBy(() -> result.toCompletableFuture().get(10, TimeUnit.SECONDS))
         .hasCauseInstanceOf(TimeoutException.class)
-        .hasMessageContaining("Emptying rides failed for 5000 ms, last with: no response");
+        .hasMessageContaining("Emptying rides failed for 5000 ms; last error: no response");
   }
 
   /** Each look at it is a second later, and the wall clock is set back by an hour. */

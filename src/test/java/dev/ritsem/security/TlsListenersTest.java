@@ -188,7 +188,8 @@ class TlsListenersTest {
         () ->
             assertThatThrownBy(() -> connect("OPEN", server.trusted()).close())
                 .isInstanceOf(IOException.class),
-        line -> assertThat(line).contains("on OPEN: it uses TLS, and this listener does not"));
+        line ->
+            assertThat(line).contains("on OPEN: the peer uses TLS, but this listener does not"));
   }
 
   @Test

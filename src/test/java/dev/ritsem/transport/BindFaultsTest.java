@@ -38,6 +38,6 @@ class BindFaultsTest {
   @Test
   void aPortBelow1024IsReportedWithTheMissingPermission() {
     assertThat(BindFaults.explain("", 80, new SocketException("Permission denied")))
-        .contains("may not listen at port 80", "CAP_NET_BIND_SERVICE");
+        .contains("is not permitted to listen on port 80", "CAP_NET_BIND_SERVICE");
   }
 }

@@ -21,7 +21,7 @@ class BoundedLogTest {
       assertThat(captured.lines()).hasSize(10);
       clock.advanceMs(1_000);
       log.info("refused");
-      assertThat(captured.lines()).last().asString().contains("990 such lines");
+      assertThat(captured.lines()).last().asString().contains("990 similar messages");
     }
   }
 }

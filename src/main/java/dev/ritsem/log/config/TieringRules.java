@@ -24,9 +24,9 @@ public final class TieringRules {
     }
     if (!available) {
       throw refused(
-          "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with"
-              + " remote log storage. Restart the nodes with ritsem.tier, which names the storage,"
-              + " first.");
+          "Tiered Storage functionality is disabled in the broker. Topic cannot be"
+              + " configured with remote log storage. Set ritsem.tier to the remote storage"
+              + " location and restart the nodes first.");
     }
     LogConfig config = LogConfig.of(topic, broker);
     if (config.compacts()) {

@@ -73,7 +73,7 @@ public final class TopicSettings {
 
   public static final TopicSetting<Boolean> REMOTE_STORAGE_ENABLE =
       TopicSetting.of(Setting.ofBoolean("remote.storage.enable"), false)
-          .documentation("Whether closed segments are copied to the remote storage.")
+          .documentation("Whether closed segments are uploaded to remote storage.")
           .build();
 
   public static final TopicSetting<Long> LOCAL_RETENTION_MS =
@@ -325,7 +325,7 @@ public final class TopicSettings {
     return TopicSetting.of(Setting.ofString("ritsem.%s.schema.validation".formatted(part)), "none")
         .oneOf("none", "id", "full")
         .documentation(
-            "Which records are refused. id: those whose %s names no schema that the schema registry has for this topic; full: also those whose %s cannot be read with it. Only Ritsem has this setting."
+            "Broker-side schema validation. id: reject records whose %s does not reference a schema registered for this topic; full: also reject records whose %s does not match that schema. Only Ritsem has this setting."
                 .formatted(part, part))
         .build();
   }
@@ -334,7 +334,7 @@ public final class TopicSettings {
     return TopicSetting.of(
             Setting.ofBoolean("confluent.%s.schema.validation".formatted(part)), false)
         .documentation(
-            "Confluent's name for ritsem.%s.schema.validation=id; the stricter one counts."
+            "Confluent's name for ritsem.%s.schema.validation=id; the stricter of the two applies."
                 .formatted(part))
         .build();
   }
@@ -348,7 +348,7 @@ public final class TopicSettings {
                 .map(SchemaValidation.Subjects::className)
                 .toArray(String[]::new))
         .documentation(
-            "The subjects in which the schemas of a %s are looked up, as the serialisers of the topic's clients have it."
+            "The subject name strategy used to look up %s schemas. It must match the serializers of the topic's clients."
                 .formatted(part))
         .build();
   }
@@ -361,7 +361,7 @@ public final class TopicSettings {
   private static TopicSetting<?> setting(String name) {
     TopicSetting<?> setting = BY_NAME.get(name);
     if (setting == null) {
-      throw new IllegalArgumentException("no topic setting " + name);
+      throw new IllegalArgumentException("unknown topic config " + name);
     }
     return setting;
   }
@@ -388,7 +388,7 @@ public final class TopicSettings {
                 + " must be the literal '*' or a list of replicas in the following format:"
                 + " [partitionId]:[brokerId],[partitionId]:[brokerId],...")
         .documentation(
-            "Replicas whose copying is throttled on the side of the " + whose + "; * is all.")
+            "Replicas whose replication is throttled on the " + whose + ", or * for all.")
         .build();
   }
 

@@ -42,7 +42,7 @@ final class CleanShutdownMark {
       Matcher epoch = BROKER_EPOCH.matcher(AtomicFile.readText(disk, file));
       return epoch.find() ? Long.parseLong(epoch.group(1)) : NO_BROKER_EPOCH;
     } catch (IOException e) {
-      LOG.warn("{} cannot be read; the controller prefers other replicas as leaders", file, e);
+      LOG.warn("{} cannot be read; the controller will prefer other replicas as leaders", file, e);
       return NO_BROKER_EPOCH;
     }
   }

@@ -80,7 +80,7 @@ final class DirectoryLock implements AutoCloseable {
       locks.add(disk.lock(directory.resolve(LOCK), false, holder));
     } catch (FileLockedException e) {
       throw new LogDirectoryException(
-          asGiven, "it, or a directory inside of it, is in use by " + e.holder(), e);
+          asGiven, "it or one of its subdirectories is in use by " + e.holder(), e);
     }
     boolean formatted = disk.exists(directory.resolve(MetaProperties.FILE_NAME));
     for (Path above = directory.getParent(); above != null; above = above.getParent()) {
@@ -104,7 +104,7 @@ final class DirectoryLock implements AutoCloseable {
   private static LogDirectoryException inside(Path directory, Path above) {
     return new LogDirectoryException(
         directory,
-        "it lies inside of %s, the log directory of another node; choose a directory outside of that"
+        "it is inside %s, the log directory of another node; choose a directory outside it"
             .formatted(above),
         null);
   }
@@ -120,7 +120,7 @@ final class DirectoryLock implements AutoCloseable {
         locks.add(disk.lock(above.resolve(LOCK), true, logDirectory ? holder : ""));
       } catch (FileLockedException e) {
         throw new LogDirectoryException(
-            asGiven, "it lies inside of %s, which is in use by %s".formatted(above, e.holder()), e);
+            asGiven, "it is inside %s, which is in use by %s".formatted(above, e.holder()), e);
       } catch (AccessDeniedException e) {
         if (logDirectory) {
           throw e;
@@ -134,8 +134,7 @@ final class DirectoryLock implements AutoCloseable {
     for (int searched = 0; !search.isEmpty(); searched++) {
       if (searched == SEARCHED_MAX) {
         LOG.warn(
-            "{}: too many directories; not all were searched for the data of other nodes",
-            directory);
+            "{}: too many subdirectories; not all were checked for other nodes' data", directory);
         return;
       }
       for (Path below : directoriesIn(search.remove())) {
@@ -151,7 +150,7 @@ final class DirectoryLock implements AutoCloseable {
     } catch (IOException e) {
       // For example lost+found. A directory that this user cannot read has no data of this user's
       // nodes.
-      LOG.debug("{}: not searched for the data of other nodes", path, e);
+      LOG.debug("{}: not checked for other nodes' data", path, e);
       return List.of();
     }
   }

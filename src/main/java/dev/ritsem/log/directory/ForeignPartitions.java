@@ -65,15 +65,15 @@ final class ForeignPartitions {
     String example = names.contains(KAFKA_METADATA) ? KAFKA_METADATA : names.get(0);
     if (anyForeign || names.contains(KAFKA_METADATA)) {
       return Optional.of(
-          ("an Apache Kafka node has run with it, and its partitions are still there, for example"
-                  + " %s. Take them over with 'ritsem takeover', or set log.dirs to new directories")
+          ("it contains partitions written by an Apache Kafka node, for example %s. Take"
+                  + " them over with 'ritsem takeover', or set log.dirs to new directories")
               .formatted(example));
     }
     return formatted
         ? Optional.empty()
         : Optional.of(
-            ("it has partitions, for example %s, but no %s that says whose they are. Restore that"
-                    + " file, or use an empty directory")
+            ("it contains partitions, for example %s, but no %s to identify their owner."
+                    + " Restore that file, or use an empty directory")
                 .formatted(example, MetaProperties.FILE_NAME));
   }
 

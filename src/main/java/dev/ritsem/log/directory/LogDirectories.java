@@ -73,7 +73,7 @@ public final class LogDirectories implements AutoCloseable {
         Optional<MetaProperties> meta = readMeta(disk, path);
         meta.ifPresent(known -> checkNode(path, known, nodeId));
         if (meta.isPresent() && clusterId.isPresent()) {
-          checkCluster(path, meta.get(), clusterId.get(), "another of log.dirs");
+          checkCluster(path, meta.get(), clusterId.get(), "another directory in log.dirs");
         }
         clusterId = clusterId.or(() -> meta.map(MetaProperties::clusterId));
         found.add(new Found(path, lock.get(), meta.orElse(null)));

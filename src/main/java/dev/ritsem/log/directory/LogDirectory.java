@@ -67,10 +67,10 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   static final String ADDED_TEXT =
       """
-      This directory was empty at a start of a node that had data in other directories. If a disk
-      was not mounted, mount it here and restart the node. Replicas that are nowhere else stay
+      This directory was empty when the node started with data in other directories. If a disk
+      was not mounted, mount it here and restart the node. Replicas with no other copy stay
       offline until then. If their records are lost, delete this file and restart the node: they
-      begin empty.
+      will be recreated empty.
       """;
 
   private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
@@ -173,7 +173,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     try {
       return disk.exists(path.resolve(ADDED));
     } catch (IOException e) {
-      throw new LogIoException("look into", path, e);
+      throw new LogIoException("inspect", path, e);
     }
   }
 
@@ -214,7 +214,9 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     Path files = path.resolve(partition.toString());
     if (isLogDirectory(files)) {
       throw new LogDirectoryException(
-          files, "partition %s cannot lie in another node's".formatted(partition), null);
+          files,
+          "partition %s cannot be stored in another node's log directory".formatted(partition),
+          null);
     }
     return files;
   }
@@ -224,7 +226,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     try {
       return disk.exists(files.resolve(MetaProperties.FILE_NAME));
     } catch (IOException e) {
-      throw new LogIoException("look into", files, e);
+      throw new LogIoException("inspect", files, e);
     }
   }
 
@@ -370,7 +372,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     try {
       strays.add(aside);
     } catch (IOException e) {
-      throw new LogIoException("look into", aside, e);
+      throw new LogIoException("inspect", aside, e);
     }
   }
 
@@ -429,7 +431,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
       probe.write(ByteBuffer.allocate(PROBE_BYTES), 0);
       probe.force();
       if (probe.read(ByteBuffer.allocate(PROBE_BYTES), 0) != PROBE_BYTES) {
-        throw new IOException(file + " does not have the bytes that were written to it");
+        throw new IOException(file + " does not contain the bytes that were written to it");
       }
     } finally {
       disk.delete(file);
@@ -468,7 +470,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
       ClosedLogs.write(disk, path, logs);
       mark.write(brokerEpoch);
     } catch (IOException e) {
-      throw new LogIoException("mark as closed in order", path, e);
+      throw new LogIoException("write the clean shutdown marker in", path, e);
     } finally {
       close();
     }

@@ -58,8 +58,8 @@ record MetaProperties(String clusterId, BrokerId nodeId, String directoryId) {
     if (version.equals(VERSION_0)) {
       throw new CorruptFileException(
           file,
-          "its version is 0, of an Apache Kafka broker that used ZooKeeper. Set log.dirs to new"
-              + " directories, and copy the topics from the running broker");
+          "it has version 0, written by an Apache Kafka broker in ZooKeeper mode. Set"
+              + " log.dirs to new directories, and copy the topics from the running broker");
     }
     if (!version.equals(VERSION_1)) {
       throw new CorruptFileException(

@@ -51,7 +51,7 @@ final class OffsetCheckpoint {
     } catch (NoSuchFileException e) {
       offsets = Map.of();
     } catch (CorruptFileException e) {
-      LOG.warn("{}; using no offsets from it, so that more is recovered", e.getMessage());
+      LOG.warn("{}; ignoring its offsets, so recovery may take longer", e.getMessage());
       offsets = Map.of();
     }
     return new OffsetCheckpoint(disk, file, offsets);

@@ -46,7 +46,7 @@ public final class StrayPartitions {
     this.clock = clock;
     for (Disk.Entry entry : disk.list(logDirectory)) {
       if (entry.directory() && isStray(entry.name())) {
-        LOG.warn("{}: a stray partition, which is not used", entry.path());
+        LOG.warn("{}: ignoring stray partition", entry.path());
         add(entry.path());
       }
     }
@@ -108,7 +108,7 @@ public final class StrayPartitions {
     for (Map.Entry<Path, Long> stray : copy().entrySet()) {
       if (clock.nowMs() - stray.getValue() >= retentionMs
           && removals.attempt(() -> PartitionFiles.removeAll(disk, stray.getKey()))) {
-        LOG.info("{}: removed; it was a stray partition for {} ms", stray.getKey(), retentionMs);
+        LOG.info("{}: deleted stray partition after {} ms", stray.getKey(), retentionMs);
         synchronized (removable) {
           removable.remove(stray.getKey());
         }

@@ -61,7 +61,7 @@ public final class CheckpointFile {
         offsets.put(new TopicPartition(parts[0], smallNumber(file, parts[1])), offset);
         checked.add(String.join(" ", parts));
       } else if (offset != checksum(checked)) {
-        throw new CorruptFileException(file, "its checksum is wrong");
+        throw new CorruptFileException(file, "checksum mismatch");
       }
     }
     return offsets;
@@ -117,7 +117,7 @@ public final class CheckpointFile {
 
   private static List<String[]> lines(Path file, String text, int partsPerLine) throws IOException {
     if (!text.endsWith("\n")) {
-      throw new CorruptFileException(file, "its last line is cut off");
+      throw new CorruptFileException(file, "its last line is truncated");
     }
     List<String> lines = text.lines().toList();
     if (lines.size() < 2 || !lines.get(0).trim().equals(VERSION)) {
@@ -126,7 +126,7 @@ public final class CheckpointFile {
     long count = number(file, lines.get(1));
     if (count != lines.size() - 2) {
       throw new CorruptFileException(
-          file, "it announces %d lines and has %d".formatted(count, lines.size() - 2));
+          file, "expected %d lines but found %d".formatted(count, lines.size() - 2));
     }
     List<String[]> split = new ArrayList<>();
     for (String line : lines.subList(2, lines.size())) {

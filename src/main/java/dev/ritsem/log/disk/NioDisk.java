@@ -143,7 +143,7 @@ public enum NioDisk implements Disk {
       while (source.hasRemaining()) {
         int written = channel.write(source, at);
         if (written <= 0) {
-          throw new EOFException("the file took no bytes at position " + at);
+          throw new EOFException("no bytes were written at position " + at);
         }
         at += written;
       }

@@ -206,7 +206,8 @@ public final class IndexFile {
     ByteBuffer written = disk.map(path);
     if (written.limit() % entryBytes != 0) {
       throw new CorruptFileException(
-          path, "%d bytes are no multiple of %d".formatted(written.limit(), entryBytes));
+          path,
+          "the size of %d bytes is not a multiple of %d".formatted(written.limit(), entryBytes));
     }
     int count = written.limit() / entryBytes;
     Entries loaded = new Entries(written, count, NOTHING, count, entryBytes);

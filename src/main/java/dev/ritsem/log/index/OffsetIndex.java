@@ -74,7 +74,7 @@ public final class OffsetIndex {
             || now.position(last) >= segmentBytes)) {
       throw new CorruptFileException(
           file.path(),
-          "the last entry (offset %d, position %d) is not of a segment from %d with %d bytes"
+          "the last entry (offset %d, position %d) is outside the segment (base offset %d, %d bytes)"
               .formatted(now.lastOffset(last), now.position(last), baseOffset, segmentBytes));
     }
   }

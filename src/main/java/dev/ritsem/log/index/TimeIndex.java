@@ -88,7 +88,7 @@ public final class TimeIndex {
         || now.timestampMs(last) < now.timestampMs(0)) {
       throw new CorruptFileException(
           file.path(),
-          "the last entry (timestamp %d, offset %d) is not of a segment from %d to %d"
+          "the last entry (timestamp %d, offset %d) is outside the segment (offsets %d to %d)"
               .formatted(now.timestampMs(last), now.offset(last), baseOffset, endOffset));
     }
   }

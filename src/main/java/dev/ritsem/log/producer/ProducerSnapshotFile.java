@@ -103,14 +103,15 @@ public final class ProducerSnapshotFile {
   public static List<ProducerState> read(ByteBuffer content, Path file)
       throws CorruptFileException {
     if (!isSound(content)) {
-      throw new CorruptFileException(file, "its version or checksum is wrong");
+      throw new CorruptFileException(file, "unknown version or checksum mismatch");
     }
     int count = content.getInt(CHECKED_FROM);
     long batchesAt = PRODUCERS_AT + (long) count * PRODUCER_BYTES;
     if (count < 0
         || content.limit() < batchesAt
         || (content.limit() - batchesAt) % BATCH_BYTES != 0) {
-      throw new CorruptFileException(file, "it does not have the size of " + count + " producers");
+      throw new CorruptFileException(
+          file, "its size does not match the producer count of " + count);
     }
     content.position(PRODUCERS_AT);
     List<ProducerState> producers = new ArrayList<>(count);
@@ -121,7 +122,8 @@ public final class ProducerSnapshotFile {
       int number = content.getInt();
       if (number < 0 || number >= count) {
         throw new CorruptFileException(
-            file, "it has a batch of producer " + number + " in its list of " + count);
+            file,
+            "a batch refers to producer index " + number + ", but the producer count is " + count);
       }
       producers
           .get(number)

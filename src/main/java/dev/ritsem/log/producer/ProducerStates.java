@@ -343,7 +343,7 @@ public final class ProducerStates {
     if (known == null && producers.size() >= PRODUCERS_MAX) {
       throw new WireException(
           ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-          "Partition %s has had %d producers lately and takes no new one: let clients keep theirs"
+          "Partition %s has reached the limit of %d recent producers: reuse producers instead of creating new ones"
               .formatted(partition, PRODUCERS_MAX));
     }
     if (known == null || known.epoch() == ProducerState.NO_EPOCH) {
@@ -351,7 +351,7 @@ public final class ProducerStates {
       if (hasSequence(batch) && !unknownProducers.accepts(batch)) {
         throw new WireException(
             ErrorCode.NOT_ENOUGH_REPLICAS,
-            "Producer %d is new to partition %s and begins with sequence %d: send again, in case an earlier batch is on its way"
+            "Producer %d is new to partition %s but starts at sequence %d: retry, because an earlier batch may still be in flight"
                 .formatted(batch.producerId(), partition, batch.baseSequence()));
       }
       if (begins) {
@@ -416,7 +416,7 @@ public final class ProducerStates {
         && batch.producerEpoch() == known.epoch()) {
       throw new WireException(
           ErrorCode.INVALID_PRODUCER_EPOCH,
-          "Epoch of producer %d at offset %d in %s is %d, and so is that of the open transaction, which a marker of transaction version %d has to exceed"
+          "Epoch of producer %d at offset %d in %s is %d, the same as that of the open transaction, but a marker of transaction version %d requires a higher epoch"
               .formatted(
                   batch.producerId(),
                   batch.baseOffset(),

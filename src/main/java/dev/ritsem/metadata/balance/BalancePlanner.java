@@ -41,7 +41,7 @@ public final class BalancePlanner {
       draft.addBlocked(
           new Obstacle(
               lost + " of " + brokers.size() + " nodes",
-              "so many are down that their replicas are not replaced",
+              "too many are down to replace their replicas automatically",
               "start them, or remove those that are gone: 'ritsem leave NODE'"));
       return draft.plan();
     }

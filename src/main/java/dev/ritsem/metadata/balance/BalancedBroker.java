@@ -23,11 +23,11 @@ public record BalancedBroker(
     /** Is new and has not got its share. */
     JOINING("", ""),
     /** Keeps what it has. */
-    CORDONED("is cordoned", "clear cordoned.log.dirs of the node"),
+    CORDONED("is cordoned", "clear cordoned.log.dirs on the node"),
     /** Keeps what it has; a slow node has little traffic and would attract more. */
-    SLOW("does not respond in time", "see 'ritsem health' for the node"),
+    SLOW("is responding slowly", "see 'ritsem health' for the node"),
     /** May return soon. */
-    DOWN("is down", "start the node; after a while its replicas are copied to others"),
+    DOWN("is down", "start the node; otherwise its replicas will be reassigned to other nodes"),
     /** Gives everything away. */
     LEAVING("", ""),
     /** Down for so long that others replace it. */

@@ -103,7 +103,7 @@ public final class BalancerCore {
         .orElseGet(
             () ->
                 state.moving().isEmpty()
-                    ? new BalancerStatus(Phase.BALANCED, "nothing moves")
+                    ? new BalancerStatus(Phase.BALANCED, "no moves in progress")
                     : copying(state, 0));
   }
 
@@ -111,7 +111,7 @@ public final class BalancerCore {
     int moving = state.moving().size();
     return new BalancerStatus(
         Phase.MOVING,
-        "%d %s being copied, %d later"
+        "%d %s being copied, %d queued"
             .formatted(moving, moving == 1 ? "partition is" : "partitions are", waiting));
   }
 
@@ -138,7 +138,7 @@ public final class BalancerCore {
     Optional<Reason> reason = reason(state, settings, view);
     return reason.isPresent()
         ? carryOut(image, state, reason.get(), nowMs)
-        : new Wait(new BalancerStatus(Phase.BALANCED, "no node is new or lost"));
+        : new Wait(new BalancerStatus(Phase.BALANCED, "no new or lost nodes"));
   }
 
   private static BalancerStep settle(BalanceImage state, List<BrokerId> settled) {
@@ -187,12 +187,12 @@ public final class BalancerCore {
       long nowMs) {
     if (state.paused()) {
       return Optional.of(
-          new BalancerStatus(Phase.PAUSED, "paused; 'ritsem balance --resume' continues"));
+          new BalancerStatus(Phase.PAUSED, "paused; resume with 'ritsem balance --resume'"));
     }
     if (settings.mode() == Mode.OFF
         && !state.requested()
         && !view.hasReplicaOn(view.brokers(Standing.LEAVING))) {
-      return Optional.of(new BalancerStatus(Phase.OFF, "off by the setting ritsem.balance"));
+      return Optional.of(new BalancerStatus(Phase.OFF, "disabled by the setting ritsem.balance"));
     }
     List<BrokerId> down = view.brokers(Standing.DOWN);
     if (!down.isEmpty()) {
@@ -201,7 +201,7 @@ public final class BalancerCore {
       return Optional.of(
           new BalancerStatus(
               Phase.WAITING,
-              "node %s is down; if it is not back in %d s, others get its replicas"
+              "node %s is down; if it is not back in %d s, its replicas will be reassigned"
                   .formatted(first, Math.max(0, left.toSeconds()))));
     }
     return BrokersImage.of(image).byId().keySet().stream()
@@ -211,7 +211,7 @@ public final class BalancerCore {
             one ->
                 new BalancerStatus(
                     Phase.WAITING,
-                    "node %s has started or stopped less than a minute ago".formatted(one)));
+                    "node %s started or stopped less than a minute ago".formatted(one)));
   }
 
   private static Optional<Reason> reason(
@@ -282,13 +282,14 @@ public final class BalancerCore {
 
   private BalancerStatus statusOf(BalancePlan known) {
     if (!known.moves().isEmpty()) {
-      return new BalancerStatus(Phase.PLANNING, "a second reading of the load must agree");
+      return new BalancerStatus(
+          Phase.PLANNING, "waiting for a second load measurement to confirm the plan");
     }
     if (!missing.isEmpty() && (!unmeasured.isEmpty() || !known.isStuck())) {
-      return new BalancerStatus(Phase.WAITING, missing + "; it is read again within 5 minutes");
+      return new BalancerStatus(Phase.WAITING, missing + "; measuring again within 5 minutes");
     }
     return !known.isStuck()
-        ? new BalancerStatus(Phase.BALANCED, "nothing has to move")
+        ? new BalancerStatus(Phase.BALANCED, "no moves needed")
         : new BalancerStatus(
             Phase.STUCK,
             "%s: %s"
@@ -333,9 +334,7 @@ public final class BalancerCore {
     return first
         .map(
             one ->
-                loads
-                    .missing()
-                    .getOrDefault(one, "the load of node %s is not known".formatted(one)))
+                loads.missing().getOrDefault(one, "the load of node %s is unknown".formatted(one)))
         .orElse("");
   }
 

@@ -108,27 +108,27 @@ public final class HotPartitions {
     String remedy;
     if (SystemTopics.isInternal(name)) {
       cause = "groups or transactions commit very often";
-      remedy = "Have them commit less often";
+      remedy = "Commit less often";
     } else if (replicas > 1 && hot.bytesOut() > replicas * hot.bytesIn()) {
-      cause = "many consumers read there";
+      cause = "many consumers read from it";
       remedy =
-          "Let them read from followers: set broker.rack and"
+          "Enable follower fetching: set broker.rack and"
               + " replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector"
-              + " at the nodes, and client.rack at the consumers";
+              + " on the nodes, and client.rack on the consumers";
     } else if (topic.size() > 1 && work - ofLeader(hot) < (topic.size() - 1) * ofLeader(hot) / 2) {
-      cause = "the other partitions of its topic get much less";
+      cause = "the other partitions of its topic get much less traffic";
       remedy =
-          "More partitions do not divide a key: have producers add a suffix to the most frequent"
-              + " ones. If consumers fall behind, a share group divides the partition among its"
-              + " members, with 'ritsem configs --alter --group GROUP --add-config"
-              + " ritsem.key.order.enable=true' in order per key";
+          "Adding partitions does not split a hot key: have producers add a suffix to"
+              + " the most frequent keys. If consumers fall behind, use a share group to"
+              + " divide the partition among its members; 'ritsem configs --alter --group"
+              + " GROUP --add-config ritsem.key.order.enable=true' preserves per-key order";
     } else {
       cause = "its topic has few partitions";
       // Each gets at most half a share. A multiple divides the keys of all partitions evenly.
       double halves = 2 * work * Math.max(2, nodes) / all;
       int times = Math.max(2, (int) Math.ceil(halves / topic.size()));
       remedy =
-          "'ritsem topics --alter --topic %s --partitions %d' spreads its records"
+          "Add partitions: 'ritsem topics --alter --topic %s --partitions %d'"
               .formatted(name, times * topic.size());
     }
     return new Obstacle(

@@ -145,7 +145,7 @@ final class PlanDraft {
         ? null
         : new Obstacle(
             name,
-            "no replica in sync is left to copy it from",
+            "no in-sync replica is left to copy it from",
             "start one of the nodes "
                 + partition.inSync().stream().map(BrokerId::toString).toList()
                 + ", or elect another replica and lose records: 'ritsem elect --unclean'");
@@ -178,7 +178,7 @@ final class PlanDraft {
     BalancedPartition one = present(partition);
     return switch (one.motion()) {
       case RESTING ->
-          new Obstacle(one.id().toString(), "it has moved in the last ten minutes", WAIT);
+          new Obstacle(one.id().toString(), "it was moved in the last ten minutes", WAIT);
       case EXCLUDED ->
           new Obstacle(
               one.id().toString(),

@@ -29,7 +29,9 @@ final class RemainingImbalance {
       if (!standing.text().isEmpty()) {
         draft.addObstacle(
             new Obstacle(
-                name(broker), "it gets no replicas: it " + standing.text(), standing.remedy()));
+                name(broker),
+                "it receives no new replicas because it " + standing.text(),
+                standing.remedy()));
       } else if (scope.allNodes() || standing == Standing.JOINING) {
         explain(broker);
       }
@@ -48,7 +50,7 @@ final class RemainingImbalance {
 
   private Obstacle tooLittle(PlacedBroker broker, Resource resource, double deviation) {
     String little =
-        "it has %d %% less %s than its share"
+        "it has %d %% less %s than its fair share"
             .formatted(Math.round(deviation * PERCENT), resource.text());
     return draft.placement().partitions().stream()
         .filter(one -> !draft.isMovable(one) && one.position(broker) != 0)
@@ -59,7 +61,7 @@ final class RemainingImbalance {
             () ->
                 new Obstacle(
                     name(broker),
-                    little + ", and no partition fits into the gap",
+                    little + ", and no partition is small enough to fill the gap",
                     draft.placement().partitions().stream()
                         .max(Comparator.comparingDouble(one -> one.load(resource, true)))
                         .map(one -> remedyFor(draft.present(one).id().topic()))
@@ -69,7 +71,7 @@ final class RemainingImbalance {
   private static Obstacle kept(PlacedBroker broker, String deviation, Obstacle why) {
     return new Obstacle(
         name(broker),
-        "%s, and %s stays: %s".formatted(deviation, why.subject(), why.reason()),
+        "%s, and %s cannot move: %s".formatted(deviation, why.subject(), why.reason()),
         why.remedy());
   }
 
@@ -89,7 +91,7 @@ final class RemainingImbalance {
       }
     }
     String much =
-        "it has %d %% more %s than its share"
+        "it has %d %% more %s than its fair share"
             .formatted(Math.round(deviation * PERCENT), resource.text());
 
     if (why != null) {
@@ -98,14 +100,16 @@ final class RemainingImbalance {
     if (largest != null && most > deviation * shares.share(resource, broker) / 2) {
       return new Obstacle(
           name(broker),
-          "%s; %s alone is %d %% of a share"
+          "%s; %s alone is %d %% of a fair share"
               .formatted(
                   much, largest, Math.round(most / shares.share(resource, broker) * PERCENT)),
           remedyFor(largest.topic()));
     }
     return new Obstacle(
         name(broker),
-        much + ", and the other nodes have no room, a replica already, or one in their rack",
+        much
+            + ", and the other nodes lack capacity or already have a replica locally or in"
+            + " their rack",
         "add a node: 'ritsem join'");
   }
 

@@ -49,7 +49,7 @@ final class UrgentMoves {
       draft.addBlocked(
           new Obstacle(
               draft.present(partition).id().toString(),
-              "all nodes that take replicas have one of it already, or no room on their disks",
+              "all eligible nodes already host one of its replicas or lack disk space",
               "add a node: 'ritsem join'"));
     }
   }

@@ -83,7 +83,7 @@ public final class CordonedLogDirs {
               .containsAll(setting.read(value, "request"))) {
         throw new WireException(
             ErrorCode.INVALID_CONFIG,
-            "A controller only removes directories from %s. Connect to a broker to add one."
+            "A controller can only remove directories from %s. Connect to a broker to add one."
                 .formatted(setting.name()));
       }
     }

@@ -56,8 +56,7 @@ public final class DynamicBrokerSettings {
     for (String name : names) {
       byName.computeIfAbsent(
           name,
-          unknown ->
-              Setting.ofPassword(name).dynamic().documentation("A setting of a plugin.").build());
+          unknown -> Setting.ofPassword(name).dynamic().documentation("A plugin setting.").build());
     }
   }
 

@@ -147,7 +147,7 @@ public final class EffectiveSettings implements Supplier<Settings> {
   private void reportOnce(Setting<?> setting) {
     if (reported.add(setting.name())) {
       log.info(
-          "The cluster's metadata have a value for {}, which has no effect on this broker: {}",
+          "The dynamic config {} has no effect on this broker: {}",
           setting.name(),
           setting.withoutEffect());
     }

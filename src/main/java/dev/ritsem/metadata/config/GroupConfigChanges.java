@@ -42,7 +42,7 @@ final class GroupConfigChanges {
     List<MetadataEvent> events = new ArrayList<>();
     MetadataRoom room =
         new MetadataRoom(
-            "configs of groups",
+            "group configs",
             () ->
                 GroupConfigsImage.of(image).all().stream()
                     .mapToLong(one -> bytesOf(one.group(), one.configs()))

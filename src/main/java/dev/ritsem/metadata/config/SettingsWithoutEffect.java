@@ -77,7 +77,7 @@ final class SettingsWithoutEffect {
             .dynamic()
             .withoutEffect(
                 setting.withoutEffect().isEmpty()
-                    ? "a node reads it from its settings file when it starts"
+                    ? "it is only read from the settings file at startup"
                     : setting.withoutEffect());
     setting.rules().forEach(rule -> changed.rule(rule.text(), rule.test()));
     return changed.build();

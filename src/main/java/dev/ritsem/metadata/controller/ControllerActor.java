@@ -329,7 +329,7 @@ public final class ControllerActor
       Ask<QuorumStatus> ask,
       Function<QuorumNode, CompletionStage<QuorumStatus>> request) {
     if (!deployment.journalPluginId().equals(QuorumNode.JOURNAL_PLUGIN_ID)) {
-      String why = "The metadata of this node is in a journal without voters.";
+      String why = "This node stores its metadata in a local journal and has no quorum.";
       return Effect()
           .reply(ask.replyTo(), rejection(ask, ErrorCode.UNSUPPORTED_VERSION, why, image));
     }
@@ -380,7 +380,7 @@ public final class ControllerActor
     } catch (RuntimeException | Error e) {
       String request = ask.request().getClass().getSimpleName();
       context.getLog().error("{} failed; nothing was changed", request, e);
-      String where = "The controller's log has the cause.";
+      String where = "See the controller's log for the cause.";
       return Effect()
           .reply(ask.replyTo(), rejection(ask, ErrorCode.UNKNOWN_SERVER_ERROR, where, image));
     }

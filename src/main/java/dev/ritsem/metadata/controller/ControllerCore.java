@@ -52,7 +52,7 @@ public final class ControllerCore {
       events.addAll(firstMetadata);
     } else if (!image.clusterId().equals(clusterId)) {
       throw new IllegalStateException(
-          "the metadata journal belongs to cluster %s, but this node's data to cluster %s"
+          "the metadata journal belongs to cluster %s, but this node's data belongs to cluster %s"
               .formatted(image.clusterId(), clusterId));
     }
     int epoch = Math.addExact(image.controllerEpoch(), 1);

@@ -59,7 +59,7 @@ public final class PolicyVerdicts {
     if (!missing.isEmpty()) {
       // Clients see this only after the last round.
       throw new WireException(
-          ErrorCode.REQUEST_TIMED_OUT, "The configs change too often; try again.");
+          ErrorCode.REQUEST_TIMED_OUT, "The configs were modified concurrently; try again.");
     }
   }
 

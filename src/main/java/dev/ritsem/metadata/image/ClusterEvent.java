@@ -15,14 +15,14 @@ public interface ClusterEvent extends MetadataEvent {
   record ClusterFormatted(String clusterId) implements ClusterEvent {
     public ClusterFormatted {
       if (clusterId.isEmpty()) {
-        throw new IllegalArgumentException("a cluster without an id");
+        throw new IllegalArgumentException("the cluster id is missing");
       }
     }
 
     @Override
     public ClusterImage applyTo(ClusterImage image) {
       if (image.isFormatted()) {
-        throw new IllegalStateException("the cluster has an id already: " + image.clusterId());
+        throw new IllegalStateException("the cluster already has an id: " + image.clusterId());
       }
       return image.withClusterId(clusterId);
     }
@@ -34,7 +34,7 @@ public interface ClusterEvent extends MetadataEvent {
     public ClusterImage applyTo(ClusterImage image) {
       if (controllerEpoch <= image.controllerEpoch()) {
         throw new IllegalStateException(
-            "controller epoch %d is not above %d"
+            "controller epoch %d is not greater than %d"
                 .formatted(controllerEpoch, image.controllerEpoch()));
       }
       return image.withController(controllerId, controllerEpoch);

@@ -178,7 +178,7 @@ public final class RecordFormats {
       constructor.setAccessible(true);
       return new RecordFormat(constructor, fields);
     } catch (NoSuchMethodException e) {
-      throw new AssertionError("a record without its constructor", e);
+      throw new AssertionError("the record has no canonical constructor", e);
     }
   }
 
@@ -197,7 +197,7 @@ public final class RecordFormats {
         from -> {
           Object constant = constants.get(from.getText());
           if (constant == null) {
-            throw new IOException("no %s: %s".formatted(type.getSimpleName(), from.getText()));
+            throw new IOException("unknown %s: %s".formatted(type.getSimpleName(), from.getText()));
           }
           return constant;
         });
@@ -231,7 +231,7 @@ public final class RecordFormats {
   private static UUID uuid(JsonParser from) throws IOException {
     byte[] bytes = from.getBinaryValue();
     if (bytes.length != ID_BYTES) {
-      throw new IOException("an id has 16 bytes, not " + bytes.length);
+      throw new IOException("an id must have 16 bytes, not " + bytes.length);
     }
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     return new UUID(buffer.getLong(), buffer.getLong());

@@ -92,15 +92,17 @@ final class KraftConversion {
       if (level > feature.highest()) {
         prevent(
             "feature " + feature.name(),
-            "it has level %d, and %d is the highest here".formatted(level, feature.highest()));
+            "it has level %d, but the highest supported level is %d"
+                .formatted(level, feature.highest()));
       }
       events.add(new FeatureLevelSet(feature.name(), (short) Math.max(level, feature.lowest())));
     }
     if (kafka.features().getOrDefault(SupportedFeatures.METADATA_VERSION, (short) 0) < KAFKA_3_7) {
       prevent(
           "the cluster",
-          "its metadata have the format of Kafka 3.6 or older. Update Kafka to 4.0 or later first,"
-              + " and finish that with kafka-features upgrade --release-version 4.0");
+          "its metadata has the format of Kafka 3.6 or older. Upgrade Kafka to 4.0 or"
+              + " later first, and finalize the upgrade with kafka-features upgrade"
+              + " --release-version 4.0");
     }
   }
 
@@ -133,7 +135,7 @@ final class KraftConversion {
         default ->
             differs(
                 "the configs of " + name,
-                "they have the unknown type " + entry.getKey().type() + " and are left out");
+                "they have the unknown type " + entry.getKey().type() + " and are skipped");
       }
     }
   }
@@ -149,7 +151,7 @@ final class KraftConversion {
         (key, value) -> {
           Setting<?> setting = rules.brokers().find(key);
           if (setting == null) {
-            throw WireException.invalidRequest("there is no such setting here");
+            throw WireException.invalidRequest("Ritsem has no such setting");
           }
           setting.read(value, "Kafka's metadata");
         });
@@ -165,7 +167,7 @@ final class KraftConversion {
             check.accept(Map.of(key, value));
             known.put(key, value);
           } catch (WireException | SettingsException e) {
-            differs(subject, "without the config %s: %s".formatted(key, e.getMessage()));
+            differs(subject, "skipping the config %s: %s".formatted(key, e.getMessage()));
           }
         });
     return known;
@@ -189,7 +191,7 @@ final class KraftConversion {
       if (!kafka.tokens().isEmpty()) {
         differs(
             kafka.tokens().size() + " delegation tokens",
-            "they are left out, because the settings have no delegation.token.secret.key");
+            "they are skipped because delegation.token.secret.key is not set");
       }
       return;
     }
@@ -245,7 +247,8 @@ final class KraftConversion {
             (number, partition) -> {
               if (number != partitions.size()) {
                 throw new KraftFormatException(
-                    "%s has a partition %d, but none before".formatted(subject, number));
+                    "%s has partition %d, but the preceding partition is missing"
+                        .formatted(subject, number));
               }
               partitions.add(partition(subject, partition));
             });
@@ -285,13 +288,13 @@ final class KraftConversion {
     } else if (last.isEmpty()) {
       prevent(
           name,
-          "Kafka does not know which of its replicas has all acknowledged records; start Kafka"
-              + " until the partition has a leader, and stop it again");
+          "Kafka does not know which of its replicas has all acknowledged records;"
+              + " start Kafka, wait until the partition has a leader, and stop Kafka again");
       return partition.replicas();
     }
     differs(
         name,
-        "no replica is known to have all acknowledged records; broker %s leads, as it did last"
+        "no replica is known to have all acknowledged records; the last known leader, broker %s, becomes the leader"
             .formatted(last.get(0)));
     return last;
   }

@@ -155,7 +155,7 @@ final class KraftLog {
   private void read(Segment segment) throws IOException {
     if (segment.baseOffset() > endOffset) {
       throw new KraftFormatException(
-          "%s: the records from offset %d on are missing".formatted(segment.path(), endOffset));
+          "%s: the records starting at offset %d are missing".formatted(segment.path(), endOffset));
     }
     for (RecordBatch batch : BatchIterator.over(disk.map(segment.path()))) {
       if (!batch.hasValidCrc()) {

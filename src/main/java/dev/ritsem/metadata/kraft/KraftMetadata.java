@@ -87,7 +87,8 @@ final class KraftMetadata {
       Partition partition = topic.partitions().get(change.partition());
       if (partition == null) {
         throw new KraftFormatException(
-            "partition %s-%d changes before it exists".formatted(topic.name(), change.partition()));
+            "found a change to unknown partition %s-%d"
+                .formatted(topic.name(), change.partition()));
       }
       topic.partitions().put(change.partition(), changed(partition, change));
     } else if (record instanceof Partition partition) {
@@ -152,7 +153,7 @@ final class KraftMetadata {
   private KraftTopic topic(TopicId id) {
     KraftTopic topic = topics.get(id);
     if (topic == null) {
-      throw new KraftFormatException("topic " + id + " changes before it exists");
+      throw new KraftFormatException("found a change to unknown topic " + id);
     }
     return topic;
   }

@@ -120,7 +120,7 @@ final class KraftRecordReader {
     try {
       int frame = in.unsignedVarint();
       if (frame != FRAME_VERSION) {
-        throw new KraftFormatException("a record has the frame version " + frame);
+        throw new KraftFormatException("a record has unsupported frame version " + frame);
       }
       int key = in.unsignedVarint();
       int version = in.unsignedVarint();
@@ -131,7 +131,7 @@ final class KraftRecordReader {
       name = type.name();
       if (version > type.versionMax()) {
         throw new KraftFormatException(
-            "a %s has version %d, and %d is the newest that is known"
+            "a %s has version %d, but the latest supported version is %d"
                 .formatted(name, version, type.versionMax()));
       }
       KraftRecordReader reader = new KraftRecordReader(in, version);

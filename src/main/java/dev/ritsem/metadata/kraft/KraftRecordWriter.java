@@ -73,7 +73,7 @@ final class KraftRecordWriter {
     } else if (record instanceof ProducerIds ids) {
       begin(out, 15, 0).int32(ids.broker()).int64(ids.brokerEpoch()).int64(ids.nextProducerId());
     } else {
-      throw new IllegalArgumentException("no cluster begins with " + record);
+      throw new IllegalArgumentException("unsupported record in an initial snapshot: " + record);
     }
     return ByteBuffer.wrap(out.endOfStructure().toBytes());
   }

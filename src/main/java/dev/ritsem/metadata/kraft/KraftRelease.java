@@ -193,7 +193,7 @@ public record KraftRelease(ByteBuffer snapshot, List<Finding> findings) {
                   new Finding(
                       false,
                       subject,
-                      "without the config %s, which Kafka does not have".formatted(key)));
+                      "skipping the config %s, which Kafka does not support".formatted(key)));
             } else {
               records.add(new Config(type, name, key, value));
             }

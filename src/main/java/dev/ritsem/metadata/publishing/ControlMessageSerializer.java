@@ -90,7 +90,7 @@ public final class ControlMessageSerializer extends SerializerWithStringManifest
         from -> {
           String name = from.nextFieldName();
           if (name == null) {
-            throw new IOException("a request without a name");
+            throw new IOException("the request has no name");
           }
           from.nextToken();
           Object request = formats.of(types.find(name)).read(from);

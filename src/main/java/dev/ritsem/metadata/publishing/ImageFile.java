@@ -61,7 +61,7 @@ public final class ImageFile {
       return Optional.of(image);
     } catch (IOException | IllegalStateException | IllegalArgumentException e) {
       log.warn(
-          "Metadata image {} cannot be read ({}); waiting for the controller's",
+          "Metadata image {} cannot be read ({}); waiting for an image from the controller",
           file,
           e.getMessage());
       return Optional.empty();
@@ -89,7 +89,7 @@ public final class ImageFile {
       source.read(bytes, 0);
       bytes.flip();
       if (bytes.remaining() < HEADER_BYTES || bytes.getInt() != MAGIC || bytes.getInt() != FORMAT) {
-        throw new IOException("not an image of this format");
+        throw new IOException("unknown image format");
       }
       int checksum = bytes.getInt();
       int length = bytes.getInt();
@@ -100,7 +100,7 @@ public final class ImageFile {
       byte[] content = new byte[length];
       bytes.get(content);
       if (checksum(content) != checksum) {
-        throw new IOException("wrong checksum");
+        throw new IOException("checksum mismatch");
       }
       return content;
     }

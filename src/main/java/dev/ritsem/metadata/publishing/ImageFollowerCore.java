@@ -127,7 +127,7 @@ final class ImageFollowerCore {
         next = image.applyAll(ImageTransfer.readEvents(transfer.bytes().array()));
       } else {
         throw new IOException(
-            "events after version %d for an image of version %d"
+            "cannot apply the events after version %d to an image of version %d"
                 .formatted(transfer.from(), image.version()));
       }
     } catch (IOException | IllegalStateException | IllegalArgumentException e) {
@@ -135,7 +135,7 @@ final class ImageFollowerCore {
     }
     if (next.version() != transfer.to()) {
       throw unusable(
-          "a transfer to version %d led to version %d".formatted(transfer.to(), next.version()),
+          "a transfer of version %d produced version %d".formatted(transfer.to(), next.version()),
           null);
     }
     return next;

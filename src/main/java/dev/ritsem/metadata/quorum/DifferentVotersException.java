@@ -9,8 +9,10 @@ public final class DifferentVotersException extends RuntimeException {
 
   DifferentVotersException(List<BrokerId> written, List<BrokerId> configured) {
     super(
-        ("the cluster's metadata is kept by the voters %s, but controller.quorum.voters names %s;"
-                + " start this node with the controller.quorum.voters and ritsem.cluster.address that it had in the cluster. Voters change one at a time, with 'ritsem voters'")
+        ("the metadata quorum has the voters %s, but controller.quorum.voters lists"
+                + " %s; start this node with the controller.quorum.voters and"
+                + " ritsem.cluster.address that it had in the cluster. Use 'ritsem voters' to"
+                + " change voters one at a time")
             .formatted(written, configured));
   }
 }

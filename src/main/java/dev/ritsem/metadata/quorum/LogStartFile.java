@@ -70,7 +70,7 @@ final class LogStartFile {
     }
     ByteBuffer bytes = AtomicFile.read(disk, file);
     if (bytes.remaining() < FIXED_BYTES || bytes.getInt() != checksum(bytes.duplicate())) {
-      throw new DamagedJournalException(file, "its checksum is wrong");
+      throw new DamagedJournalException(file, "checksum mismatch");
     }
     if (bytes.get() != VERSION) {
       throw new BrokenLogException(file, "the file has an unknown version", null);

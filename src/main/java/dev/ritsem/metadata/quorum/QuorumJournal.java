@@ -165,7 +165,7 @@ public final class QuorumJournal extends AsyncWriteJournal {
             taken -> {
               if (sequenceNr <= taken.highest()) {
                 throw new IllegalStateException(
-                    "event %d of %s exists already".formatted(sequenceNr, id));
+                    "event %d of %s already exists".formatted(sequenceNr, id));
               }
               return quorum.append(taken.epoch(), command);
             });

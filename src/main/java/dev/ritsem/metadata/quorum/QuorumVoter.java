@@ -111,7 +111,8 @@ final class QuorumVoter extends AbstractBehavior<VoterCommand> {
       timers.startTimerWithFixedDelay(Verify.INSTANCE, VERIFY_INTERVAL);
     } catch (IOException | RuntimeException e) {
       stopVoting(
-          "Metadata journal cannot be opened; this node does not vote until it is restarted", e);
+          "Metadata journal cannot be opened; this node will not vote until it is" + " restarted",
+          e);
     }
   }
 
@@ -146,7 +147,7 @@ final class QuorumVoter extends AbstractBehavior<VoterCommand> {
             .error("Metadata journal: a disk operation failed; retrying with the next request", e);
       }
     } catch (RuntimeException e) {
-      stopVoting("Metadata journal failed; this node does not vote until it is restarted", e);
+      stopVoting("Metadata journal failed; this node will not vote until it is restarted", e);
     }
     return this;
   }
@@ -176,8 +177,8 @@ final class QuorumVoter extends AbstractBehavior<VoterCommand> {
       getContext()
           .getLog()
           .error(
-              "Metadata journal: {}. No other voter has a copy, and this node may not start again;"
-                  + " have a backup ready",
+              "Metadata journal: {}. No other voter has a copy, and this node may fail to"
+                  + " restart; have a backup ready",
               e.getMessage());
     }
   }

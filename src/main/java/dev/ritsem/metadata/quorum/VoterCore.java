@@ -263,7 +263,8 @@ final class VoterCore {
       log.renewIncarnation();
       self = new VoterId(self.node(), log.incarnation());
       logger.warn(
-          "Metadata journal: these files are an old copy that ends with {}; this voter counts again when it has caught up",
+          "Metadata journal: these files are an old copy that ends with {}; this voter"
+              + " will count toward the majority once it has caught up",
           log.end());
     }
     known.retain(

@@ -377,7 +377,7 @@ final class VoterLog implements AutoCloseable {
       try {
         last().force();
       } catch (IOException e) {
-        throw markBroken("a force failed", e);
+        throw markBroken("an fsync failed", e);
       }
       forceDue = false;
     }

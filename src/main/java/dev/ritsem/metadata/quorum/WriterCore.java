@@ -273,7 +273,7 @@ final class WriterCore {
       writing.writerEpoch().tick(nowMs);
       if (writing.writerEpoch().isStalled()) {
         // What this epoch knows of the voters may be the obstacle. An election asks them again.
-        stepDown(writing, "no majority of the voters confirms this writer", nowMs);
+        stepDown(writing, "a majority of the voters did not confirm this writer", nowMs);
       }
     } else if (readers.isEmpty()) {
       phase = new Idle();

@@ -213,7 +213,8 @@ final class WriterEpoch {
     VoterProgress voter = voters.get(id);
     if (voter == null) {
       throw WireException.invalidRequest(
-          "Node %s does not receive the metadata yet; nodes %s do".formatted(id, voters.keySet()));
+          "Node %s is not replicating the metadata yet; nodes %s are"
+              .formatted(id, voters.keySet()));
     }
     UUID incarnation = voter.incarnation();
     if (incarnation == null) {
@@ -241,7 +242,7 @@ final class WriterEpoch {
     }
     if (!next.fits(named)) {
       throw WireException.invalidRequest(
-          "Voters change one at a time: %s would remain of %s".formatted(next.ids(), named));
+          "Voters change one at a time: only %s of %s would remain".formatted(next.ids(), named));
     }
     long reachable =
         voters.values().stream()
@@ -250,7 +251,7 @@ final class WriterEpoch {
     if (reachable < next.majority()) {
       throw new WireException(
           ErrorCode.REQUEST_TIMED_OUT,
-          "Only %d of the remaining voters %s respond".formatted(reachable, next.ids()));
+          "Only %d of the remaining voters %s are responding".formatted(reachable, next.ids()));
     }
     return next;
   }

@@ -18,7 +18,7 @@ final class LargeTopicConfigs {
   LargeTopicConfigs(ClusterImage image) {
     this.room =
         new MetadataRoom(
-            "large configs of topics",
+            "large topic configs",
             () ->
                 TopicsImage.of(image).all().stream()
                     .mapToLong(one -> bytesOf(one.configs()))

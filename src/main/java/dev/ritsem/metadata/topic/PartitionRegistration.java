@@ -69,19 +69,19 @@ public record PartitionRegistration(
     require(areDistinct(isr), "duplicate in-sync replicas", replicas, isr);
     require(
         isr.equals(replicas) || new HashSet<>(replicas).containsAll(isr),
-        "an ISR member that is no replica",
+        "an ISR member that is not a replica",
         replicas,
         isr);
     require(
         leader == null || isr.contains(leader), "a leader that is not in the ISR", replicas, isr);
     require(
         replicas.containsAll(eligibleLeaders) && Collections.disjoint(eligibleLeaders, isr),
-        "an eligible leader that is no replica, or is in the ISR",
+        "an eligible leader that is not a replica, or is in the ISR",
         replicas,
         isr);
     require(
         replicas.containsAll(addingReplicas) && replicas.containsAll(removingReplicas),
-        "added or removed brokers that are no replicas",
+        "added or removed brokers that are not replicas",
         replicas,
         isr);
     require(

@@ -42,7 +42,8 @@ final class Reassignments {
       try {
         if (repeated.contains(partition)) {
           throw new WireException(
-              ErrorCode.INVALID_REQUEST, "Partition " + partition + " is named more than once.");
+              ErrorCode.INVALID_REQUEST,
+              "Partition " + partition + " is specified more than once.");
         }
         alter(image, reassignment, factorMayChange, changes);
         results.add(PartitionResult.success(partition));

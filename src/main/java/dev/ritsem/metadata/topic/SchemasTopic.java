@@ -54,9 +54,9 @@ final class SchemasTopic {
     if (topic.name().equals(SystemTopics.SCHEMAS) && isCompacted(topic.configs())) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,
-          ("%s holds the schema registry, and records cannot be read without their schemas. To"
-                  + " delete it anyway, first set cleanup.policy=delete, retention.ms=-1 and"
-                  + " retention.bytes=-1.")
+          ("%s stores the schema registry's schemas, and records cannot be read without"
+                  + " them. To delete it anyway, first set cleanup.policy=delete, retention.ms=-1"
+                  + " and retention.bytes=-1.")
               .formatted(topic.name()));
     }
   }

@@ -79,7 +79,7 @@ final class TopicDeletion {
               tiered -> {
                 throw new WireException(
                     ErrorCode.INVALID_REQUEST,
-                    "Without %s the records of topic %s in the remote storage would be lost; delete the topics with %s=true first."
+                    "Deleting %s would lose the tiered records of topic %s; delete the topics with %s=true first."
                         .formatted(topic.name(), tiered.name(), REMOTE_STORAGE));
               });
     }

@@ -82,7 +82,7 @@ public interface TopicEvent extends MetadataEvent {
       TopicImage topic = topics.require(topicId);
       if (topic.partitions().size() != firstPartition) {
         throw new IllegalStateException(
-            "topic %s has %d partitions, and the next one would be %d"
+            "topic %s has %d partitions, so the next partition cannot be %d"
                 .formatted(topic.name(), topic.partitions().size(), firstPartition));
       }
       return topics.put(Map.of(topicId, topic.plusPartitions(partitions)));

@@ -33,7 +33,7 @@ public record TopicImage(
     partitions = List.copyOf(partitions);
     configs = Collections.unmodifiableMap(new TreeMap<>(configs));
     if (partitions.isEmpty()) {
-      throw new IllegalArgumentException("topic " + name + " without partitions");
+      throw new IllegalArgumentException("topic " + name + " has no partitions");
     }
   }
 

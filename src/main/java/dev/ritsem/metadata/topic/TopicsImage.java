@@ -68,7 +68,7 @@ public record TopicsImage(
   TopicsImage plus(TopicImage topic) {
     if (byName.get(topic.name()) != null || byId.get(topic.id()) != null) {
       throw new IllegalStateException(
-          "topic " + topic.name() + " with id " + topic.id() + " exists already");
+          "topic " + topic.name() + " with id " + topic.id() + " already exists");
     }
     return put(Map.of(topic.id(), topic));
   }

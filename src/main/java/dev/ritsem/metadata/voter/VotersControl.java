@@ -17,7 +17,7 @@ public final class VotersControl implements SubjectControl {
 
   private static ControllerResult<Integer> name(ClusterImage image, NameVoters request) {
     if (request.voters().isEmpty()) {
-      throw WireException.invalidRequest("A cluster needs a voter");
+      throw WireException.invalidRequest("A cluster needs at least one voter");
     }
     boolean same = request.voters().equals(image.get(VotersImage.PART).voters());
     return new ControllerResult<>(

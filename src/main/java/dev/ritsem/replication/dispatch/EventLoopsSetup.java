@@ -30,7 +30,7 @@ public final class EventLoopsSetup extends Setup {
    */
   public EventLoopsSetup(List<? extends ExecutorService> loops, ExecutorService aside) {
     if (loops.isEmpty()) {
-      throw new IllegalArgumentException("an actor system of ours needs an event loop");
+      throw new IllegalArgumentException("the actor system requires at least one event loop");
     }
     this.loops = List.copyOf(loops);
     this.aside = aside;

@@ -188,7 +188,7 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
   private Behavior<Command> onScanned(Scanned scanned) {
     scanning = false;
     if (scanned.fault() != null) {
-      logger.warn("Cannot look for logs to compact; trying again later", scanned.fault());
+      logger.warn("Cannot select logs to compact; retrying later", scanned.fault());
     }
     for (Found found : failingLast(scanned.found())) {
       if (runs.size() < runsMax() && stopped == null) {
@@ -296,11 +296,12 @@ final class LogCleaner extends AbstractBehavior<LogCleaner.Command> {
     Throwable cause = CompletionCause.ofNullable(fault);
     if (cause instanceof LogIoException) {
       failing.add(run.name());
-      logger.warn("{}: compaction failed; trying again later", run.name(), cause);
+      logger.warn("{}: compaction failed; retrying later", run.name(), cause);
     } else {
       run.found().partition().markUncleanable();
       logger.error(
-          "{}: compaction failed; not compacted again before a repair or a restart of the node",
+          "{}: compaction failed and is suspended until the log is repaired or the node"
+              + " restarts",
           run.name(),
           cause);
     }

@@ -139,7 +139,7 @@ final class LogRepairs extends AbstractBehavior<LogRepairs.Command> {
     if (damage.isEmpty() && before != null) {
       damaged.remove(id);
       logger.info(
-          "{}: no damaged offsets are left, {} ms after they were found",
+          "{}: all damaged offsets resolved {} ms after detection",
           id.topicPartition(),
           Duration.ofNanos(now - before.sinceNanos()).toMillis());
     } else if (!damage.isEmpty() && (before == null || !before.logged().equals(damage))) {

@@ -132,7 +132,7 @@ final class LogScrubber extends AbstractBehavior<LogScrubber.Command> {
     scrubbing = false;
     if (scrubbed.failure() != null) {
       logger.warn(
-          "{}: cannot be verified ({}); trying again in the next interval",
+          "{}: cannot be verified ({}); retrying in the next interval",
           scrubbed.id().topicPartition(),
           scrubbed.failure());
     }

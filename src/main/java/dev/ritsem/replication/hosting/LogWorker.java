@@ -107,7 +107,7 @@ final class LogWorker extends AbstractBehavior<LogWorker.Command> {
     return step instanceof LogWork.Commit commit
         ? parts
             .partition()
-            .runOnLog("a change of its segments", commit.change()::test)
+            .runOnLog("a segment update", commit.change()::test)
             .thenApply(made -> new LogWork.More(commit.bytes()))
         : CompletableFuture.completedStage(step);
   }

@@ -151,7 +151,7 @@ final class OfflineReplicaReporter extends AbstractBehavior<OfflineReplicaReport
       failures = 0;
     } else {
       logger.info(
-          "Cannot report offline replicas to the controller ({}); trying again in {} ms",
+          "Cannot report offline replicas to the controller ({}); retrying in {} ms",
           answered.fault().toString(),
           BACKOFF.pauseMs(failures + 1));
     }

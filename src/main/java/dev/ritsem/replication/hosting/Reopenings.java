@@ -44,8 +44,8 @@ final class Reopenings {
     }
     if (waiting.isEmpty()) {
       logger.warn(
-          "{}: {}: {}. This replica, and others with the same fault, are offline; trying again in"
-              + " {} s",
+          "{}: {}: {}. This replica and others with the same error are offline;"
+              + " retrying in {} s",
           replica.id().topicPartition(),
           failed.what(),
           FileFaults.find(fault).orElseGet(fault::toString),
@@ -64,7 +64,7 @@ final class Reopenings {
   /** The replicas to close now. They are opened again once they have {@link #stopped}. */
   List<PartitionHandle> begin() {
     List<PartitionHandle> due = List.copyOf(waiting.values());
-    logger.info("Opening {} replicas again that lacked file handles or memory", due.size());
+    logger.info("Reopening {} replicas that ran out of file handles or memory", due.size());
     waiting.clear();
     attempts++;
     return due;

@@ -310,8 +310,8 @@ final class ReplicaDirectory implements LogHome {
           "find the log of",
           directory.pathOf(id.topicPartition()),
           new IOException(
-              "it was there when it was closed. If a disk is not mounted, mount it, and restart the"
-                  + " node"));
+              "it has disappeared since it was closed. If a disk is not mounted, mount it"
+                  + " and restart the node"));
     }
     if (othersOffline
         && !holds(id)
@@ -322,7 +322,7 @@ final class ReplicaDirectory implements LogHome {
       throw new LogIoException(
           "find the log of",
           directory.pathOf(id.topicPartition()),
-          new IOException("it may lie in a log directory that is offline"));
+          new IOException("it may be in a log directory that is offline"));
     }
     Boolean rolesLost = onlyHere.remove(id);
     if (rolesLost != null
@@ -334,7 +334,7 @@ final class ReplicaDirectory implements LogHome {
           "find the log of",
           directory.pathOf(id.topicPartition()),
           new IOException(
-              "no other broker has its records, and %s was empty at a start. If a disk is not mounted, mount it, and restart the node. If the records are lost, delete %s there before"
+              "no other broker has its records, and %s was found empty at startup. If a disk is not mounted, mount it and restart the node. If the records are lost, delete %s in that directory before restarting"
                   .formatted(added.get(0), LogDirectory.ADDED)));
     }
     OpenState state =
@@ -352,7 +352,8 @@ final class ReplicaDirectory implements LogHome {
     log.integrity().journaled(decided.log());
     if (log.integrity().isShort()) {
       logger.error(
-          "{}: the log has lost offsets {}; it neither leads nor counts as in sync until it is compared with the other replicas",
+          "{}: the log has lost offsets {}; this replica cannot lead or join the ISR"
+              + " until it has been compared with the other replicas",
           id.topicPartition(),
           new OffsetRange(log.view().logEndOffset(), log.integrity().requiredEnd()));
     }
@@ -406,7 +407,8 @@ final class ReplicaDirectory implements LogHome {
       return true;
     } catch (LogIoException e) {
       if (isThere(directory.pathOf(id.topicPartition()))) {
-        logger.warn("{}: cannot be moved to {}; it stays where it is", id, to.path(), e);
+        logger.warn(
+            "{}: cannot be moved to {}; it remains in its current directory", id, to.path(), e);
         move.abandon();
         return false;
       }
@@ -427,11 +429,11 @@ final class ReplicaDirectory implements LogHome {
   /** The replica had a role here before, so the files may be its own log. */
   private static LogIoException unclear(PartitionDirectory stray, TopicIdPartition id) {
     return new LogIoException(
-        "tell whose files are in",
+        "identify the topic of the files in",
         stray.path(),
         new IOException(
-            ("partition.metadata names another topic id than %s, without a checksum. Nothing was"
-                    + " removed. If the records are those of this topic, delete"
+            ("partition.metadata has no checksum and contains a topic id other than %s."
+                    + " Nothing was removed. If the records belong to this topic, delete"
                     + " partition.metadata; if not, move the directory out of the log directory."
                     + " Then restart the broker")
                 .formatted(id.topicId())));
@@ -457,8 +459,9 @@ final class ReplicaDirectory implements LogHome {
       TopicId topicId = stray.topicId().map(StoredTopicId::id).orElse(TopicId.ZERO);
       Path aside = directory.setAside(new TopicIdPartition(topicId, stray.partition()));
       logger.warn(
-          "{}: the cluster's metadata have no replica of topic id {} here; set aside as {}. It is"
-              + " removed after {}; to keep its records, move it out of the log directory",
+          "{}: the cluster metadata assigns no replica of topic id {} to this broker;"
+              + " set aside as {}. It will be deleted after {}; to keep its records, move it"
+              + " out of the log directory",
           stray.path(),
           topicId,
           aside.getFileName(),
@@ -472,7 +475,7 @@ final class ReplicaDirectory implements LogHome {
       return disk.list(partition.path()).stream()
           .anyMatch(file -> file.name().endsWith(".log") && file.sizeInBytes() > 0);
     } catch (IOException e) {
-      throw new LogIoException("look into", partition.path(), e);
+      throw new LogIoException("inspect", partition.path(), e);
     }
   }
 

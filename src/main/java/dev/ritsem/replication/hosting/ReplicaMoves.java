@@ -163,7 +163,7 @@ final class ReplicaMoves extends AbstractBehavior<ReplicaMoves.Command> {
       Move later = waiting.get(move.partition().id().topicPartition());
       move.partition().movesTo(later == null ? null : later.to());
       logger.warn(
-          "{}: cannot copy the replica to {}; it stays where it is",
+          "{}: cannot copy the replica to {}; it remains in its current directory",
           move.partition().id(),
           move.to().path(),
           copied.fault());

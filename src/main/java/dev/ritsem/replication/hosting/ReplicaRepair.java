@@ -205,7 +205,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
         restored.add(one.offsets());
       } else if (intactLeader() == null && isLossAccepted(one.offsets())) {
         logger.warn(
-            "{}: giving up the damaged offsets {}, as an operator has decided",
+            "{}: discarding the damaged offsets {} because an operator accepted the data" + " loss",
             replica.id().topicPartition(),
             new OffsetRange(one.nextOffset(), Math.max(one.nextOffset(), one.offsets().to())));
         one.skipRest();

@@ -114,7 +114,7 @@ final class ReplicaVerification extends AbstractBehavior<ReplicaVerification.Com
       return finish("the replica is offline");
     }
     if (++attempts > ATTEMPTS_MAX) {
-      return finish("the log does not stay open");
+      return finish("the log was closed repeatedly");
     }
     IdleReplica idle = replica.idle();
     Log log = replica.log();

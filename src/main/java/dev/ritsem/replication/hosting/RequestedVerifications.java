@@ -136,7 +136,7 @@ final class RequestedVerifications extends AbstractBehavior<RequestedVerificatio
       request
           .reply()
           .completeExceptionally(
-              new WireException(ErrorCode.BROKER_NOT_AVAILABLE, "it is stopping"));
+              new WireException(ErrorCode.BROKER_NOT_AVAILABLE, "the node is stopping"));
       return this;
     }
     if (request.start()) {

@@ -47,6 +47,8 @@ final class SettlingReplicas {
   void abandon() {
     waiting.forEach(
         request ->
-            request.done().completeExceptionally(new IllegalStateException("the node stops")));
+            request
+                .done()
+                .completeExceptionally(new IllegalStateException("the node is stopping")));
   }
 }

@@ -72,7 +72,7 @@ sealed interface JournalEntry {
     ByteBuffer value = record.value();
     if (key == null || value == null || value.remaining() < Event.PREFIX_BYTES) {
       throw new IllegalArgumentException(
-          "the record at offset " + record.offset() + " is no entry of a journal");
+          "the record at offset " + record.offset() + " is not a journal entry");
     }
     String id = StandardCharsets.UTF_8.decode(key.duplicate()).toString();
     ByteBuffer fields = value.duplicate();
@@ -84,7 +84,7 @@ sealed interface JournalEntry {
       return new Deletion(id, fields.getLong(), fields.getLong());
     }
     throw new IllegalArgumentException(
-        "the record at offset %d is of kind %d, which this version does not know"
+        "the record at offset %d is of kind %d, which this version does not support"
             .formatted(record.offset(), kind));
   }
 }

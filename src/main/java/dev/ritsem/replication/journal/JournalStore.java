@@ -186,7 +186,7 @@ final class JournalStore implements AutoCloseable {
     try {
       last().force();
     } catch (IOException e) {
-      broken = new BrokenLogException(directory, "a force failed", e);
+      broken = new BrokenLogException(directory, "an fsync failed", e);
       throw broken;
     }
     forceDue = false;

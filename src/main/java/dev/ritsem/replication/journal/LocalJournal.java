@@ -230,7 +230,7 @@ public final class LocalJournal extends AsyncWriteJournal {
         scheduleForce();
       }
     } catch (IOException | RuntimeException e) {
-      context().system().log().error(e, "The journal could not be compacted; it keeps growing");
+      context().system().log().error(e, "The journal could not be compacted and will keep growing");
     }
   }
 
@@ -250,7 +250,7 @@ public final class LocalJournal extends AsyncWriteJournal {
     if (bytes > JournalStore.WRITE_BYTES_MAX) {
       return Optional.of(
           new IllegalArgumentException(
-              "%d bytes of events in one write of %s; the journal takes %d"
+              "%d bytes of events in one write of %s exceed the journal's limit of %d"
                   .formatted(bytes, write.persistenceId(), JournalStore.WRITE_BYTES_MAX)));
     }
     store.get().write(events);

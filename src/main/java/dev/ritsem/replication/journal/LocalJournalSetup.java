@@ -41,7 +41,7 @@ public final class LocalJournalSetup extends Setup {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "an actor system that journals needs a LocalJournalSetup among its setups"));
+                    "an actor system with the local journal requires a LocalJournalSetup"));
   }
 
   /** The plugins of a system that run. They may be stopped when no actor persists any more. */

@@ -105,7 +105,7 @@ public final class LocalSnapshots extends SnapshotStore {
     try {
       files.get().drop(drop.isOver());
     } catch (IOException e) {
-      log().warning("Obsolete snapshots were not deleted; the next start tries again: {}", e);
+      log().warning("Obsolete snapshots were not deleted; retrying at the next startup: {}", e);
     }
   }
 

@@ -128,7 +128,7 @@ final class SnapshotFiles {
     ByteBuffer value = record.value();
     if (value == null
         || !StandardCharsets.UTF_8.encode(snapshot.persistenceId()).equals(record.key())) {
-      throw new IOException(snapshot.path() + " is not of " + snapshot.persistenceId());
+      throw new IOException(snapshot.path() + " does not belong to " + snapshot.persistenceId());
     }
     byte[] content = new byte[value.remaining()];
     value.duplicate().get(content);
@@ -215,7 +215,7 @@ final class SnapshotFiles {
               .digest(persistenceId.getBytes(StandardCharsets.UTF_8));
       return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

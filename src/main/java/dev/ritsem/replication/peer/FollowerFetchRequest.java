@@ -57,15 +57,15 @@ public record FollowerFetchRequest(
   public FollowerFetchRequest {
     if (partition < 0 || leaderEpoch < 0 || fetchOffset < 0 || maxBytes <= 0) {
       throw new IllegalArgumentException(
-          "partition %d, leader epoch %d, fetch offset %d, %d bytes"
+          "out of range: partition %d, leader epoch %d, fetch offset %d, %d bytes"
               .formatted(partition, leaderEpoch, fetchOffset, maxBytes));
     }
     if (logStartOffset < 0) {
-      throw new IllegalArgumentException("log start offset " + logStartOffset);
+      throw new IllegalArgumentException("out of range: log start offset " + logStartOffset);
     }
     if (lastFetchedEpoch < NO_EPOCH || seenHighWatermark < NO_OFFSET) {
       throw new IllegalArgumentException(
-          "last fetched epoch %d, high watermark %d"
+          "out of range: last fetched epoch %d, high watermark %d"
               .formatted(lastFetchedEpoch, seenHighWatermark));
     }
   }

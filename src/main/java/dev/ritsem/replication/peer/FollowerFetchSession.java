@@ -150,7 +150,7 @@ public final class FollowerFetchSession {
     if (pending == null) {
       if (ready.size() >= READY_MAX && source.find(key.topicId(), key.partition()) == null) {
         throw new PeerProtocolException(
-            "fetches from an unknown partition while " + READY_MAX + " others wait");
+            "fetch for an unknown partition while " + READY_MAX + " other fetches are pending");
       }
       pending = new PendingFollowerFetch(key, this);
       fetches.put(key, pending);

@@ -300,7 +300,7 @@ public final class LeaderLinkCore implements LeaderLink {
     timer =
         transport.after(
             CONNECT_MS_MAX,
-            () -> transport.disconnect("no connection in " + CONNECT_MS_MAX + " ms"));
+            () -> transport.disconnect("connection timed out after " + CONNECT_MS_MAX + " ms"));
     transport.connect();
   }
 

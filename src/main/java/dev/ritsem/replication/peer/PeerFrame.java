@@ -191,7 +191,7 @@ public sealed interface PeerFrame {
                   ? purpose(frame.get())
                   : FollowerFetchRequest.Purpose.REPLICATE));
     } catch (IllegalArgumentException e) {
-      throw new PeerProtocolException("a fetch is not allowed: " + e.getMessage());
+      throw new PeerProtocolException("invalid fetch: " + e.getMessage());
     }
   }
 
@@ -200,7 +200,7 @@ public sealed interface PeerFrame {
       case 0 -> FollowerFetchRequest.Purpose.REPLICATE;
       case 1 -> FollowerFetchRequest.Purpose.REFETCH;
       case 2 -> FollowerFetchRequest.Purpose.REPAIR;
-      default -> throw new IllegalArgumentException("purpose " + code);
+      default -> throw new IllegalArgumentException("unknown fetch purpose " + code);
     };
   }
 
@@ -331,7 +331,7 @@ public sealed interface PeerFrame {
 
   private static byte type(ByteBuffer frame) {
     if (!frame.hasRemaining()) {
-      throw new PeerProtocolException("a frame is empty");
+      throw new PeerProtocolException("empty frame");
     }
     return frame.get();
   }
@@ -353,17 +353,17 @@ public sealed interface PeerFrame {
 
   private static PeerProtocolException wrongLength(ByteBuffer frame) {
     return new PeerProtocolException(
-        "a frame of type %d has %d bytes"
+        "a frame of type %d has an invalid size of %d bytes"
             .formatted(frame.get(frame.position() - 1), frame.remaining() + 1));
   }
 
   private static PeerProtocolException unknownType(byte type) {
-    return new PeerProtocolException("a frame is of type " + type);
+    return new PeerProtocolException("unknown frame type " + type);
   }
 
   private static int atLeastNone(String name, int value) {
     if (value < FollowerFetchRequest.NO_EPOCH) {
-      throw new PeerProtocolException(name + " is " + value);
+      throw new PeerProtocolException(name + " has the invalid value " + value);
     }
     return value;
   }

@@ -91,9 +91,9 @@ public final class PeerHandshake {
     try {
       return parseRequest(frame);
     } catch (BufferUnderflowException e) {
-      throw new PeerProtocolException("a handshake ends within a field");
+      throw new PeerProtocolException("truncated handshake");
     } catch (IllegalArgumentException e) {
-      throw new PeerProtocolException("a handshake is not allowed: " + e.getMessage());
+      throw new PeerProtocolException("invalid handshake: " + e.getMessage());
     }
   }
 
@@ -102,7 +102,7 @@ public final class PeerHandshake {
     short version = frame.getShort();
     if (apiKey != API_KEY || version != REQUEST_VERSION) {
       throw new PeerProtocolException(
-          "a handshake has API key %d, version %d".formatted(apiKey, version));
+          "unexpected API key %d, version %d in a handshake".formatted(apiKey, version));
     }
     int correlationId = frame.getInt();
     String unusedClientId = text(frame);
@@ -116,10 +116,11 @@ public final class PeerHandshake {
             frame.getShort(),
             frame.getShort());
     if (request.connection() < 0 || request.connection() >= CONNECTIONS_MAX) {
-      throw new PeerProtocolException("a handshake is of connection " + request.connection());
+      throw new PeerProtocolException(
+          "invalid connection index " + request.connection() + " in a handshake");
     }
     if (frame.hasRemaining()) {
-      throw new PeerProtocolException(frame.remaining() + " bytes follow a handshake");
+      throw new PeerProtocolException(frame.remaining() + " trailing bytes after a handshake");
     }
     return request;
   }
@@ -157,14 +158,15 @@ public final class PeerHandshake {
    */
   public static Response readResponse(ByteBuffer frame) {
     if (frame.remaining() != RESPONSE_BYTES) {
-      throw new PeerProtocolException("a handshake's response has " + frame.remaining() + " bytes");
+      throw new PeerProtocolException(
+          "invalid handshake response size of " + frame.remaining() + " bytes");
     }
     Response response =
         new Response(frame.getInt(), ErrorCode.of(frame.getShort()), frame.getShort());
     if (response.error() == ErrorCode.NONE
         && (response.version() < LOWEST_VERSION || response.version() > HIGHEST_VERSION)) {
       throw new PeerProtocolException(
-          "version %d was chosen and not offered".formatted(response.version()));
+          "the peer chose version %d, which was not offered".formatted(response.version()));
     }
     return response;
   }
@@ -175,7 +177,7 @@ public final class PeerHandshake {
       return "";
     }
     if (length > Math.min(frame.remaining(), CLUSTER_ID_BYTES_MAX)) {
-      throw new PeerProtocolException("a text of a handshake has " + length + " bytes");
+      throw new PeerProtocolException("invalid string length " + length + " in a handshake");
     }
     byte[] bytes = new byte[length];
     frame.get(bytes);

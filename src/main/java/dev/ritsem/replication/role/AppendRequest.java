@@ -49,7 +49,7 @@ public record AppendRequest(
 
   public AppendRequest {
     if (acks < ACKS_ALL || acks > 1) {
-      throw new IllegalArgumentException("acks " + acks + " is none of -1, 0, 1");
+      throw new IllegalArgumentException("acks must be -1, 0 or 1, not " + acks);
     }
     if (timeoutMs < 0) {
       throw new IllegalArgumentException("timeout " + timeoutMs + " ms is negative");
@@ -116,7 +116,7 @@ public record AppendRequest(
   TransactionTerms transactionTerms(boolean verifies) {
     if (guard != null && guard.isForgotten()) {
       throw new WireException(
-          ErrorCode.NOT_ENOUGH_REPLICAS, "The transaction was verified under another leadership");
+          ErrorCode.NOT_ENOUGH_REPLICAS, "Leadership changed after the transaction was verified");
     }
     if (markerVersion > 0) {
       return TransactionTerms.ending(markerVersion);

@@ -312,7 +312,7 @@ public final class FollowerReplica implements ReplicaRole {
     }
     awaitsVerifiedCopies = false;
     logger.info(
-        "{}: the records before offset {} are in the remote storage; replicating from there on",
+        "{}: the records before offset {} are in remote storage; replicating from" + " that offset",
         log.id().topicPartition(),
         start.startOffset());
     truncate(() -> log.truncateFullyAndStartAt(start));
@@ -354,7 +354,8 @@ public final class FollowerReplica implements ReplicaRole {
     if (config.compacts() && leadersNextEpoch >= committed.to()) {
       // A leader that has copied a compacted log knows no epoch whose records were all removed.
       logger.info(
-          "{}: the leader has compacted the epochs of offsets {} away; setting them aside and replicating from there",
+          "{}: compaction on the leader removed the epochs of offsets {}; setting these"
+              + " records aside and replicating them again",
           log.id().topicPartition(),
           committed);
       truncate(() -> log.setAsideFrom(offset));
@@ -371,7 +372,9 @@ public final class FollowerReplica implements ReplicaRole {
     }
     if (log.integrity().diverged() == null) {
       logger.error(
-          "{}: the leader of epoch {} lacks the committed offsets {}. This replica keeps them and stays out of sync; to give them up, run 'ritsem elect --accept-data-loss'",
+          "{}: the leader of epoch {} lacks the committed offsets {}. This replica"
+              + " keeps them and stays out of sync; to discard them, run 'ritsem elect"
+              + " --accept-data-loss'",
           log.id().topicPartition(),
           leaderEpoch,
           committed);

@@ -114,7 +114,7 @@ final class LeaderCore<T> {
       long nowMs) {
     if (highWatermark > localEnd || localEnd > logEnd) {
       throw new IllegalStateException(
-          "the high watermark is %d, the local end %d, the log end %d"
+          "inconsistent offsets: high watermark %d, flushed offset %d, log end offset %d"
               .formatted(highWatermark, localEnd, logEnd));
     }
     this.self = self;
@@ -236,7 +236,7 @@ final class LeaderCore<T> {
   void appended(long end, long nowMs) {
     if (end < logEnd) {
       throw new IllegalStateException(
-          "a leader's log ended at %d and now ends at %d".formatted(logEnd, end));
+          "the leader's log end offset decreased from %d to %d".formatted(logEnd, end));
     }
     for (FollowerProgress follower : counted) {
       follower.leaderAppends(logEnd, nowMs);
@@ -253,7 +253,7 @@ final class LeaderCore<T> {
   void localEnd(long end) {
     if (end < localEnd) {
       throw new IllegalStateException(
-          "a leader's log counted up to %d and now up to %d".formatted(localEnd, end));
+          "the leader's flushed offset decreased from %d to %d".formatted(localEnd, end));
     }
     localEnd = end;
     logEnd = Math.max(logEnd, end);
@@ -468,7 +468,7 @@ final class LeaderCore<T> {
   private void requireSelf(LeaderAndIsr committed) {
     if (!committed.isr().contains(self)) {
       throw new IllegalStateException(
-          "broker %s was made leader at epoch %s of an ISR without it: %s"
+          "broker %s became leader at epoch %s but is not in the ISR %s"
               .formatted(self, committed.leaderEpoch(), committed.isr()));
     }
   }

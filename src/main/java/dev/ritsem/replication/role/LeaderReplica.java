@@ -192,7 +192,7 @@ public final class LeaderReplica implements ReplicaRole {
       if (fault instanceof LogIoException && FileFaults.isPassing(fault)) {
         // The log is unchanged, and the producer sends the batch again.
         if (!lacksFiles) {
-          logger.warn("{}: appends fail: {}", log.id().topicPartition(), fault.getMessage());
+          logger.warn("{}: appends are failing: {}", log.id().topicPartition(), fault.getMessage());
         }
         lacksFiles = true;
       } else {
@@ -275,7 +275,7 @@ public final class LeaderReplica implements ReplicaRole {
     try {
       listener.accept(result);
     } catch (RuntimeException | Error e) {
-      logger.error("The listener of an append failed on {}", result, e);
+      logger.error("An append listener failed on {}", result, e);
     }
   }
 
@@ -288,17 +288,18 @@ public final class LeaderReplica implements ReplicaRole {
     String required =
         core.isr().size() < own ? Integer.toString(own) : "higher on the controller's node";
     return switch (error) {
-      case NOT_LEADER_OR_FOLLOWER -> "This broker cannot tell whether it still leads";
+      case NOT_LEADER_OR_FOLLOWER -> "This broker cannot confirm that it is still the leader";
       case FENCED_LEADER_EPOCH -> "The leader epoch is " + core.leaderEpoch().value();
       case NOT_ENOUGH_REPLICAS ->
           core.lacksReplicas()
               ? "The in-sync replicas are %s, min.insync.replicas is %s"
                   .formatted(core.isr(), required)
-              : "More than %d appends to this partition wait".formatted(LeaderCore.WAITING_MAX);
+              : "More than %d appends to this partition are pending"
+                  .formatted(LeaderCore.WAITING_MAX);
       case NOT_ENOUGH_REPLICAS_AFTER_APPEND ->
           "The records were stored, but the in-sync replicas are %s and min.insync.replicas is %s"
               .formatted(core.isr(), required);
-      default -> throw new IllegalArgumentException("no append is refused with " + error);
+      default -> throw new IllegalArgumentException("unexpected append error " + error);
     };
   }
 
@@ -465,8 +466,8 @@ public final class LeaderReplica implements ReplicaRole {
               "{}: the proposed ISR {} is outdated", log.id().topicPartition(), proposal.isr());
       default ->
           logger.info(
-              "{}: the controller answered {} to the proposed ISR {}; waiting for its newer"
-                  + " decision",
+              "{}: the controller returned {} for the proposed ISR {}; waiting for newer"
+                  + " metadata",
               log.id().topicPartition(),
               result.error(),
               proposal.isr());

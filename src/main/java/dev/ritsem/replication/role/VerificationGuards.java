@@ -64,7 +64,8 @@ public final class VerificationGuards {
       if (count >= GUARDS_MAX) {
         throw new WireException(
             ErrorCode.NOT_ENOUGH_REPLICAS,
-            "More than %d transactions are about to begin in this partition".formatted(GUARDS_MAX));
+            "More than %d transactions are waiting to start in this partition"
+                .formatted(GUARDS_MAX));
       }
       VerificationGuard guard = new VerificationGuard(baseSequence, adds);
       guards.computeIfAbsent(producerId, first -> new HashMap<>()).put(producerEpoch, guard);

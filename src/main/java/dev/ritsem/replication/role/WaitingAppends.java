@@ -48,7 +48,7 @@ final class WaitingAppends<T> {
    */
   void add(long requiredEnd, long deadlineMs, T waiting) {
     if (isFull()) {
-      throw new IllegalStateException("more than " + countMax + " appends wait");
+      throw new IllegalStateException("more than " + countMax + " appends are pending");
     }
     long end = entries.isEmpty() ? requiredEnd : Math.max(requiredEnd, lastRequiredEnd());
     entries.addLast(new Entry<>(end, deadlineMs, waiting));

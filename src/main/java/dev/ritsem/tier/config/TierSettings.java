@@ -18,7 +18,7 @@ public final class TierSettings {
 
   private static final String NOT_EMPTY = "not empty";
 
-  private static final String NO_SAMPLES = "each transfer delays the next one, without samples";
+  private static final String NO_SAMPLES = "transfers are paced individually, without sampling";
 
   public static final Setting<String> TIER =
       Setting.ofString("ritsem.tier", "")
@@ -95,7 +95,7 @@ public final class TierSettings {
       Setting.ofInt("remote.log.manager.copier.thread.pool.size", 10)
           .dynamic()
           .atLeast(1)
-          .documentation("Number of segments that are copied at the same time.")
+          .documentation("Maximum number of concurrent segment uploads.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> EXPIRATION_THREADS =
@@ -178,7 +178,7 @@ public final class TierSettings {
   public static final Setting<Integer> COPY_QUOTA_WINDOW_NUM =
       Setting.ofInt("remote.log.manager.copy.quota.window.num", 11)
           .atLeast(1)
-          .documentation("Number of samples from which the rate of copies is calculated.")
+          .documentation("Number of samples used to measure the upload rate.")
           .withoutEffect(NO_SAMPLES)
           .addTo(DECLARED);
 
@@ -186,7 +186,7 @@ public final class TierSettings {
       Setting.ofInt("remote.log.manager.copy.quota.window.size.seconds", 1)
           .atLeast(1)
           .unit("seconds")
-          .documentation("Time span of each sample of the rate of copies.")
+          .documentation("Duration of each sample of the upload rate.")
           .withoutEffect(NO_SAMPLES)
           .addTo(DECLARED);
 
@@ -195,13 +195,13 @@ public final class TierSettings {
           .dynamic()
           .atLeast(1L)
           .unit("bytes/s")
-          .documentation("Rate limit of this node for reads from the remote storage.")
+          .documentation("Maximum rate at which this node reads from remote storage.")
           .addTo(DECLARED);
 
   public static final Setting<Integer> FETCH_QUOTA_WINDOW_NUM =
       Setting.ofInt("remote.log.manager.fetch.quota.window.num", 11)
           .atLeast(1)
-          .documentation("Number of samples from which the rate of reads is calculated.")
+          .documentation("Number of samples used to measure the remote read rate.")
           .withoutEffect(NO_SAMPLES)
           .addTo(DECLARED);
 
@@ -209,7 +209,7 @@ public final class TierSettings {
       Setting.ofInt("remote.log.manager.fetch.quota.window.size.seconds", 1)
           .atLeast(1)
           .unit("seconds")
-          .documentation("Time span of each sample of the rate of reads.")
+          .documentation("Duration of each sample of the remote read rate.")
           .withoutEffect(NO_SAMPLES)
           .addTo(DECLARED);
 
@@ -218,8 +218,7 @@ public final class TierSettings {
           .dynamic()
           .atLeast(1)
           .documentation(
-              "Maximum time that the response to a consumer waits for records from the remote"
-                  + " storage.")
+              "Maximum time that a consumer's fetch waits for records from remote storage.")
           .addTo(DECLARED);
 
   public static final Setting<Long> LIST_OFFSETS_TIMEOUT_MS =

@@ -58,7 +58,7 @@ public final class LeftSegments {
         offset = batch.nextOffset();
       }
       if (offset <= from) {
-        throw new IOException("nothing can be read at offset " + from);
+        throw new IOException("no records can be read at offset " + from);
       }
     }
     return new ArrayList<>(segments.left.values());

@@ -67,7 +67,7 @@ final class MetadataBatches {
       ByteBuffer value = record.value();
       if (value == null || value.remaining() >= VALUE_BYTES_MAX) {
         throw new IllegalArgumentException(
-            value == null ? "it has no value" : "it is larger than any metadata of a segment");
+            value == null ? "it has no value" : "it exceeds the maximum size of segment metadata");
       }
       RemoteLogMetadata metadata = MetadataRecordFormat.read(value);
       if (metadata != null) {
@@ -82,8 +82,8 @@ final class MetadataBatches {
     Long before = logged.put(partition, Math.max(next, logged.getOrDefault(partition, 0L)));
     if (before == null || before < next) {
       log.error(
-          "Records {} to {} of {}-{} are invalid, or written by a newer version, and are skipped:"
-              + " remote segments that they describe may stay in the storage",
+          "Skipping records {} to {} of {}-{}, which are invalid or were written by a"
+              + " newer version: the remote segments that they describe may never be deleted",
           offset,
           next - 1,
           MetadataTopic.NAME,

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MetadataProgress {
   /** The state of partitions that are read for the first time. */
-  static final String READING = "is read from its beginning";
+  static final String READING = "is being read from the beginning";
 
   private static final long UNKNOWN = -1;
 

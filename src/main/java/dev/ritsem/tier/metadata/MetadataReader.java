@@ -159,7 +159,8 @@ final class MetadataReader {
   private CompletionStage<ApiMessage> send(Loop loop, ApiKeys api, ApiMessage request) {
     BrokerClient connected = brokers.get(loop.phase());
     return connected == null
-        ? CompletableFuture.failedFuture(new IllegalStateException("no phase " + loop.phase()))
+        ? CompletableFuture.failedFuture(
+            new IllegalStateException("no client for phase " + loop.phase()))
         : connected.send(loop.leader(), api, request);
   }
 
@@ -186,7 +187,7 @@ final class MetadataReader {
       @Nullable ListOffsetsPartitionResponse start,
       @Nullable ListOffsetsPartitionResponse end) {
     if (start == null || end == null) {
-      failed(position, "is missing in a response");
+      failed(position, "is missing from the response");
     } else if (start.errorCode() != 0 || end.errorCode() != 0) {
       short error = start.errorCode() != 0 ? start.errorCode() : end.errorCode();
       failed(position, "cannot be read: " + ErrorCode.of(error));
@@ -214,14 +215,14 @@ final class MetadataReader {
 
   private void read(TopicImage image, Position position, @Nullable Fetched fetched) {
     if (fetched == null) {
-      failed(position, "is missing in a response");
+      failed(position, "is missing from the response");
       return;
     }
     ErrorCode error = ErrorCode.of(fetched.error());
     if (fetched.diverges() || error == ErrorCode.OFFSET_OUT_OF_RANGE) {
       progress.restart(
           position.cursor(),
-          "has lost or replaced records, and is read from its beginning",
+          "has lost or replaced records, and is being reread from the beginning",
           pauseEnd(position));
     } else if (error != ErrorCode.NONE) {
       failed(position, "cannot be read: " + error);

@@ -55,7 +55,7 @@ final class MetadataRecordFormat {
     if (metadata instanceof RemotePartitionDeleteMetadata deletion) {
       return deletion(deletion);
     }
-    throw new IllegalArgumentException("There is no record for " + metadata.getClass());
+    throw new IllegalArgumentException("No record type for " + metadata.getClass());
   }
 
   private static FieldWriter begin(int type) {
@@ -138,7 +138,7 @@ final class MetadataRecordFormat {
     int version = in.unsignedVarint();
     if (frameVersion != FRAME_VERSION || version != VERSION) {
       throw new IllegalArgumentException(
-          "frame version %d with version %d of record type %d is not known"
+          "unsupported frame version %d or version %d of record type %d"
               .formatted(frameVersion, version, type));
     }
     if (type == SEGMENT_SNAPSHOT) {
@@ -149,10 +149,10 @@ final class MetadataRecordFormat {
           case SEGMENT -> readSegment(in);
           case SEGMENT_UPDATE -> readUpdate(in);
           case PARTITION_DELETION -> readDeletion(in);
-          default -> throw new IllegalArgumentException("record type " + type + " is not known");
+          default -> throw new IllegalArgumentException("unknown record type " + type);
         };
     if (bytes.hasRemaining()) {
-      throw new IllegalArgumentException(bytes.remaining() + " bytes follow the record");
+      throw new IllegalArgumentException(bytes.remaining() + " trailing bytes after the record");
     }
     return metadata;
   }

@@ -123,7 +123,7 @@ final class MetadataWriter {
           new RetriableRemoteStorageException(
               closed
                   ? "This node is stopping"
-                  : "%d records for %s wait already; repeat this one later"
+                  : "%d records for %s are already pending; retry later"
                       .formatted(OPEN_MAX, MetadataTopic.NAME)));
     }
     Write write =
@@ -259,7 +259,7 @@ final class MetadataWriter {
       } else {
         done.completeExceptionally(
             new RemoteStorageException(
-                "%s-%d refuses metadata of remote segments: %s %s"
+                "%s-%d rejected remote segment metadata: %s %s"
                     .formatted(MetadataTopic.NAME, partition, error, result.errorMessage())));
       }
     }
@@ -297,9 +297,9 @@ final class MetadataWriter {
     for (Write write : expired) {
       write.done.completeExceptionally(
           new TimeoutException(
-              "Metadata of a remote segment of %s was not written and read within %d ms; the"
+              "Remote segment metadata of %s was not written and read back within %d ms; the"
                       .formatted(write.id, limitMs)
-                  + " outcome is not known"));
+                  + " outcome is unknown"));
     }
   }
 

@@ -106,7 +106,8 @@ final class PartitionSegments {
       case COPY_SEGMENT_FINISHED -> known.finish(id, start, end);
       case DELETE_SEGMENT_STARTED -> known.readable.remove(start, id);
       case DELETE_SEGMENT_FINISHED -> known.all.remove(id);
-      case COPY_SEGMENT_STARTED -> throw new IllegalStateException(id + " is started again");
+      case COPY_SEGMENT_STARTED ->
+          throw new IllegalStateException("the upload of " + id + " has already started");
     }
   }
 

@@ -119,8 +119,8 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager, Seg
   private void follow(TopicImage image) {
     if (progress.setTopic(image.id(), image.partitions().size())) {
       log.error(
-          "Topic {} was deleted and created again: remote segments from before are not known any"
-              + " more, and stay in the storage",
+          "Topic {} was deleted and recreated: earlier remote segments are no longer"
+              + " tracked and will remain in remote storage",
           MetadataTopic.NAME);
     }
     reader.wake();
@@ -185,7 +185,7 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager, Seg
   public CompletableFuture<Void> updateRemoteLogSegmentMetadata(
       RemoteLogSegmentMetadataUpdate update) {
     if (update.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED) {
-      throw new IllegalArgumentException("COPY_SEGMENT_STARTED is the state of a new segment");
+      throw new IllegalArgumentException("COPY_SEGMENT_STARTED is only valid for a new segment");
     }
     return write(update);
   }
@@ -212,8 +212,8 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager, Seg
     }
     if (progress.isTracked(partition)) {
       throw new ReplicaNotAvailableException(
-          "The remote segments of %s are not known yet: %s"
-              .formatted(partition, waitsFor(partition).orElse("they are being read")));
+          "The remote segment metadata of %s is not loaded yet: %s"
+              .formatted(partition, waitsFor(partition).orElse("loading is in progress")));
     }
     throw new RemoteResourceNotFoundException("This node has no replica of " + partition);
   }
@@ -297,7 +297,7 @@ public final class TopicSegmentMetadata implements RemoteLogMetadataManager, Seg
 
   private static void report(String problem, List<Integer> partitions) {
     String line =
-        "Metadata of remote segments is delayed: "
+        "Remote segment metadata is delayed: "
             + (partitions.isEmpty()
                 ? problem
                 : "%s %s %s".formatted(MetadataTopic.NAME, partitions, problem));

@@ -171,13 +171,14 @@ final class AwsRole {
   private static Expiring expiring(String id, String secret, String token, String expiration)
       throws IOException {
     if (id.isEmpty() || secret.isEmpty()) {
-      throw new IOException("AWS responded without keys for the role of this machine");
+      throw new IOException("AWS returned no credentials for this machine's IAM role");
     }
     try {
       return new Expiring(
           new S3Credentials.Keys(id, secret, token), Instant.parse(expiration).toEpochMilli());
     } catch (DateTimeParseException e) {
-      throw new IOException("the keys of the role expire at an unknown time: " + expiration, e);
+      throw new IOException(
+          "invalid expiration time in the IAM role credentials: " + expiration, e);
     }
   }
 
@@ -190,7 +191,7 @@ final class AwsRole {
     }
     if (response.statusCode() != OK) {
       throw new IOException(
-          "%s refused the keys of a role with status %d: %s"
+          "%s rejected the request for IAM role credentials with status %d: %s"
               .formatted(response.uri().getHost(), response.statusCode(), response.body()));
     }
     return response.body();

@@ -158,7 +158,7 @@ final class ByteSource {
       }
       int read = current.read(target, offset, (int) Math.min(count, remaining));
       if (read < 0) {
-        throw new EOFException("a file ends %,d bytes too early".formatted(remaining));
+        throw new EOFException("the file is %,d bytes shorter than expected".formatted(remaining));
       }
       remaining -= read;
       return read;

@@ -165,7 +165,7 @@ final class DirectoryStore implements ObjectStore {
   private Path file(String name) throws RemoteStorageException {
     if (!isMounted()) {
       throw new RetriableRemoteStorageException(
-          "the directory of ritsem.tier is not there: mount or create " + root);
+          "the ritsem.tier directory does not exist: mount or create " + root);
     }
     Path file = root.resolve(name).normalize();
     if (!file.startsWith(root) || file.equals(root)) {
@@ -176,7 +176,7 @@ final class DirectoryStore implements ObjectStore {
 
   private RemoteStorageException fault(String what, String name, IOException cause) {
     if (cause instanceof NoSuchFileException && !what.equals("store")) {
-      return new RemoteResourceNotFoundException(root.resolve(name) + " is not there", cause);
+      return new RemoteResourceNotFoundException(root.resolve(name) + " does not exist", cause);
     }
     return new RetriableRemoteStorageException(
         "cannot %s %s: %s".formatted(what, root.resolve(name), FileFaults.explain(cause)), cause);

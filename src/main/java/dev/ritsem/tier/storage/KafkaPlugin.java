@@ -76,7 +76,7 @@ public final class KafkaPlugin<T extends Configurable & Closeable> {
       return plugin;
     } catch (ClassNotFoundException e) {
       throw new SettingsException(
-          "%s: there is no class %s; %s = '%s' has to name its jar files"
+          "%s: class %s not found; %s = '%s' must include its jar files"
               .formatted(className, name, classPath, path),
           e);
     } catch (IOException e) {

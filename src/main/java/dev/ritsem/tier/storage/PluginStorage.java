@@ -90,7 +90,7 @@ final class PluginStorage implements RemoteStorageManager {
             return true;
           });
     } catch (RemoteStorageException e) {
-      logger.warn("A storage did not close: {}", e.getMessage(), e);
+      logger.warn("Cannot close a storage backend: {}", e.getMessage(), e);
     }
   }
 
@@ -118,7 +118,7 @@ final class PluginStorage implements RemoteStorageManager {
       }
       int read = call(() -> stream.read(target, offset, (int) Math.min(count, remaining)));
       if (read == 0 && count > 0) {
-        throw new IOException("the plugin returned no byte, and no end");
+        throw new IOException("the plugin returned zero bytes before the end of the stream");
       }
       remaining -= Math.max(0, read);
       return read;

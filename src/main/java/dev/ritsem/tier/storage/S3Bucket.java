@@ -35,7 +35,7 @@ record S3Bucket(String name, String region, URI uri, String prefix) {
     Matcher address = ADDRESS.matcher(tier);
     if (!address.matches()) {
       throw new SettingsException(
-          "%s is '%s', and must be like s3://BUCKET/PREFIX; names of buckets have 3 to 63 lower-case letters, digits, dots and hyphens"
+          "%s is '%s', but must have the form s3://BUCKET/PREFIX; bucket names consist of 3 to 63 lowercase letters, digits, dots and hyphens"
               .formatted(TierSettings.TIER, tier));
     }
     String bucket = address.group(1);
@@ -51,7 +51,7 @@ record S3Bucket(String name, String region, URI uri, String prefix) {
             endpoint.orElse("https://s3.%s.amazonaws.com".formatted(region)).replaceAll("/+$", ""));
     if (server.getHost() == null) {
       throw new SettingsException(
-          "%s names no host: %s".formatted(S3Settings.ENDPOINT, endpoint.orElse("")));
+          "%s has no host: %s".formatted(S3Settings.ENDPOINT, endpoint.orElse("")));
     }
     // The certificates of AWS are not valid for a further dot.
     boolean inPath =

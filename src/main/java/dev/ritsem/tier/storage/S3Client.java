@@ -119,7 +119,7 @@ final class S3Client implements AutoCloseable {
       throws RemoteStorageException {
     for (int failures = 1; ; failures++) {
       if (closed.getCount() == 0) {
-        throw new RetriableRemoteStorageException("the node stops: no " + request);
+        throw new RetriableRemoteStorageException("the node is stopping: did not send " + request);
       }
       RemoteStorageException fault;
       try {
@@ -155,7 +155,7 @@ final class S3Client implements AutoCloseable {
       throw new RetriableRemoteStorageException(
           "no response from S3 to %s: %s".formatted(request, e), e);
     } catch (CancellationException e) {
-      throw new RetriableRemoteStorageException("the node stops: cancelled " + request, e);
+      throw new RetriableRemoteStorageException("the node is stopping: cancelled " + request, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RetriableRemoteStorageException("interrupted: " + request, e);
@@ -283,7 +283,8 @@ final class S3Client implements AutoCloseable {
           throw new HttpTimeoutException("no progress for " + idleLimit);
         }
         if (clock.nanoTime() - deadlineNanos >= 0) {
-          throw new HttpTimeoutException("too slow: %,d bytes until its limit".formatted(now));
+          throw new HttpTimeoutException(
+              "too slow: only %,d bytes transferred before the deadline".formatted(now));
         }
         before = now;
       } catch (ExecutionException e) {

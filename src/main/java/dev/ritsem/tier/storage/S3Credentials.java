@@ -51,7 +51,7 @@ final class S3Credentials {
     Optional<String> secret = settings.optional(S3Settings.SECRET_ACCESS_KEY);
     if (id.isPresent() != secret.isPresent()) {
       throw new SettingsException(
-          "%s and %s belong together: set both or none"
+          "%s and %s must be set together"
               .formatted(S3Settings.ACCESS_KEY_ID, S3Settings.SECRET_ACCESS_KEY));
     }
     if (id.isPresent()) {
@@ -70,9 +70,9 @@ final class S3Credentials {
         .orElseThrow(
             () ->
                 new SettingsException(
-                    ("There are no keys for S3: set %s and %s, or the environment variables"
-                            + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or write them into %s,"
-                            + " profile %s, or give this machine a role")
+                    ("No S3 credentials found: set %s and %s, or the environment variables"
+                            + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add them to %s, profile %s,"
+                            + " or attach an IAM role to this machine")
                         .formatted(
                             S3Settings.ACCESS_KEY_ID,
                             S3Settings.SECRET_ACCESS_KEY,
@@ -126,7 +126,7 @@ final class S3Credentials {
     try {
       return Files.readAllLines(file);
     } catch (IOException e) {
-      throw new SettingsException("Cannot read the keys for S3: " + FileFaults.explain(e), e);
+      throw new SettingsException("Cannot read the S3 credentials: " + FileFaults.explain(e), e);
     }
   }
 }

@@ -104,7 +104,8 @@ final class S3Download extends InputStream {
     try {
       requestPiece();
     } catch (RemoteResourceNotFoundException e) {
-      throw new EOFException("%s has no byte %,d: %s".formatted(name, position, e.getMessage()));
+      throw new EOFException(
+          "%s has no data at position %,d: %s".formatted(name, position, e.getMessage()));
     } catch (RemoteStorageException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -114,7 +115,7 @@ final class S3Download extends InputStream {
     int read = piece.read(target, offset, (int) Math.min(count, pieceEnd - position));
     if (read < 0) {
       throw new EOFException(
-          "a response of S3 has ended %,d bytes early".formatted(pieceEnd - position));
+          "the S3 response ended %,d bytes early".formatted(pieceEnd - position));
     }
     position += read;
     return read;

@@ -81,10 +81,10 @@ record S3Error(int status, String code, String message) {
     } else if (OTHER_REGION.contains(code)) {
       advice = "the bucket is not in %s: set %s".formatted(bucket.region(), S3Settings.REGION);
     } else if (code.equals("RequestTimeTooSkewed")) {
-      advice = "set the clock of this machine";
+      advice = "synchronize this machine's clock";
     } else if (code.equals("AccessDenied")) {
       advice =
-          "the user of the key needs s3:GetObject, s3:PutObject, s3:DeleteObject and"
+          "the credentials need s3:GetObject, s3:PutObject, s3:DeleteObject and"
               + " s3:AbortMultipartUpload for arn:aws:s3:::%s/%s*, and s3:ListBucket and s3:ListBucketMultipartUploads for the bucket"
                   .formatted(bucket.name(), bucket.prefix());
     } else if (status == FORBIDDEN) {

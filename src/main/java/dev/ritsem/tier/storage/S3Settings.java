@@ -11,7 +11,7 @@ public final class S3Settings {
   static final Setting<String> ENDPOINT =
       Setting.ofString("ritsem.tier.s3.endpoint")
           .rule(
-              "like https://minio.example.com:9000",
+              "a URL like https://minio.example.com:9000",
               text -> text.matches("https?://[A-Za-z0-9.:\\[\\]-]+/?"))
           .documentation("The endpoint URL of an S3-compatible service. Not needed for AWS.")
           .addTo(DECLARED);

@@ -66,8 +66,7 @@ final class S3Store implements ObjectStore {
   private static String required(HttpResponse<byte[]> response, String element)
       throws RemoteStorageException {
     return S3Error.element(response.body(), element)
-        .orElseThrow(
-            () -> new RemoteStorageException("the response of S3 has no element " + element));
+        .orElseThrow(() -> new RemoteStorageException("the S3 response has no element " + element));
   }
 
   private void putParts(String name, String upload, ByteSource content, long deadline)
@@ -113,8 +112,8 @@ final class S3Store implements ObjectStore {
       // Completed, or aborted before.
     } catch (RemoteStorageException e) {
       logger.warn(
-          "An unfinished upload of {} remains until it is deleted there, or a lifecycle rule of the"
-              + " bucket aborts it: {}",
+          "An incomplete multipart upload of {} remains until the object is deleted or"
+              + " a bucket lifecycle rule aborts the upload: {}",
           name,
           e.getMessage());
     } finally {
@@ -167,7 +166,8 @@ final class S3Store implements ObjectStore {
     } catch (RemoteStorageException e) {
       // Not all servers have this request, and not all users may send it.
       logger.warn(
-          "Unfinished uploads of {} remain until a lifecycle rule of the bucket aborts them: {}",
+          "Incomplete multipart uploads of {} remain until a bucket lifecycle rule"
+              + " aborts them: {}",
           name,
           e.getMessage());
     }

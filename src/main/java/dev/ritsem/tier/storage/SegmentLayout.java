@@ -64,8 +64,8 @@ record SegmentLayout(
     ByteBuffer in = ByteBuffer.wrap(bytes);
     if (bytes.length != BYTES || in.get() != VERSION) {
       throw new RemoteStorageException(
-          "the segment has another format: it was stored by a newer version, or by a plugin"
-              + " (remote.log.storage.manager.class.name)");
+          "the segment has an unknown format: it was stored by a newer version, or by a"
+              + " plugin (remote.log.storage.manager.class.name)");
     }
     try {
       return new SegmentLayout(

@@ -120,7 +120,7 @@ public final class SegmentStorage implements RemoteStorageManager {
   public InputStream fetchLogSegment(RemoteLogSegmentMetadata segment, int start, int end)
       throws RemoteStorageException {
     if (start < 0 || end < start) {
-      throw new IllegalArgumentException("no range: %d to %d".formatted(start, end));
+      throw new IllegalArgumentException("invalid range: %d to %d".formatted(start, end));
     }
     long afterEnd = Math.min(end + 1L, layout(segment).log());
     return objects.read(name(segment), start, Math.max(0, afterEnd - start));

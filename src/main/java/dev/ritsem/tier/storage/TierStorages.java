@@ -45,9 +45,9 @@ public final class TierStorages {
     if (plugin != tier.isEmpty()) {
       throw new SettingsException(
           plugin
-              ? "%s and %s name two storage backends: set only one"
+              ? "%s and %s both specify a storage backend: set only one"
                   .formatted(TierSettings.TIER, TierSettings.STORAGE_CLASS_NAME)
-              : "%s is true, but no storage is set: set %s to s3://BUCKET/PREFIX or to a directory"
+              : "%s is true, but no storage backend is configured: set %s to s3://BUCKET/PREFIX or to a directory"
                   .formatted(TierSettings.SYSTEM_ENABLE, TierSettings.TIER));
     }
     if (plugin) {
@@ -79,7 +79,7 @@ public final class TierStorages {
   }
 
   private static String missing(Path directory) {
-    return "%s = %s is not there: nothing is copied until it is mounted or created"
+    return "%s = %s does not exist: no segments are uploaded until it is mounted or created"
         .formatted(TierSettings.TIER, directory.toAbsolutePath());
   }
 
@@ -89,13 +89,13 @@ public final class TierStorages {
       directory = Path.of(tier);
     } catch (InvalidPathException e) {
       throw new SettingsException(
-          "%s = '%s' is no path: %s".formatted(TierSettings.TIER, tier, e.getReason()), e);
+          "%s = '%s' is not a valid path: %s".formatted(TierSettings.TIER, tier, e.getReason()), e);
     }
     if (!Files.exists(directory)) {
       logger.warn(missing(directory));
     } else if (!Files.isDirectory(directory)) {
       throw new SettingsException(
-          "%s = '%s' is a file, and must be a directory".formatted(TierSettings.TIER, tier));
+          "%s = '%s' is a file, but must be a directory".formatted(TierSettings.TIER, tier));
     }
     return directory;
   }
@@ -107,12 +107,16 @@ public final class TierStorages {
         new S3Credentials(
             settings, environment, new AwsRole(environment, bucket.region(), sources.clock()));
     try {
-      logger.info("Segments are stored at {} with the key {}", bucket.uri(), credentials.keys());
+      logger.info("Storing segments at {} with access key {}", bucket.uri(), credentials.keys());
     } catch (IOException e) {
-      logger.warn("Nothing is stored at {} until there are keys: {}", bucket.uri(), e.toString());
+      logger.warn(
+          "Cannot store segments at {} until credentials are available: {}",
+          bucket.uri(),
+          e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new SettingsException("interrupted before there were keys for " + bucket.uri(), e);
+      throw new SettingsException(
+          "interrupted while waiting for credentials for " + bucket.uri(), e);
     }
     return new S3Store(
         bucket,

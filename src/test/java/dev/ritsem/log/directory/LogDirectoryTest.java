@@ -172,9 +172,9 @@ class LogDirectoryTest {
   void noNodeUsesADirectoryInsideOfAnotherNodes(@TempDir Path home) {
     Path used = home.resolve("used");
     LogDirectory outside = open(used);
-    assertRefused(used.resolve("deep/node-1"), "it lies inside of", "the log directory of another");
+    assertRefused(used.resolve("deep/node-1"), "it is inside", "the log directory of another");
     outside.close();
-    assertRefused(used.resolve("deep/node-1"), "choose a directory outside of");
+    assertRefused(used.resolve("deep/node-1"), "choose a directory outside it");
 
     Path parent = home.resolve("parent");
     LogDirectory within = open(parent.resolve("deep/node-1"));
@@ -193,7 +193,7 @@ class LogDirectoryTest {
     Files.move(home.resolve("aside"), inner);
 
     LogDirectory within = open(inner);
-    assertRefused(outer, "a directory inside of it, is in use by this process (node 3)");
+    assertRefused(outer, "one of its subdirectories is in use by this process (node 3)");
     within.close();
     LogDirectory outside = open(outer);
     assertRefused(inner, "which is in use by this process (node 3)");
@@ -212,7 +212,7 @@ class LogDirectoryTest {
 
     Files.createFile(metadata.resolve("00000000000000000000.log"));
 
-    assertRefused(real, "an Apache Kafka node has run with it");
+    assertRefused(real, "partitions written by an Apache Kafka node");
   }
 
   /** With metadata.log.dir, Kafka's metadata lie elsewhere. */
@@ -227,7 +227,7 @@ class LogDirectoryTest {
     Files.writeString(
         partition.resolve("partition.metadata"), "version: 0\ntopic_id: 2gFHTdPpQb6UUezXATQ1Cw");
 
-    assertRefused(real, real.toString(), "an Apache Kafka node has run with it", "orders-0");
+    assertRefused(real, real.toString(), "partitions written by an Apache Kafka node", "orders-0");
     Files.createDirectory(real.resolve("ritsem-metadata"));
     open(real).close();
   }

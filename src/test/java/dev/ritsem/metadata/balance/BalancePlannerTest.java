@@ -234,11 +234,11 @@ class BalancePlannerTest {
         .containsExactly(
             new Obstacle(
                 "topic0-0",
-                "all nodes that take replicas have one of it already, or no room on their disks",
+                "all eligible nodes already host one of its replicas or lack disk space",
                 "add a node: 'ritsem join'"));
     assertThat(three.with(1, Standing.LOST).plan(BalanceScope.NODES, random).obstacles())
         .singleElement()
-        .satisfies(obstacle -> assertThat(obstacle.reason()).contains("so many are down"));
+        .satisfies(obstacle -> assertThat(obstacle.reason()).contains("too many are down"));
   }
 
   @Test
@@ -258,7 +258,8 @@ class BalancePlannerTest {
         .anySatisfy(
             obstacle -> {
               assertThat(obstacle.subject()).isEqualTo("node " + first.replicas().get(0));
-              assertThat(obstacle.reason()).contains("more data than its share; topic0-0 alone is");
+              assertThat(obstacle.reason())
+                  .contains("more data than its fair share; topic0-0 alone is");
               assertThat(obstacle.remedy()).startsWith("add partitions to topic topic0, unless");
             });
   }

@@ -113,17 +113,17 @@ class BalancerCoreTest {
     silent = new BrokerId(3);
     pass(Duration.ofMinutes(10));
     assertThat(replicas(3)).isZero();
-    assertThat(status.text()).startsWith("the load of node 3 is not known");
+    assertThat(status.text()).startsWith("the load of node 3 is unknown");
 
     missing = Map.of(new BrokerId(3), "a permission is missing at node 3");
     pass(Duration.ofMinutes(6));
     assertThat(status.text())
-        .isEqualTo("a permission is missing at node 3; it is read again within 5 minutes");
+        .isEqualTo("a permission is missing at node 3; measuring again within 5 minutes");
 
     silent = null;
     pass(Duration.ofMinutes(15));
     assertThat(replicas(3)).isBetween(27, 33);
-    assertThat(status.text()).as("traffic has no part in this").isEqualTo("no node is new or lost");
+    assertThat(status.text()).as("traffic has no part in this").isEqualTo("no new or lost nodes");
   }
 
   @Test
@@ -294,7 +294,7 @@ class BalancerCoreTest {
     cluster.fence(3);
     pass(Duration.ofMinutes(40));
     assertThat(status.phase()).isEqualTo(Phase.STUCK);
-    assertThat(status.text()).startsWith("everywhere-0: all nodes that take replicas have one");
+    assertThat(status.text()).startsWith("everywhere-0: all eligible nodes already host one");
   }
 
   /** The traffic of each topic has its own hours, and the controller changes between two nodes. */

@@ -149,11 +149,12 @@ class HotPartitionsTest {
             new Obstacle(
                 "rides-0",
                 "its leader has 67 % of the cluster's traffic, because its topic has few partitions",
-                "'ritsem topics --alter --topic rides --partitions 4' spreads its records"));
+                "Add partitions: 'ritsem topics --alter --topic rides --partitions 4'"));
     assertThat(advice(much, little).remedy()).contains("suffix", "ritsem.key.order.enable");
-    assertThat(advice(partition("rides", 0, 3, 10, 50), little).remedy()).contains("followers");
+    assertThat(advice(partition("rides", 0, 3, 10, 50), little).remedy())
+        .contains("follower fetching");
     assertThat(advice(partition("rides", 0, 1, 10, 50), little).remedy()).contains("suffix");
     assertThat(advice(partition("__consumer_offsets", 0, 3, 50, 50)).remedy())
-        .contains("commit less often");
+        .contains("Commit less often");
   }
 }

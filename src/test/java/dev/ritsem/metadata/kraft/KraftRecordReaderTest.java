@@ -124,7 +124,7 @@ class KraftRecordReaderTest {
         .hasMessage("a record has the unknown type 99");
     assertThatThrownBy(() -> KraftRecordReader.read(ByteBuffer.wrap(new byte[] {1, 2, 5, 0})))
         .isInstanceOf(KraftFormatException.class)
-        .hasMessage("a Topic has version 5, and 0 is the newest that is known");
+        .hasMessage("a Topic has version 5, but the latest supported version is 0");
   }
 
   private static TopicId id(Uuid uuid) {

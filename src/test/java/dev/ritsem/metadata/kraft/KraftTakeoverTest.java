@@ -156,7 +156,7 @@ class KraftTakeoverTest {
 
     assertThatThrownBy(this::read)
         .isInstanceOf(KraftFormatException.class)
-        .hasMessageContaining("the records from offset 0 on are missing");
+        .hasMessageContaining("the records starting at offset 0 are missing");
   }
 
   @Test

@@ -86,7 +86,7 @@ class WriterEpochTest {
     VoterChange removal = new VoterChange(new BrokerId(3), incarnation(3, 0), false);
     assertThatThrownBy(() -> writerEpoch.change(removal, 10_000, 60_000))
         .as("without responses")
-        .hasMessageContaining("of the remaining voters [1, 2] respond");
+        .hasMessageContaining("of the remaining voters [1, 2] are responding");
     accept(2, 11);
     assertThatThrownBy(() -> change(3, true)).hasMessageContaining("already part of the set");
     CompletableFuture<Long> removed = change(3, false);

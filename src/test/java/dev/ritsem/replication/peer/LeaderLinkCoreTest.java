@@ -142,7 +142,7 @@ class LeaderLinkCoreTest {
     assertThat(wire.news()).containsExactly("connect at 0");
     loop.advanceMs(51);
     assertThat(wire.news())
-        .containsExactly("disconnect: no connection in 2000 ms", "connect at 2050");
+        .containsExactly("disconnect: connection timed out after 2000 ms", "connect at 2050");
   }
 
   @Test

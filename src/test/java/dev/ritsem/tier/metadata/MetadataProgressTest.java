@@ -33,7 +33,8 @@ class MetadataProgressTest {
     progress.located(start.cursor(), 0, 1);
     assertThat(progress.segments(ORDERS)).isEmpty();
     assertThat(progress.waitsFor(ORDERS))
-        .contains("partition __remote_log_metadata-0 is read from its beginning: offset 0 of 1");
+        .contains(
+            "partition __remote_log_metadata-0 is being read from the beginning: offset 0 of 1");
     progress.read(start.cursor(), 0, List.of(new OffsetMetadata(0, segment)), 1, 0);
   }
 

@@ -76,7 +76,8 @@ class MetadataTopicTest {
       }
       assertThat(log.lines())
           .extracting(line -> line.substring(0, line.indexOf(" of ")))
-          .containsExactly("Records 0 to 0", "Records 2 to 2", "Records 3 to 3");
+          .containsExactly(
+              "Skipping records 0 to 0", "Skipping records 2 to 2", "Skipping records 3 to 3");
     }
   }
 

@@ -245,7 +245,7 @@ class S3StorageTest extends StorageContract {
             () ->
                 assertThatThrownBy(() -> segment.copyTo(storage))
                     .isInstanceOf(RetriableRemoteStorageException.class)
-                    .hasMessageContaining("the node stops"));
+                    .hasMessageContaining("the node is stopping"));
     began.await();
 
     storage.close();

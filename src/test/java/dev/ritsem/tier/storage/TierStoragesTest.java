@@ -70,7 +70,7 @@ class TierStoragesTest {
     Path share = directory.resolve("share");
 
     assertThat(TierStorages.missingDirectory(NodeSettings.of(Map.of("ritsem.tier", "" + share))))
-        .hasValueSatisfying(warning -> assertThat(warning).contains(share + " is not there"));
+        .hasValueSatisfying(warning -> assertThat(warning).contains(share + " does not exist"));
     assertThat(TierStorages.missingDirectory(NodeSettings.of(Map.of()))).isEmpty();
     assertThat(
             TierStorages.missingDirectory(NodeSettings.of(Map.of("ritsem.tier", "" + directory))))
@@ -89,11 +89,11 @@ class TierStoragesTest {
           """
           remote.log.storage.system.enable=true | set ritsem.tier to s3://BUCKET/PREFIX or to a directory
           ritsem.tier=/tier;remote.log.storage.manager.class.name=a.B | set only one
-          ritsem.tier=s3://BUCKET | lower-case letters
-          ritsem.tier=s3:// | must be like s3://BUCKET/PREFIX
-          ritsem.tier=s3://bucket;ritsem.tier.s3.access.key.id=me | set both or none
+          ritsem.tier=s3://BUCKET | lowercase letters
+          ritsem.tier=s3:// | must have the form s3://BUCKET/PREFIX
+          ritsem.tier=s3://bucket;ritsem.tier.s3.access.key.id=me | must be set together
           ritsem.tier=pom.xml | 'pom.xml' is a file
-          remote.log.storage.system.enable=true;remote.log.storage.manager.class.name=a.B | there is no class a.B
+          remote.log.storage.system.enable=true;remote.log.storage.manager.class.name=a.B | class a.B not found
           remote.log.storage.system.enable=true;remote.log.storage.manager.class.name=java.lang.Object | cannot be used
           remote.log.storage.system.enable=true;remote.log.storage.manager.class.name=a.B;remote.log.storage.manager.class.path=/none/* | '/none/*' cannot be read
           """)
@@ -244,7 +244,7 @@ class TierStoragesTest {
                         "AWS_EC2_METADATA_DISABLED",
                         "true")))
         .isInstanceOf(SettingsException.class)
-        .hasMessageContaining("There are no keys for S3");
+        .hasMessageContaining("No S3 credentials found");
   }
 
   private static S3Credentials.Keys keys(

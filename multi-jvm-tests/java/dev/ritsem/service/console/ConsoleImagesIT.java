@@ -61,9 +61,9 @@ class ConsoleImagesIT {
       browser.resize(1_200, 760, false);
       browser.open("http://localhost:" + port);
       // Long enough for a line in the charts.
-      browser.awaitText("written 2 min ago");
-      browser.awaitText("written 4 min ago");
-      browser.awaitText("All 3 nodes run");
+      browser.awaitText("records (2 min)");
+      browser.awaitText("records (4 min)");
+      browser.awaitText("All 3 nodes are up");
       browser.screenshot(IMAGES.resolve("health.png"));
 
       browser.resize(1_280, 800, true);

@@ -35,7 +35,7 @@ public record CommitterSettings(
         || maxInterval.isNegative()
         || maxInterval.isZero()) {
       throw new IllegalArgumentException(
-          "batch %d, bytes %d, interval %s and parallelism %d have to be above 0"
+          "batch %d, bytes %d, interval %s and parallelism %d must be positive"
               .formatted(maxBatch, maxBatchBytes, maxInterval, parallelism));
     }
   }

@@ -151,7 +151,8 @@ public final class ConsumerMessage {
      */
     default List<CommittablePart> parts(int count) {
       if (count < 1) {
-        throw new IllegalArgumentException("a record has at least one part, and not " + count);
+        throw new IllegalArgumentException(
+            "a record must have at least one part, but got " + count);
       }
       AtomicInteger left = new AtomicInteger(count);
       return IntStream.range(0, count).mapToObj(i -> new CommittablePart(this, left)).toList();

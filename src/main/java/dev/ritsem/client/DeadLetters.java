@@ -43,7 +43,8 @@ public final class DeadLetters {
         value
             .failure()
             .or(key::failure)
-            .orElseThrow(() -> new IllegalArgumentException(record + " can be read"));
+            .orElseThrow(
+                () -> new IllegalArgumentException(record + " was deserialized successfully"));
     return of(topic, record, key.bytes(), value.bytes(), cause);
   }
 

@@ -46,7 +46,7 @@ public final class Deserialized<T> {
   public @Nullable T get() {
     RuntimeException cause = failure;
     if (cause != null) {
-      throw new SerializationException("the bytes of the record cannot be read", cause);
+      throw new SerializationException("the record cannot be deserialized", cause);
     }
     return value;
   }

@@ -106,7 +106,8 @@ public final class SendProducer<K, V> implements AutoCloseable {
       fail(
           call,
           new TimeoutException(
-              "the producer's memory is full, and %d calls wait already".formatted(WAITING_MAX)));
+              "the producer's buffer is full, and %d calls are already waiting"
+                  .formatted(WAITING_MAX)));
     } else if (!offered.isEnqueued()) {
       fail(call, ended());
     }

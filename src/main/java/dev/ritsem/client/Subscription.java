@@ -27,14 +27,15 @@ public record Subscription(
     topics = Set.copyOf(topics);
     partitions = Map.copyOf(partitions);
     if (pattern.isPresent() && !(topics.isEmpty() && partitions.isEmpty())) {
-      throw new IllegalArgumentException("a subscription has a pattern or names, not both");
+      throw new IllegalArgumentException(
+          "a subscription cannot have both a pattern and topic names");
     }
     if (pattern.isEmpty() && topics.isEmpty() && partitions.isEmpty()) {
-      throw new IllegalArgumentException("a subscription names at least one topic or partition");
+      throw new IllegalArgumentException("a subscription requires at least one topic or partition");
     }
     if (partitions.keySet().stream().map(TopicPartition::topic).anyMatch(topics::contains)) {
       throw new IllegalArgumentException(
-          "a topic is subscribed to either as a whole or by partitions: " + topics);
+          "cannot subscribe to both a whole topic and individual partitions of it: " + topics);
     }
   }
 

@@ -37,7 +37,7 @@ public final class Subscriptions {
     try {
       Pattern.compile(regex);
     } catch (PatternSyntaxException e) {
-      throw new IllegalArgumentException("not a regular expression: " + e.getMessage(), e);
+      throw new IllegalArgumentException("invalid regular expression: " + e.getMessage(), e);
     }
     return new Subscription(
         Optional.of(regex), Set.of(), Map.of(), StartAt.reset(), StopAt.never());

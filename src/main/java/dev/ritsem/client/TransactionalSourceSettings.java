@@ -20,11 +20,11 @@ public record TransactionalSourceSettings(
 
   public TransactionalSourceSettings {
     if (transactionalId.isBlank()) {
-      throw new IllegalArgumentException("a transactional stream needs a transactional id");
+      throw new IllegalArgumentException("a transactional stream requires a transactional id");
     }
     if (maxBatch < 1 || maxInterval.isNegative() || maxInterval.isZero()) {
       throw new IllegalArgumentException(
-          "batch %d and interval %s have to be above 0".formatted(maxBatch, maxInterval));
+          "batch %d and interval %s must be positive".formatted(maxBatch, maxInterval));
     }
   }
 

@@ -10,8 +10,8 @@ public final class UncommittedRecordException extends KafkaException {
   private static final long serialVersionUID = 1L;
 
   private static final String ADVICE =
-      ". A stream that leaves records out on purpose and keeps their order (filter, collect)"
-          + " commits with CommitOrder.CUMULATIVE";
+      ". If the stream drops records on purpose and preserves their order (filter,"
+          + " collect), commit with CommitOrder.CUMULATIVE";
 
   public UncommittedRecordException(String message) {
     super(message + ADVICE);

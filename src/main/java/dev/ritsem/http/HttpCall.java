@@ -72,7 +72,7 @@ public final class HttpCall {
   public String part(String variable) {
     String value = values.get(variable);
     if (value == null) {
-      throw new IllegalArgumentException("the path has no part " + variable);
+      throw new IllegalArgumentException("the path has no variable " + variable);
     }
     return value;
   }

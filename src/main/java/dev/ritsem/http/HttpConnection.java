@@ -227,7 +227,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void check(HttpRequest request) {
     if (request.decoderResult().isFailure()) {
-      throw HttpException.badRequest("this is not a request of HTTP/1.1");
+      throw HttpException.badRequest("malformed HTTP/1.1 request");
     }
     parts.sites().checkSite(request.headers());
     if (HttpMethod.of(request.method().name()).filter(HttpMethod::changes).isPresent()) {
@@ -315,7 +315,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     try {
       return uri.parameters();
     } catch (IllegalArgumentException e) {
-      throw HttpException.badRequest("%s is not encoded as a query".formatted(uri.rawQuery()));
+      throw HttpException.badRequest(
+          "%s is not a valid URL-encoded query".formatted(uri.rawQuery()));
     }
   }
 
@@ -369,7 +370,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       throw HttpException.tooLong(path.body().bytesMax());
     }
     if (!context.channel().isActive()) {
-      throw new HttpException(HttpException.UNAVAILABLE, "the client has left");
+      throw new HttpException(HttpException.UNAVAILABLE, "the client has disconnected");
     }
     HttpBody arriving =
         new HttpBody(

@@ -74,7 +74,10 @@ public final class HttpException extends RuntimeException {
   static HttpException wrongMethod(List<HttpMethod> served) {
     String allowed = served.stream().map(HttpMethod::name).collect(Collectors.joining(", "));
     return new HttpException(
-        WRONG_METHOD, WRONG_METHOD, "this path serves " + allowed, Map.of("Allow", allowed));
+        WRONG_METHOD,
+        WRONG_METHOD,
+        "method not allowed; this path supports " + allowed,
+        Map.of("Allow", allowed));
   }
 
   /** The body of a request is longer than its path accepts. */
@@ -82,7 +85,7 @@ public final class HttpException extends RuntimeException {
     return new HttpException(
         TOO_LONG,
         bytesMax == 0
-            ? "this path takes no body"
+            ? "this path does not accept a request body"
             : "the body must not be longer than %d bytes".formatted(bytesMax));
   }
 
@@ -101,7 +104,7 @@ public final class HttpException extends RuntimeException {
     String user = access.request().principal().getName();
     return new HttpException(
         FORBIDDEN,
-        "%s may not do this: it needs the %s permission on the %s. An administrator gives it with: ritsem acls allow %s %s"
+        "%s is not authorized: this requires the %s permission on the %s. An administrator can grant it with: ritsem acls allow %s %s"
             .formatted(user, operation, resource, ShellWords.option("--user", user), option));
   }
 
@@ -130,7 +133,7 @@ public final class HttpException extends RuntimeException {
             ? Errors.forCode(refusal.error().code()).exception(refusal.getMessage())
             : cause instanceof ApiException exception ? exception : null;
     return known == null
-        ? new HttpException(INTERNAL, "the node failed to answer; its log has the reason")
+        ? new HttpException(INTERNAL, "internal server error; see the node's log for details")
         : new HttpException(status(known), String.valueOf(known.getMessage()));
   }
 

@@ -184,13 +184,11 @@ public final class HttpLogin implements AutoCloseable {
   String question(boolean tried) {
     return switch (proof) {
       case TICKET_OR_TOKEN ->
-          "no listener takes passwords, so nobody can log in here: add SCRAM-SHA-512 to"
-              + " sasl.enabled.mechanisms, and a user with: ritsem users add NAME";
-      case CERTIFICATE -> "a certificate is needed that the node trusts";
+          "login is unavailable because no listener accepts passwords: add SCRAM-SHA-512"
+              + " to sasl.enabled.mechanisms, and create a user with: ritsem users add NAME";
+      case CERTIFICATE -> "a trusted client certificate is required";
       case NONE, PASSWORD ->
-          tried
-              ? "the name or the password is wrong"
-              : "log in with the name and password of a user";
+          tried ? "invalid username or password" : "log in with a username and password";
     };
   }
 
@@ -203,7 +201,7 @@ public final class HttpLogin implements AutoCloseable {
 
   SSLEngine newEngine(InetSocketAddress client) {
     if (keys == null) {
-      throw new IllegalStateException("no listener has keys");
+      throw new IllegalStateException("no listener has a TLS key");
     }
     return keys.newEngine(client.getAddress(), client.getPort());
   }
@@ -259,7 +257,7 @@ public final class HttpLogin implements AutoCloseable {
       byte[] bytes = authorization.getBytes(StandardCharsets.UTF_8);
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 

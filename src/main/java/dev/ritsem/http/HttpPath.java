@@ -99,7 +99,8 @@ public record HttpPath(
     public Plan {
       if (!login && (permission != null || body.bytesMax() > 0)) {
         throw new IllegalArgumentException(
-            "unauthenticated clients have no permission to " + template);
+            "a path open to unauthenticated clients cannot have a permission or a body: "
+                + template);
       }
     }
 

@@ -75,7 +75,7 @@ final class HttpPaths {
    */
   Found find(String method, String rawPath) {
     if (!rawPath.startsWith("/")) {
-      throw HttpException.badRequest("a path begins with a slash");
+      throw HttpException.badRequest("a path must begin with a slash");
     }
     List<String> parts = PathTemplate.split(rawPath);
     Place place =

@@ -128,7 +128,7 @@ public sealed interface HttpReply {
     try {
       JsonNode value = Json.MAPPER.readTree(json);
       if (value.isMissingNode()) {
-        throw HttpException.badRequest("the body must be JSON, and is empty");
+        throw HttpException.badRequest("the body must be JSON, but is empty");
       }
       return value;
     } catch (JsonProcessingException e) {

@@ -200,7 +200,7 @@ final class HttpResponder {
             .whenCompleteAsync(
                 (part, failure) -> {
                   if (failure != null) {
-                    log.warn("an HTTP response ends too early", failure);
+                    log.warn("an HTTP response ended prematurely", failure);
                     onEnd.accept(false);
                     return;
                   }

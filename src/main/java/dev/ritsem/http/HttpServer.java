@@ -227,7 +227,8 @@ public final class HttpServer {
     log.info("console: {}", place);
     if (login.isOpen() && !bound.getAddress().isLoopbackAddress()) {
       log.warn(
-          "everyone who reaches {} may read and change all topics, because no listener demands a login",
+          "anyone who can reach {} can read and change all topics, because no listener"
+              + " requires authentication",
           HttpAddress.ADDRESS);
     }
     return url;

@@ -20,7 +20,7 @@ public record HttpSites(Set<String> names, Set<String> origins) {
   static final Setting<List<String>> ORIGINS =
       Setting.ofList("ritsem.http.allowed.origins", List.of())
           .rule(
-              "origins as browsers write them: https://shop.example.com",
+              "origins such as https://shop.example.com",
               all -> all.stream().allMatch(one -> ORIGIN.matcher(one).matches()))
           .documentation(
               "Origins that may call this node from a browser (CORS), for example to tail a"

@@ -73,7 +73,8 @@ record HttpUsers(
     if (login.needsPassword() && !login.encrypts() && !visitor.address().isLoopbackAddress()) {
       throw new HttpException(
           HttpException.FORBIDDEN,
-          "passwords travel only encrypted; with a SASL_SSL listener this node uses TLS here, too");
+          "passwords are accepted only over TLS; add a SASL_SSL listener to enable HTTPS"
+              + " on this node");
     }
   }
 
@@ -117,7 +118,7 @@ record HttpUsers(
     String header = visitor.authorization();
     if (!login.needsPassword() || header == null) {
       throw HttpException.badRequest(
-          "a session begins with the header Authorization, at a node that takes passwords");
+          "starting a session requires the Authorization header and a node that accepts passwords");
     }
     return user(visitor, place)
         .thenApply(

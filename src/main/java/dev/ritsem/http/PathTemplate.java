@@ -97,7 +97,7 @@ record PathTemplate(String text, List<Part> parts) implements Comparable<PathTem
       // In a path, unlike a query, a plus sign is no space.
       return QueryStringDecoder.decodeComponent(text.replace("+", "%2B"));
     } catch (IllegalArgumentException e) {
-      throw HttpException.badRequest("%s is not encoded as part of a URL".formatted(text));
+      throw HttpException.badRequest("%s is not a valid URL-encoded path segment".formatted(text));
     }
   }
 

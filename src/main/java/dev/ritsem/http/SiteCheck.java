@@ -30,7 +30,8 @@ record SiteCheck(Set<String> names, Set<String> origins, boolean open) {
   private static final String FETCH_SITE = "Sec-Fetch-Site";
   private static final String REQUESTED_WITH = "X-Requested-With";
   private static final String FOREIGN =
-      "pages of other sites may not call this node, unless ritsem.http.allowed.origins names the site";
+      "cross-origin requests are rejected unless the origin is listed in"
+          + " ritsem.http.allowed.origins";
 
   /**
    * Refuses foreign host names and origins.
@@ -41,11 +42,11 @@ record SiteCheck(Set<String> names, Set<String> origins, boolean open) {
     String host = headers.get(HttpHeaderNames.HOST, "");
     String origin = headers.get(HttpHeaderNames.ORIGIN);
     if (host.isBlank()) {
-      throw refusal("the header Host is missing");
+      throw refusal("the Host header is missing");
     }
     if (open && !isOwn(nameOf(host), isBrowser(headers))) {
       throw refusal(
-          "this node does not know the host name %s; use its address, or a name of its listeners"
+          "unknown host name %s; use this node's IP address or the host name of one of its listeners"
               .formatted(nameOf(host)));
     }
     if (origin != null && !allows(origin) && !host.equalsIgnoreCase(authority(origin))) {
@@ -79,7 +80,7 @@ record SiteCheck(Set<String> names, Set<String> origins, boolean open) {
     if (isBrowser(headers)
         && Stream.of(FETCH_SITE, REQUESTED_WITH, "Origin").noneMatch(headers::contains)) {
       throw refusal(
-          "this request may come from a page of another site; add the header %s with any value"
+          "possible cross-site request; add the %s header with any value"
               .formatted(REQUESTED_WITH));
     }
   }

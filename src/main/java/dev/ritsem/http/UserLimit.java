@@ -38,8 +38,9 @@ public final class UserLimit {
     if (own >= ofUserMax || held.total() >= max) {
       throw HttpException.tooManyRequests(
           own >= ofUserMax
-              ? "a user has at most %,d %s at a node; end others first".formatted(ofUserMax, what)
-              : "this node has %,d %s already; try another one".formatted(max, what),
+              ? "the per-user limit of %,d %s on this node has been reached; close some or let them finish"
+                  .formatted(ofUserMax, what)
+              : "this node has reached its limit of %,d %s; try another node".formatted(max, what),
           RETRY_S);
     }
   }

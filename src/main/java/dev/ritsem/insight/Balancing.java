@@ -40,11 +40,11 @@ public final class Balancing {
   /** What the balancer does, and the hot partitions; off if its node does not say so soon. */
   public CompletionStage<BalanceReport> status(ClusterState state) {
     if (state.controller() < 0) {
-      return CompletableFuture.completedFuture(unknown("there is no controller now"));
+      return CompletableFuture.completedFuture(unknown("there is no active controller"));
     }
     return cluster
         .callOne(state.controller(), RitsemCalls.BALANCE_STATUS, new RitsemCalls.Empty())
-        .exceptionally(failure -> unknown("not known"));
+        .exceptionally(failure -> unknown("unknown"));
   }
 
   private static BalanceReport unknown(String why) {
@@ -102,8 +102,8 @@ public final class Balancing {
 
   private static String missing(
       String what, BrokerId broker, Throwable failure, AclOperation needed) {
-    return "the %s of node %s is not known: %s"
-        .formatted(what, broker, ClusterReader.reason(failure, "the user of the nodes", needed));
+    return "the %s of node %s is unknown: %s"
+        .formatted(what, broker, ClusterReader.reason(failure, "the inter-broker user", needed));
   }
 
   /** Reads the traffic of running brokers' partitions. Those that do not respond are left out. */

@@ -83,7 +83,8 @@ public final class ClusterChecks {
       checks.add(
           Level.ERROR,
           "ports",
-          "no controller responds: a majority of the voters must run and reach each other");
+          "no active controller: a majority of the voters must be running and able to"
+              + " reach each other");
     }
     state
         .brokers()
@@ -97,7 +98,7 @@ public final class ClusterChecks {
                 checks.add(
                     Level.WARNING,
                     "disks",
-                    "those of node %d are not known: %s".formatted(node, reason)));
+                    "the disk status of node %d is unknown: %s".formatted(node, reason)));
     List<Integer> silent =
         state.brokers().keySet().stream()
             .filter(id -> !nodes.containsKey(id) || nodes.get(id).answerMs() == null)
@@ -131,13 +132,13 @@ public final class ClusterChecks {
                   broker.id(),
                   address,
                   broker.up() && hasController
-                      ? ", though the cluster has its heartbeats: check advertised.listeners"
+                      ? ", although the controller receives its heartbeats: check advertised.listeners"
                       : ""));
     }
   }
 
   private void disk(LogDirectory directory) {
-    String name = "%s of node %d".formatted(directory.path(), directory.broker());
+    String name = "%s on node %d".formatted(directory.path(), directory.broker());
     if (directory.failed()) {
       add(Level.ERROR, "disks", "%s has failed".formatted(name));
       return;
@@ -157,7 +158,7 @@ public final class ClusterChecks {
                 add(
                     Level.WARNING,
                     "disks",
-                    "%s has %s of a partition that the metadata do not know: %s"
+                    "%s holds %s of a stray partition that is not in the cluster metadata: %s"
                         .formatted(name, Quantities.bytes(stray.sizeInBytes()), stray.name())));
     if (directory.path().startsWith("/tmp/")) {
       add(
@@ -197,7 +198,8 @@ public final class ClusterChecks {
       add(
           Level.WARNING,
           "settings",
-          "default.replication.factor is 1: new topics are lost with their node");
+          "default.replication.factor is 1: new topics are not replicated, so losing a"
+              + " node loses data");
     }
     if (values(nodes, "unclean.leader.election.enable").contains("true")) {
       add(
@@ -206,7 +208,7 @@ public final class ClusterChecks {
           "unclean.leader.election.enable is true: acknowledged records can be lost");
     }
     if (!silent.isEmpty()) {
-      add(Level.WARNING, "settings", "those of nodes %s are not known".formatted(silent));
+      add(Level.WARNING, "settings", "the settings of nodes %s are unknown".formatted(silent));
     }
     List<Integer> secret =
         nodes.entrySet().stream()
@@ -219,11 +221,11 @@ public final class ClusterChecks {
       add(
           Level.WARNING,
           "settings",
-          "those of nodes %s are not known: it needs the DescribeConfigs permission on the cluster"
+          "the settings of nodes %s are unknown: reading them requires the DescribeConfigs permission on the cluster"
               .formatted(secret));
     }
     if (findings.size() == before) {
-      add(Level.OK, "settings", "the nodes agree on what they have to");
+      add(Level.OK, "settings", "cluster-wide settings match on all nodes");
     }
   }
 
@@ -247,24 +249,23 @@ public final class ClusterChecks {
           "versions",
           "the nodes run different versions: %s".formatted(byVersions.values()));
     } else if (!silent.isEmpty()) {
-      add(Level.WARNING, "versions", "those of nodes %s are not known".formatted(silent));
+      add(Level.WARNING, "versions", "the versions of nodes %s are unknown".formatted(silent));
     } else {
-      add(Level.OK, "versions", "all nodes speak the same versions of the protocol");
+      add(Level.OK, "versions", "all nodes support the same protocol versions");
     }
   }
 
   private void clock(@Nullable Long aheadMs) {
     if (aheadMs == null) {
-      add(Level.WARNING, "clocks", "that of the controller is not known");
+      add(Level.WARNING, "clocks", "the controller's clock could not be read");
     } else {
       add(
           Math.abs(aheadMs) > CLOCK_MS_MAX ? Level.WARNING : Level.OK,
           "clocks",
-          "the controller's clock and the one here differ by "
+          "the controller's clock and the local clock differ by "
               + (Math.abs(aheadMs) > CLOCK_MS_MAX
                   ? Quantities.duration(Math.abs(aheadMs) / 1_000)
-                      + ": set both by a time server, or records and certificates expire at the"
-                      + " wrong time"
+                      + ": synchronize both with NTP, or records and certificates will expire at the wrong time"
                   : Math.abs(aheadMs) + " ms"));
     }
   }

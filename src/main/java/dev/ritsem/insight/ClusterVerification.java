@@ -194,13 +194,13 @@ public final class ClusterVerification {
     }
     if (status.omitted() > 0) {
       unverified.add(
-          "node %d: the results of %s do not fit into its response; verify single topics"
+          "node %d: the results for %s did not fit in the response; verify one topic at a time"
               .formatted(node, Health.count(status.omitted(), "more log")));
     }
   }
 
   /** For example {@code on node 2}. */
   public static String place(int node, boolean remote) {
-    return remote ? "in the remote storage" : "on node " + node;
+    return remote ? "in remote storage" : "on node " + node;
   }
 }

@@ -28,41 +28,47 @@ final class DamageProblems {
     UNREADABLE(
         Status.FAILING,
         "unreadable-partitions",
-        "with damaged offsets of which no available replica has an intact copy: consumers stop there",
-        "Start any replica that is down. Otherwise stop one node, although can-restart advises against it, restore its segment file from a backup and start it. As a last resort, "
+        "with damaged records and no intact copy on any available replica: consumers"
+            + " cannot read past them",
+        "Start any replica that is down. Otherwise stop one node, even though"
+            + " can-restart advises against it, restore its segment file from a backup and"
+            + " start it again. As a last resort, "
             + ACCEPT
-            + " gives these records up"),
+            + " discards these records"),
     COMPARING(
         Status.FAILING,
         "partitions-comparing-logs",
-        "waiting for logs to compare, because no replica is known to have all committed records",
+        "waiting to compare replica logs, because no replica is known to have all"
+            + " committed records",
         "Start the nodes whose logs are missing. As a last resort, "
             + ACCEPT
             + " elects the best available log"),
     DIVERGED(
         Status.FAILING,
         "diverged-partitions",
-        "with committed records that the leader lacks: a follower keeps them, and consumers do not get them",
+        "with committed records missing from the leader: a follower still has them,"
+            + " but consumers cannot read them",
         "Save the records with 'ritsem log dump' on that node. Then "
             + ACCEPT
             + " lets the follower set them aside and catch up"),
     LOST(
         Status.FAILING,
         "partitions-with-lost-records",
-        "with records that all replicas have lost at the end of the log: new records reuse their offsets",
+        "with records lost from the end of the log on all replicas: new records reuse"
+            + " their offsets",
         "Produce the records again if you can, and check the offsets of consumer groups. Then "
             + ACCEPT
             + " clears this problem"),
     DAMAGED(
         Status.DEGRADED,
         "damaged-partitions",
-        "with damaged offsets that are being repaired from an intact copy",
+        "with damaged records that are being repaired from an intact copy",
         "A running node repairs them automatically. Check its disk"),
     SHORT(
         Status.DEGRADED,
         "partitions-with-short-logs",
         "with a replica that has lost the end of its log",
-        "The replica copies the records from the leader automatically. Check the disk of its node");
+        "The replica fetches the records from the leader automatically. Check that node's disk");
 
     private final Status severity;
     private final String id;
@@ -168,10 +174,12 @@ final class DamageProblems {
           Health.problem(
               Status.FAILING,
               UNREADABLE_REMOTE,
-              Health.count(ranges.size(), "range of offsets is", "ranges of offsets are")
-                  + " damaged in the remote storage, and the leader has no local copy: consumers stop there",
+              Health.count(ranges.size(), "offset range is", "offset ranges are")
+                  + " damaged in remote storage, and the leader has no local copy: consumers"
+                  + " cannot read past the damage",
               ranges,
-              "Restore the objects from a backup; the leader's log names them. Then run 'ritsem verify TOPIC'"));
+              "Restore the objects listed in the leader's log from a backup. Then run"
+                  + " 'ritsem verify TOPIC'"));
     }
   }
 
@@ -186,7 +194,8 @@ final class DamageProblems {
               "Node %d has repaired damaged records in the last %d hours"
                   .formatted(directory.broker(), IntegrityReport.RECENT.toHours()),
               repairs,
-              "Check its disks, because one has lost a file or returned wrong bytes. 'ritsem verify' looks for more damage"));
+              "Check its disks: one has lost a file or returned corrupt data. Run 'ritsem"
+                  + " verify' to look for more damage"));
     }
   }
 }

@@ -13,8 +13,8 @@ final class DamagedRemoteSegments {
   static final String KIND = "damaged-remote-segments";
 
   private static final String NEXT =
-      "The leader uploads records again if it has them. Otherwise restore the objects from a"
-          + " backup; the leader's log names them";
+      "The leader uploads the records again if it still has them. Otherwise restore"
+          + " the objects listed in the leader's log from a backup";
 
   private DamagedRemoteSegments() {}
 
@@ -29,7 +29,7 @@ final class DamagedRemoteSegments {
       return List.of();
     }
     String text =
-        "%s records that are damaged or missing in the remote storage"
+        "%s records that are damaged or missing in remote storage"
             .formatted(Health.count(partitions.size(), "partition has", "partitions have"));
     return List.of(Health.problem(Status.DEGRADED, KIND, text, partitions, NEXT));
   }
@@ -38,7 +38,7 @@ final class DamagedRemoteSegments {
   static String describe(RemoteCopy copy) {
     return copy.damaged().isEmpty()
         ? ""
-        : ". Offsets %s are damaged or missing in the remote storage. %s"
+        : ". Offsets %s are damaged or missing in remote storage. %s"
             .formatted(offsets(copy), NEXT);
   }
 

@@ -138,8 +138,8 @@ public record GroupLag(
             heldBy == null || visible.test(heldBy.topic()) ? heldBy : null,
             // The reason of the whole group may name hidden topics.
             sum(shown) == null
-                ? "some of its partitions cannot be read now"
-                : "it also reads topics that you may not see");
+                ? "some of its partitions are unavailable"
+                : "the group also reads topics that you are not authorized to see");
   }
 
   /** The same without the id of the transaction that holds it, if the user may not see that. */
@@ -160,37 +160,39 @@ public record GroupLag(
   private String evaluate() {
     if (lag == null) {
       long known = knownSum(partitions);
-      return "%s is not known: %s"
+      return "%s is unknown: %s"
           .formatted(
-              known == 0
-                  ? "Its lag"
-                  : "It is at least %s behind; its whole lag".formatted(records(known)),
+              known == 0 ? "Lag" : "Lag is at least %s; the total".formatted(records(known)),
               unknown);
     }
     if (partitions.isEmpty()) {
-      return "It has committed no offsets";
+      return "The group has no committed offsets";
     }
     if (lag == 0) {
-      return isShare() ? "It has finished everything" : "It has read everything";
+      return isShare() ? "The group has processed all records" : "The group is caught up";
     }
     String behind =
         isShare()
-            ? "It has %s to finish".formatted(records(lag))
-            : "It is " + records(lag) + " behind";
+            ? "The group has %s left to process".formatted(records(lag))
+            : "Lag is " + records(lag);
     if (seconds != null) {
-      behind += ", the oldest written %s ago".formatted(Quantities.duration(seconds));
+      behind += " (%s)".formatted(Quantities.duration(seconds));
     }
     List<PartitionLag> untouched =
         partitions.stream().filter(one -> !one.hasOffset() && one.isBehind()).toList();
     if (!untouched.isEmpty()) {
       behind +=
-          "; that includes all %s of %s without a committed offset"
+          ", including all %s in %s without a committed offset"
               .formatted(records(knownSum(untouched)), Health.count(untouched.size(), "partition"));
     }
-    String members =
-        isEmpty() ? "; nobody reads, because the group has no members: start its consumers" : "";
+    String members = isEmpty() ? ". The group has no active members. Start its consumers" : "";
     if (heldBy != null) {
-      return behind + "; held by " + heldBy.describe() + ": " + heldBy.next() + members;
+      return behind
+          + ". The group is blocked by "
+          + heldBy.describe()
+          + ": "
+          + heldBy.next()
+          + members;
     }
     if (isEmpty()) {
       return behind + members;
@@ -200,9 +202,10 @@ public record GroupLag(
     }
     return catchUpSeconds == NEVER
         ? behind
-            + "; at this pace it will not catch up: find what slows its members down, or add some"
-            + (isShare() ? "" : ", up to one for each partition")
-        : behind + "; it will have caught up in " + Quantities.duration(catchUpSeconds);
+            + ". At this rate the group will not catch up. Find out what slows its consumers"
+            + " down, or add more"
+            + (isShare() ? "" : ", up to one per partition")
+        : behind + ". The group will catch up in " + Quantities.duration(catchUpSeconds);
   }
 
   private static String records(long number) {

@@ -127,7 +127,7 @@ public final class GroupReader {
         }
       }
     }
-    GroupOffsets unnamed = new GroupOffsets(Map.of(), "its coordinator has not named it");
+    GroupOffsets unnamed = new GroupOffsets(Map.of(), "its coordinator did not report it");
     return ends.apply(all)
         .thenCombine(reader.offsets(state, withoutOffset, ClusterReader.START), Bounds::new)
         .thenApply(

@@ -106,7 +106,7 @@ public record Health(
         state,
         Status.FAILING,
         "offline-partitions",
-        "without a leader: nobody can write or read there",
+        "without a leader: produce and fetch requests fail",
         missing,
         one -> !one.partition().hasLeader());
     problems.addAll(DamageProblems.of(state, directories, suspects));
@@ -125,7 +125,7 @@ public record Health(
         state,
         Status.DEGRADED,
         "under-replicated",
-        "with replicas that are not in sync",
+        "with out-of-sync replicas",
         missing,
         one ->
             one.partition().hasLeader() && one.partition().lacksReplicas() && !one.isUnderMinIsr());
@@ -143,8 +143,8 @@ public record Health(
         status,
         status == Status.HEALTHY
             ? (state.brokers().size() == 1
-                    ? "The node runs"
-                    : "All %d nodes run".formatted(state.brokers().size()))
+                    ? "The node is up"
+                    : "All %d nodes are up".formatted(state.brokers().size()))
                 + ", and all replicas are in sync"
             : problems.get(0).text(),
         List.copyOf(problems),
@@ -166,9 +166,9 @@ public record Health(
               Status.DEGRADED,
               FAILED_CONNECTORS,
               count(failed.size(), "connector or task", "connectors and tasks")
-                  + " of Kafka Connect failed",
+                  + " failed in Kafka Connect",
               failed,
-              "'ritsem connect restart --failed' starts them again, when the cause is gone"));
+              "Fix the cause, then run 'ritsem connect restart --failed'"));
     }
     if (!connectors.missing().isEmpty()) {
       all.add(unknown(List.of(connectors.missing())));
@@ -193,16 +193,16 @@ public record Health(
           problem(
               Status.HEALTHY,
               "balancer-stuck",
-              "Replicas should move and cannot: " + balancer.status().text(),
+              "The balancer cannot move replicas: " + balancer.status().text(),
               List.of(),
-              "'ritsem balance' has the reasons, with the next steps"));
+              "Run 'ritsem balance' for the reasons and next steps"));
     }
     for (Obstacle hot : balancer.plan().obstacles()) {
       all.add(
           problem(
               Status.HEALTHY,
               "hot-partition",
-              "A partition is hot: " + hot.reason(),
+              "Hot partition: " + hot.reason(),
               List.of(hot.subject()),
               hot.remedy()));
     }
@@ -228,8 +228,9 @@ public record Health(
   private static String missing(ClusterState state) {
     List<String> down = down(state);
     return down.isEmpty()
-        ? "'ritsem health PARTITION' names the replica that is behind, and the cause"
-        : "They recover by themselves once %s up again".formatted(nodes(down, "is", "are"));
+        ? "Run 'ritsem health PARTITION' to see which replica is lagging and why"
+        : "The partitions recover automatically once %s up again"
+            .formatted(nodes(down, "is", "are"));
   }
 
   private static List<String> down(ClusterState state) {
@@ -252,10 +253,10 @@ public record Health(
           problem(
               Status.DEGRADED,
               "failed-disks",
-              count(failed.size(), "log directory", "log directories") + " cannot be used",
+              count(failed.size(), "log directory", "log directories") + " offline",
               failed,
-              "The log of the node has the reason. Free or replace the disk, then restart the"
-                  + " node"));
+              "See the node's log for the cause. Free up space or replace the disk, then"
+                  + " restart the node"));
     }
     List<String> files =
         directories.stream()
@@ -275,7 +276,7 @@ public record Health(
               Status.DEGRADED,
               "open-files",
               count(files.size(), "node")
-                  + " can open few more files: then new partitions and connections fail",
+                  + " close to the open file limit: at the limit, new partitions and connections fail",
               files,
               "Raise the limit (ulimit -n, or LimitNOFILE of the service) and restart the node, or"
                   + " delete partitions"));
@@ -295,7 +296,8 @@ public record Health(
               Status.HEALTHY,
               "stray-partitions",
               count(strays.size(), "directory", "directories")
-                  + " with records that a node has set aside: of partitions that the cluster's metadata do not know, or that a follower has replaced with its leader's",
+                  + " with stray records that a node has set aside: either the partition is not in"
+                  + " the cluster metadata, or a follower replaced the records with the leader's",
               strays,
               "The node removes them after ritsem.stray.retention.ms. If you need their records, for example after an unclean election, move them out of the log directory now"));
     }
@@ -335,19 +337,19 @@ public record Health(
               "N" + nodes(down, "is down", "are down").substring(1),
               down,
               (down.size() == 1
-                      ? "Start it again. The end of its log says why it has stopped"
-                      : "Start them again. Their logs say why they stopped")
+                      ? "Start the node. The end of its log shows why it stopped"
+                      : "Start the nodes. Their logs show why they stopped")
                   + (voters.isEmpty() ? "" : ". " + replacement(voters, state.controller()))));
     }
   }
 
   private static String replacement(List<String> voters, int controller) {
-    return "N%s of the metadata: after ritsem.cluster.lost.voter.ms another node with the role"
+    return "N%s in the metadata quorum: after ritsem.cluster.lost.voter.ms, another node with the"
             .formatted(nodes(voters, "is a voter", "are voters").substring(1))
-        + " controller takes the place"
+        + " controller role takes over"
         + (controller == ClusterState.NONE
             ? ""
-            : ", and the log of node %d, the controller, says what this waits for"
+            : ". The log of the controller, node %d, shows what the replacement is waiting for"
                 .formatted(controller));
   }
 
@@ -360,10 +362,10 @@ public record Health(
               Status.DEGRADED,
               STOPPED_BY_RESTARTS,
               count(stopped.size(), "partition")
-                  + " with no more replicas than min.insync.replicas: the next restart stops writes"
-                  + " with acks=all",
+                  + " with no more replicas than min.insync.replicas: writes with acks=all will"
+                  + " fail during the next restart",
               stopped.stream().map(Located::name).toList(),
-              "Give them another replica, or run 'ritsem configs --alter --topic %s --add-config min.insync.replicas=%d'"
+              "Add a replica, or run 'ritsem configs --alter --topic %s --add-config min.insync.replicas=%d'"
                   .formatted(first.topic().name(), first.partition().replicas().size() - 1)));
     }
   }
@@ -387,7 +389,7 @@ public record Health(
                 problem(
                     Status.DEGRADED,
                     GROUPS_HELD,
-                    "%s held by %s"
+                    "%s blocked by %s"
                         .formatted(
                             count(names.size(), "group is", "groups are"), transaction.describe()),
                     names,
@@ -397,7 +399,7 @@ public record Health(
           problem(
               Status.HEALTHY,
               "groups-idle",
-              "%s behind by more than %s"
+              "%s lagging by more than %s"
                   .formatted(
                       count(idle.size(), "group without members is", "groups without members are"),
                       Quantities.duration(BEHIND_S)),
@@ -409,12 +411,12 @@ public record Health(
           problem(
               Status.DEGRADED,
               GROUPS_BEHIND,
-              "%s behind by more than %s"
+              "%s lagging by more than %s"
                   .formatted(
                       count(behind.size(), "group is", "groups are"),
                       Quantities.duration(BEHIND_S)),
               behind,
-              "'ritsem health GROUP' names the cause. Delete groups that nobody needs"));
+              "Run 'ritsem health GROUP' to see the cause. Delete groups that you no longer need"));
     }
   }
 
@@ -428,7 +430,7 @@ public record Health(
     directories
         .missing()
         .forEach((node, reason) -> unknown.add("the disks of node %d: %s".formatted(node, reason)));
-    groups.missing().forEach(reason -> unknown.add("groups of " + reason));
+    groups.missing().forEach(reason -> unknown.add("groups on " + reason));
     groups.groups().stream()
         .filter(group -> group.lag() == null)
         .forEach(
@@ -442,9 +444,9 @@ public record Health(
     return problem(
         Status.UNKNOWN,
         "unknown",
-        "Not known: " + subjects.stream().limit(EXAMPLES).collect(Collectors.joining("; ")),
+        "Could not check " + subjects.stream().limit(EXAMPLES).collect(Collectors.joining("; ")),
         subjects,
-        "A node that does not respond, or a missing permission of the user, hides problems");
+        "Problems can go undetected while a node is unreachable or you lack a permission");
   }
 
   /** Whether the cluster does its work. Some problems of groups and settings stay for long. */
@@ -462,9 +464,9 @@ public record Health(
           problem(
               Status.FAILING,
               "no-controller",
-              "No controller responds: topics cannot change, and leaders cannot move",
+              "No active controller: topics cannot be changed, and leaders cannot be elected",
               List.of(),
-              "A majority of the voters must run and reach each other"));
+              "A majority of the voters must be running and able to reach each other"));
     }
   }
 

@@ -39,14 +39,14 @@ public record HoldingTransaction(
   @JsonProperty
   public String next() {
     if (transactionalId == null) {
-      return "'ritsem transactions find-hanging --topic %s' shows whether it will ever end"
+      return "run 'ritsem transactions find-hanging --topic %s' to check whether the transaction is hanging"
           .formatted(topic);
     }
-    return "%sif its producer is gone, end it (ritsem transactions terminate %s)"
+    return "%sif its producer is gone, terminate it (ritsem transactions terminate %s)"
         .formatted(
             endsInSeconds == null
                 ? ""
-                : "its time-out ends it in %s; ".formatted(Quantities.duration(endsInSeconds)),
+                : "the transaction times out in %s; ".formatted(Quantities.duration(endsInSeconds)),
             ShellWords.option("--transactional-id", transactionalId));
   }
 }

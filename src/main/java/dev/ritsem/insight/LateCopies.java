@@ -50,7 +50,7 @@ final class LateCopies {
     return Health.problem(
         Status.DEGRADED,
         "no-remote-storage",
-        "%s tiered, but %s: where it leads, old records can be neither read nor copied"
+        "%s tiered, but %s: the partitions that it leads can neither read nor upload remote segments"
             .formatted(Health.count(topics.size(), "topic is", "topics are"), ofNode.reason()),
         topics,
         ofNode.next());
@@ -64,7 +64,7 @@ final class LateCopies {
     return Health.problem(
         Status.DEGRADED,
         KIND,
-        "%s not been copied to the remote storage for %s, because %s"
+        "%s not been uploaded to remote storage for %s, because %s"
             .formatted(
                 Health.count(topics.size(), "topic has", "topics have"),
                 Quantities.duration(worst.delayS()),
@@ -79,11 +79,11 @@ final class LateCopies {
       return "The topic is tiered, but %s. %s".formatted(copy.reason(), copy.next());
     }
     String sizes =
-        "The remote storage has %s, and %s wait"
+        "Remote storage holds %s, with %s waiting for upload"
             .formatted(Quantities.bytes(copy.copiedBytes()), Quantities.bytes(copy.waitingBytes()));
     return copy.reason().isEmpty()
         ? sizes
-        : "%s. Nothing was copied for %s, because %s. %s"
+        : "%s. Nothing has been uploaded for %s, because %s. %s"
             .formatted(sizes, Quantities.duration(copy.delayS()), copy.reason(), copy.next());
   }
 }

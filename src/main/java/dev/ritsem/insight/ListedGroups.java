@@ -82,7 +82,7 @@ final class ListedGroups {
     return partitions.isEmpty()
         ? List.of()
         : List.of(
-            "%s without a leader, with the offsets of some groups"
+            "%s without a leader, where some groups store their offsets"
                 .formatted(Health.list(partitions)));
   }
 

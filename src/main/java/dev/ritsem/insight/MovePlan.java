@@ -41,7 +41,7 @@ public final class MovePlan {
       ClusterState state, Collection<TopicPartition> partitions, List<Integer> nodes) {
     for (int node : nodes) {
       if (!state.isUp(node)) {
-        throw new IllegalArgumentException("node %d does not run".formatted(node));
+        throw new IllegalArgumentException("node %d is not running".formatted(node));
       }
     }
     MovePlan plan = new MovePlan(state, nodes.stream().distinct().toList());
@@ -62,7 +62,7 @@ public final class MovePlan {
     Topic topic = state.topics().get(id.topic());
     Partition partition = topic == null ? null : topic.partition(id.partition());
     if (partition == null) {
-      throw new IllegalArgumentException("there is no partition " + id);
+      throw new IllegalArgumentException("partition " + id + " does not exist");
     }
     return partition.replicas();
   }
@@ -71,7 +71,7 @@ public final class MovePlan {
   private void add(TopicPartition id, List<Integer> before) {
     if (before.size() > nodes.size()) {
       throw new IllegalArgumentException(
-          "%s has %d replicas: name at least as many nodes".formatted(id, before.size()));
+          "%s has %d replicas: specify at least that many nodes".formatted(id, before.size()));
     }
     PlacedPartition partition = placement.add(before.stream().filter(nodes::contains).toList());
     placement.grow(partition, before.size());

@@ -178,28 +178,28 @@ public record PartitionReport(
     if (own == null) {
       String unknown = directories.missing().get(broker);
       if (unknown != null) {
-        return "has not said what it has: " + unknown;
+        return "has not reported its replicas: " + unknown;
       }
       return directories.known().stream().anyMatch(one -> one.broker() == broker && one.failed())
           ? "has a failed disk"
           : "has no log yet";
     }
     if (partition.offline().contains(broker)) {
-      return "cannot use its log: look for the cause in that node's output, and restart it";
+      return "has an offline log: check that node's output for the cause, then restart it";
     }
     if (partition.isr().contains(broker)) {
       return broker == partition.leader() ? "leads" : "is in sync";
     }
     if (!partition.hasLeader()) {
-      return "may lack acknowledged records, and waits for node "
+      return "may be missing acknowledged records and is waiting for node "
           + partition.isr().stream().map(String::valueOf).collect(Collectors.joining(" or "));
     }
     Long leaders = bytes.get(partition.leader());
     if (leaders != null && own < leaders) {
-      return "copies: it has %d %% of the leader's %s"
+      return "is catching up: it has %d%% of the leader's %s"
           .formatted(own * 100 / leaders, Quantities.bytes(leaders));
     }
-    return "has the bytes and is about to join the in-sync replicas";
+    return "has caught up and is about to join the in-sync replicas";
   }
 
   private static String verdict(
@@ -227,12 +227,12 @@ public record PartitionReport(
       String comparison = suspect == null ? null : suspect.comparison();
       return (comparison == null
               ? "Offline"
-              : "Offline, because it compares its logs to elect a leader and " + comparison)
+              : "Offline while replica logs are compared to elect a leader, " + comparison)
           + why;
     }
     int needed = topic.minIsr() == null ? 0 : Math.min(topic.minIsr(), replicas.size());
     if (partition.isr().size() < needed) {
-      return "Writes with acks=all fail: %d of %d needed replicas are in sync%s"
+      return "Writes with acks=all fail: %d of %d required replicas are in sync%s"
           .formatted(partition.isr().size(), needed, why);
     }
     return causes.isEmpty()

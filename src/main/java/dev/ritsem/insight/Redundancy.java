@@ -28,10 +28,11 @@ final class Redundancy {
           Health.problem(
               Status.DEGRADED,
               FEW_VOTERS,
-              "The metadata have only %s: if one fails, there is no controller"
+              "The metadata quorum has only %s: a single failure leaves the cluster without a controller"
                   .formatted(Health.count(voters.size(), "voter")),
               voters,
-              "The controller adds voters once three nodes have the role controller in process.roles. 'ritsem voters' shows them"));
+              "The controller adds voters once three nodes have the controller role in"
+                  + " process.roles. Run 'ritsem voters' to list them"));
     }
     List<String> topics =
         state.topics().values().stream()
@@ -43,7 +44,7 @@ final class Redundancy {
           Health.problem(
               Status.DEGRADED,
               UNREPLICATED,
-              "%s a single replica: if its node fails, groups, transactions or schemas stop"
+              "%s a single replica: if its node fails, groups, transactions or schemas become unavailable"
                   .formatted(
                       Health.count(topics.size(), "internal topic has", "internal topics have")),
               topics,

@@ -41,7 +41,7 @@ public record RestartCheck(boolean allowed, boolean isOutageInevitable, String r
       return new RestartCheck(false, "there is no node " + node);
     }
     if (!state.isUp(node)) {
-      return new RestartCheck(true, "it is down already");
+      return new RestartCheck(true, "it is already down");
     }
     Optional<LastCopy> lastCopy =
         suspects.values().stream()
@@ -69,10 +69,12 @@ public record RestartCheck(boolean allowed, boolean isOutageInevitable, String r
     if (!unknown.isEmpty()) {
       return new RestartCheck(
           false,
-          "not known: you may not read min.insync.replicas of %s".formatted(Health.list(unknown)));
+          "unknown: you are not authorized to read min.insync.replicas of %s"
+              .formatted(Health.list(unknown)));
     }
     if (directories.hasOtherTopics(node, state)) {
-      return new RestartCheck(false, "not known: it has replicas of topics that you may not see");
+      return new RestartCheck(
+          false, "unknown: it hosts replicas of topics that you are not authorized to see");
     }
     List<String> reasons = new ArrayList<>();
     List<String> blocked =
@@ -81,21 +83,22 @@ public record RestartCheck(boolean allowed, boolean isOutageInevitable, String r
       reasons.add("%s would fall below min.insync.replicas".formatted(Health.list(blocked)));
     }
     if (!state.voters().isEmpty() && !majorityRemains(state, node)) {
-      reasons.add("the other voters are no majority: there would be no controller");
+      reasons.add("the remaining voters are not a majority: there would be no controller");
     }
     if (!reasons.isEmpty()) {
       return new RestartCheck(false, String.join("; ", reasons));
     }
     if (state.voters().isEmpty()) {
       return new RestartCheck(
-          false, "not known: the voters of the metadata cannot be read, so they may need this one");
+          false,
+          "unknown: the metadata quorum cannot be described, and it may depend on this node");
     }
 
     // Only they show the topics that the user may not see.
     String unread = directories.whyUnknown(node);
     if (unread != null) {
       return new RestartCheck(
-          false, "not known: its log directories cannot be read (%s)".formatted(unread));
+          false, "unknown: its log directories cannot be read (%s)".formatted(unread));
     }
     List<String> outages = outages(state, node);
     return outages.isEmpty()

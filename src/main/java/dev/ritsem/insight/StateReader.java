@@ -80,13 +80,13 @@ final class StateReader {
     ClusterReader.throwIfFailed(described.errorCode(), described.errorMessage());
     List<String> unknown = new ArrayList<>();
     if (voters.unknown() != null) {
-      unknown.add("the voters of the metadata: " + voters.unknown());
+      unknown.add("the metadata quorum: " + voters.unknown());
     }
     List<String> withoutMinIsr =
         topics.values().stream().filter(topic -> topic.minIsr() == null).map(Topic::name).toList();
     if (!withoutMinIsr.isEmpty()) {
       unknown.add(
-          "min.insync.replicas of %s: it needs the DescribeConfigs permission on the topic"
+          "min.insync.replicas of %s: requires the DescribeConfigs permission on the topic"
               .formatted(Health.list(withoutMinIsr)));
     }
     SortedMap<Integer, Broker> brokers = new TreeMap<>();

@@ -83,8 +83,8 @@ public final class SuspectLogs {
     }
     List<Integer> awaited = known.awaited();
     return awaited.isEmpty()
-        ? "waits for the controller"
-        : (awaited.size() == 1 ? "waits for the log of node " : "waits for the logs of nodes ")
+        ? "waiting for the controller"
+        : (awaited.size() == 1 ? "waiting for the log of node " : "waiting for the logs of nodes ")
             + awaited.stream().map(String::valueOf).collect(Collectors.joining(", "));
   }
 
@@ -151,11 +151,11 @@ public final class SuspectLogs {
       return null;
     }
     if (known.comparing()) {
-      return "the partition compares its logs to elect a leader";
+      return "replica logs are being compared to elect a leader";
     }
     ReplicaLog own = logOf(node);
     if (own != null && own.diverged() != null) {
-      return "the leader lacks " + offsets(List.of(own.diverged()));
+      return "the leader is missing " + offsets(List.of(own.diverged()));
     }
     boolean otherIntact =
         partition.isr().stream()
@@ -173,14 +173,13 @@ public final class SuspectLogs {
     for (ReplicaLog log : logs()) {
       if (log.diverged() != null) {
         losses.add(
-            "the leader lacks the committed %s, which node %d keeps"
+            "the leader is missing committed %s, which node %d still has"
                 .formatted(offsets(List.of(log.diverged())), log.broker()));
       }
     }
     OffsetRange lost = lost();
     if (lost != null) {
-      losses.add(
-          "the records that had %s are lost on all replicas".formatted(offsets(List.of(lost))));
+      losses.add("the records at %s are lost on all replicas".formatted(offsets(List.of(lost))));
     }
     return losses;
   }
@@ -191,7 +190,8 @@ public final class SuspectLogs {
     ReplicaLog log = logOf(replica);
     if (log != null && !withoutCopy(log).isEmpty()) {
       defects.add(
-          "has damage at %s without an available intact copy".formatted(offsets(withoutCopy(log))));
+          "has damaged records at %s with no intact copy available"
+              .formatted(offsets(withoutCopy(log))));
     }
     if (log != null && !repairable(log).isEmpty()) {
       defects.add(
@@ -206,13 +206,13 @@ public final class SuspectLogs {
     }
     if (log != null && log.diverged() != null) {
       defects.add(
-          "keeps the committed %s, which the leader lacks"
+          "still has committed %s, which the leader is missing"
               .formatted(offsets(List.of(log.diverged()))));
     }
     if (known.awaited().contains(replica)) {
       defects.add("has not reported its log yet");
     } else if (known.comparing() && log != null) {
-      defects.add("has reported the log end offset " + log.endOffset());
+      defects.add("has reported log end offset " + log.endOffset());
     }
     return defects;
   }

@@ -68,6 +68,8 @@ final class VoterHealth {
             "The metadata journal of %s %s is catching up, damaged or not responding"
                 .formatted(nodes.size() == 1 ? "node" : "nodes", String.join(", ", nodes)),
             nodes,
-            "A running voter repairs itself from the others, so keep them running; 'ritsem voters' shows the progress. If this lasts, look for 'Metadata journal' in the node's log, check its disk, and restart it"));
+            "A running voter repairs itself from the other voters, so keep them running;"
+                + " 'ritsem voters' shows the progress. If the problem persists, search the"
+                + " node's log for 'Metadata journal', check its disk, and restart it"));
   }
 }

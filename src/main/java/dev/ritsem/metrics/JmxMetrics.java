@@ -147,7 +147,7 @@ public final class JmxMetrics implements MetricsObserver, AutoCloseable {
     try {
       return new ObjectName(text.toString());
     } catch (MalformedObjectNameException e) {
-      throw new IllegalArgumentException("no name for a bean: " + name, e);
+      throw new IllegalArgumentException("invalid MBean name: " + name, e);
     }
   }
 

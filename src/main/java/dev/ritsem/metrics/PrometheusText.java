@@ -204,7 +204,7 @@ public final class PrometheusText {
         } catch (RuntimeException e) {
           // The others are still of use.
           text.setLength(start);
-          log.error("The metric cannot be read: {}", series.header().strip(), e);
+          log.error("Cannot read metric {}", series.header().strip(), e);
         }
         if (text.length() > start && !series.header().equals(header)) {
           header = series.header();

@@ -39,7 +39,7 @@ abstract class ReadOnlyBean implements DynamicMBean {
 
   @Override
   public final void setAttribute(Attribute attribute) throws AttributeNotFoundException {
-    throw new AttributeNotFoundException(attribute.getName() + " can only be read");
+    throw new AttributeNotFoundException(attribute.getName() + " is read-only");
   }
 
   @Override

@@ -87,7 +87,7 @@ final class AclRule {
       } catch (IllegalArgumentException e) {
         throw rule.problem(
             "host",
-            "is '%s', and must be *, an address, or a range like 10.1.0.0/16".formatted(host));
+            "is '%s', but must be *, an address, or a range such as 10.1.0.0/16".formatted(host));
       }
     }
   }
@@ -97,7 +97,8 @@ final class AclRule {
     if (operation == null) {
       throw rule.problem(
           "operations",
-          "has '%s', and knows %s".formatted(name, String.join(", ", OPERATIONS.keySet())));
+          "contains '%s'; valid values are %s"
+              .formatted(name, String.join(", ", OPERATIONS.keySet())));
     }
     return operation;
   }

@@ -36,9 +36,7 @@ final class AdminAnswers {
       return get(response);
     } catch (AuthorizationException e) {
       throw new ClusterAuthorizationException(
-          "cannot read %s: the user of this command needs the permission %s"
-              .formatted(what, needed),
-          e);
+          "cannot read %s: you need the permission %s".formatted(what, needed), e);
     }
   }
 }

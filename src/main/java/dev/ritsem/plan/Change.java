@@ -34,7 +34,7 @@ public record Change(
 
   /** What a change does. */
   public enum Step {
-    ADD_PASSWORD("add a password of user"),
+    ADD_PASSWORD("add a password for user"),
     CREATE_TOPIC("create topic"),
     ADD_PARTITIONS("add partitions to topic"),
     CHANGE_REPLICAS("change the replicas of topic"),
@@ -42,7 +42,7 @@ public record Change(
     CHANGE_COMPATIBILITY("change the compatibility of subject"),
     REGISTER_SCHEMA("register the schema of subject"),
     CHANGE_QUOTAS("change quotas of user"),
-    ADD_ACLS("add ACLs of user"),
+    ADD_ACLS("add ACLs for user"),
     CREATE_CONNECTOR("create connector"),
     CHANGE_CONNECTOR("change settings of connector"),
     CHANGE_CONNECTOR_STATE("change the state of connector"),

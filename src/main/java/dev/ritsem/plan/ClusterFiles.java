@@ -94,7 +94,7 @@ public final class ClusterFiles {
       if (files.documents + files.problems.size() == before) {
         // A program that was to write them has probably failed: that must not delete all topics.
         files.problems.add(
-            "%s: is empty; a line with --- says that nothing is wanted"
+            "%s: is empty; to declare no resources, add a line with ---"
                 .formatted(path.equals(STANDARD_INPUT) ? "standard input" : path));
       }
     }
@@ -104,7 +104,7 @@ public final class ClusterFiles {
     List<String> notices = new ArrayList<>();
     files.skipped.forEach(
         (kind, count) ->
-            notices.add("Not compared: %d documents with a %s".formatted(count, kind)));
+            notices.add("Not compared: %d documents of kind %s".formatted(count, kind)));
     return new WantedCluster(files.topics, files.users, files.schemas, files.connectors, notices);
   }
 
@@ -121,12 +121,12 @@ public final class ClusterFiles {
     root = InputRoot.of(start);
     List<Path> found = Files.isDirectory(start) ? below(start) : List.of(start);
     if (found.isEmpty()) {
-      problems.add("%s: has no file that ends with %s".formatted(path, String.join(", ", ENDINGS)));
+      problems.add("%s: contains no file ending in %s".formatted(path, String.join(", ", ENDINGS)));
     }
     for (Path file : found) {
       if (!file.equals(start) && !root.contains(file)) {
         problems.add(
-            "%s: is a link to a file outside of %s; name its directory with --file if you trust it"
+            "%s: links to a file outside %s; if you trust it, pass its directory with --file"
                 .formatted(file, path));
         continue;
       }
@@ -175,14 +175,14 @@ public final class ClusterFiles {
       }
     } catch (MarkedYAMLException e) {
       int line = e.getProblemMark() == null ? 0 : e.getProblemMark().getLine();
-      problems.add("%s: is no YAML: %s".formatted(new FileLine(file, line + 1), e.getProblem()));
+      problems.add("%s: invalid YAML: %s".formatted(new FileLine(file, line + 1), e.getProblem()));
     } catch (YAMLException e) {
       if (e.getCause() instanceof CharacterCodingException) {
-        problems.add(file + ": is no text in UTF-8");
+        problems.add(file + ": is not valid UTF-8");
       } else if (e.getCause() instanceof IOException cause) {
         throw cause;
       } else {
-        problems.add("%s: is no YAML: %s".formatted(file, e.getMessage()));
+        problems.add("%s: invalid YAML: %s".formatted(file, e.getMessage()));
       }
     }
   }
@@ -218,7 +218,7 @@ public final class ClusterFiles {
     String api = document.required("apiVersion");
     boolean schema = api.startsWith(SubjectDocument.API) && kind.equals(SubjectDocument.KIND);
     if ((!schema && !api.startsWith(API)) || OTHERS.contains(kind)) {
-      skipped.merge(kind + " of " + api, 1, Integer::sum);
+      skipped.merge(kind + " in " + api, 1, Integer::sum);
     } else if (schema) {
       add(
           schemas,
@@ -239,7 +239,7 @@ public final class ClusterFiles {
                   kind,
                   NearestName.of(kind, List.of(TOPIC, USER, ConnectorDocument.KIND))
                       .map(" (did you mean %s?)"::formatted)
-                      .orElse(", and must be KafkaTopic, KafkaUser or KafkaConnector")));
+                      .orElse(", but must be KafkaTopic, KafkaUser or KafkaConnector")));
     }
   }
 
@@ -253,7 +253,7 @@ public final class ClusterFiles {
     if (other != null) {
       throw new FileProblem(
           place.apply(one),
-          "%s is in the files twice, also at %s".formatted(name.apply(one), place.apply(other)));
+          "%s is already defined at %s".formatted(name.apply(one), place.apply(other)));
     }
   }
 }

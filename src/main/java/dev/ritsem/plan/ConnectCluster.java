@@ -103,7 +103,7 @@ public final class ConnectCluster {
     } catch (ConnectRestException e) {
       throw new InvalidRequestException(e.getMessage(), e);
     } catch (IOException e) {
-      throw new DisconnectException("the worker of Kafka Connect does not respond: " + e, e);
+      throw new DisconnectException("cannot reach the Kafka Connect worker: " + e, e);
     } catch (InterruptedException e) {
       throw new InterruptException(e);
     }

@@ -35,7 +35,8 @@ final class ConnectorComparison {
     if (present == null) {
       planner.problem(
           wanted.values().iterator().next().place(),
-          "no worker of Kafka Connect responds: start it, name it with --worker URL, or leave out the files of connectors");
+          "no Kafka Connect worker is reachable: start one, specify one with --worker"
+              + " URL, or omit the connector files");
       return;
     }
     for (WantedConnector connector : wanted.values()) {

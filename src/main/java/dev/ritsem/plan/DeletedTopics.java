@@ -59,13 +59,13 @@ public final class DeletedTopics {
             .orElse(-1);
     Set<String> groups = groups(partitions);
     LogDirectories disks = get(admin.describeLogDirs());
-    return "up to %,d records and %s bytes are lost%s%s"
+    return "up to %,d records and %s bytes will be lost%s%s"
         .formatted(
             records,
             disks.missing().isEmpty()
                 ? "%,d".formatted(partitions.stream().mapToLong(disks::bytesOf).sum())
                 : "an unknown number of",
-            last < 0 ? "" : ", the last one of " + Instant.ofEpochMilli(last),
+            last < 0 ? "" : ", last written at " + Instant.ofEpochMilli(last),
             groups.isEmpty() ? "" : "; groups with offsets: " + String.join(", ", groups));
   }
 

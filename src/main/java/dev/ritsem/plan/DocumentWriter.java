@@ -95,7 +95,8 @@ public final class DocumentWriter {
       }
     }
     if (!left.isEmpty()) {
-      notices.add("Left out, because programs make them by themselves: " + String.join(", ", left));
+      notices.add(
+          "Omitted, because applications create them automatically: " + String.join(", ", left));
     }
   }
 
@@ -135,7 +136,7 @@ public final class DocumentWriter {
               if (principal.startsWith(USER)) {
                 users.add(principal.substring(USER.length()));
               } else {
-                notices.add("Left out: the ACLs of %s, which is no user".formatted(principal));
+                notices.add("Omitted: the ACLs of %s, which is not a user".formatted(principal));
               }
             });
     users.forEach(user -> user(user, acls.getOrDefault(USER + user, Set.of())));
@@ -177,7 +178,7 @@ public final class DocumentWriter {
     if (connectors == null) {
       if (cluster.topics().containsKey(CONNECT_TOPIC)) {
         notices.add(
-            "Left out: connectors, because no worker of Kafka Connect responds (--worker URL)");
+            "Omitted: connectors, because no Kafka Connect worker is reachable (--worker URL)");
       }
       return;
     }
@@ -187,7 +188,7 @@ public final class DocumentWriter {
           add("connectors/", ConnectorDocument.KIND, name, ConnectorDocument.NAME, written.spec());
           if (!written.secrets().isEmpty()) {
             notices.add(
-                "Left out of connector %s: %s"
+                "Omitted from connector %s: %s"
                     .formatted(name, String.join(", ", written.secrets())));
           }
         });
@@ -243,7 +244,7 @@ public final class DocumentWriter {
           MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
       return HexFormat.of().formatHex(digest).substring(0, DIGEST_LENGTH);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

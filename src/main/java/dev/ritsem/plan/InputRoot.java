@@ -30,7 +30,8 @@ record InputRoot(Path directory) {
    */
   String read(Path file) throws IOException {
     if (!Files.isRegularFile(file) || !contains(file) || isHidden(file)) {
-      throw new IOException("%s is no visible file below %s".formatted(file, directory));
+      throw new IOException(
+          "%s is not a regular, non-hidden file under %s".formatted(file, directory));
     }
     return Files.readString(file);
   }

@@ -117,7 +117,8 @@ public final class KafkaClusterWriter implements ClusterWriter {
             int leader = Objects.requireNonNullElse(partition.leader(), Node.noNode()).id();
             if (!placement.resize(planned, ids(partition.isr()), leader, replicas)) {
               throw new InvalidReplicationFactorException(
-                  "%d replicas need as many brokers, and %d run".formatted(replicas, nodes.size()));
+                  "%d replicas require as many brokers; running brokers: %d"
+                      .formatted(replicas, nodes.size()));
             }
             after.add(
                 new ReplicaMover.Move(

@@ -30,7 +30,7 @@ public final class PlanCheck {
             .filter(change -> isTrusted || !configuresConnector(change))
             .toList();
     if (checked.size() < plan.changes().size()) {
-      notices.add("Not checked: the settings of connectors. 'ritsem apply' validates them first");
+      notices.add("Not checked: connector settings. 'ritsem apply' validates them first");
     }
     ChangeRun.of(
         checked,
@@ -41,7 +41,7 @@ public final class PlanCheck {
           }
           if (failure instanceof AuthorizationException) {
             notices.add(
-                "Not checked: %s: the user of this command may not do it (%s)"
+                "Not checked: %s: you are not authorized (%s)"
                     .formatted(change.title(), failure.getMessage()));
           } else {
             problems.add(
@@ -63,7 +63,7 @@ public final class PlanCheck {
 
   private static String nextStep(KafkaException problem) {
     return String.valueOf(problem.getMessage()).contains(TopicComparison.OWNER)
-        ? ". Apache Kafka stores no owner of topics: leave --owner out"
+        ? ". Apache Kafka does not store topic owners: omit --owner"
         : "";
   }
 

@@ -167,7 +167,7 @@ public final class PresentClusterReader {
   /** With the numbers of replicas that the topics have when all moves have ended. */
   private SortedMap<String, PresentTopic> afterMoves(SortedMap<String, PresentTopic> topics) {
     Map<TopicPartition, Integer> moves = new HashMap<>();
-    read("the replicas that move", DESCRIBE_CLUSTER, admin.listReassignments())
+    read("the partition reassignments", DESCRIBE_CLUSTER, admin.listReassignments())
         .forEach(move -> moves.put(move.partition(), move.after().size()));
     SortedMap<String, PresentTopic> after = new TreeMap<>(topics);
     after.replaceAll(

@@ -31,8 +31,8 @@ final class ResourceReader {
       Topic.validate(name);
     } catch (InvalidTopicException e) {
       throw spec.has("topicName")
-          ? spec.problem("topicName", "is no name of a topic: " + e.getMessage())
-          : document.problem("metadata", "has no name of a topic: " + e.getMessage());
+          ? spec.problem("topicName", "is not a valid topic name: " + e.getMessage())
+          : document.problem("metadata", "has no valid topic name: " + e.getMessage());
     }
     Integer partitions = spec.integer("partitions", 1, Integer.MAX_VALUE);
     Integer replicas = spec.integer("replicas", 1, Short.MAX_VALUE);

@@ -20,7 +20,7 @@ final class SchemaComparison {
 
   void compare(SortedMap<String, WantedSchema> wanted) {
     if (present == null) {
-      planner.notice("Not compared: schemas, because this cluster has no registry of its own");
+      planner.notice("Not compared: schemas, because this cluster has no built-in schema registry");
       return;
     }
     SchemaGraph files = new SchemaGraph(wanted);
@@ -75,7 +75,7 @@ final class SchemaComparison {
             Set.of(),
             added.isCheckable() || !now.exists()
                 ? null
-                : "its compatibility is checked only when the schemas that it refers to are registered",
+                : "compatibility is checked only after the referenced schemas are registered",
             schema.place(),
             cluster -> cluster.registerSchema(added)));
   }

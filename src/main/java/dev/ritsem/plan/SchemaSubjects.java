@@ -98,7 +98,7 @@ public final class SchemaSubjects {
   private JsonNode body(NewSchema schema) {
     return body(schema.version(), schema.files())
         .orElseThrow(
-            () -> new InvalidRequestException("the registry lacks a version that it refers to"));
+            () -> new InvalidRequestException("a referenced version is missing from the registry"));
   }
 
   /** The registry's global configuration as a body for PUT /config; empty if it is the default. */

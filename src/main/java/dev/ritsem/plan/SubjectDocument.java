@@ -60,7 +60,7 @@ final class SubjectDocument {
     }
     versions.add(version(subject, document, spec, root));
     if (versions.stream().map(WantedVersion::number).distinct().count() < versions.size()) {
-      throw spec.problem(EARLIER, "has a version twice");
+      throw spec.problem(EARLIER, "contains a duplicate version");
     }
     String level = spec.word("compatibilityLevel", LEVELS);
     spec.rejectOthers("schemaRegistry");

@@ -52,7 +52,7 @@ final class TopicComparison {
     for (WantedTopic topic : wanted.values()) {
       PresentTopic found = present.get(topic.name());
       if (isInternal(topic.name())) {
-        planner.notice("Not compared: %s, which the brokers keep".formatted(topic.name()));
+        planner.notice("Not compared: %s, which is an internal topic".formatted(topic.name()));
       } else if (topic.managed() && found == null) {
         create(topic);
       } else if (topic.managed() && found != null) {
@@ -138,7 +138,7 @@ final class TopicComparison {
     } else if (changes.stream().anyMatch(one -> planner.verdict(one.deletes()) != Verdict.EXTRA)) {
       planner.problem(
           topic.place(),
-          "topic %s differs, but belongs to the files of '%s': change it there, or give --owner %2$s"
+          "topic %s differs, but is owned by '%s': change it in that owner's files, or pass --owner %2$s"
               .formatted(topic.name(), owner));
     }
   }
@@ -151,7 +151,7 @@ final class TopicComparison {
     if (wanted < found.partitions()) {
       planner.problem(
           topic.place(),
-          "topic %s has %d partitions, and the file wants %d: partitions cannot be removed. Write %2$d, or use a new topic"
+          "topic %s has %d partitions, but the file specifies %d: partitions cannot be removed. Specify %2$d, or use a new topic"
               .formatted(topic.name(), found.partitions(), wanted));
       return;
     }
@@ -165,8 +165,10 @@ final class TopicComparison {
                     "partitions", Integer.toString(found.partitions()), wanted.toString())),
             Set.of(),
             found.inForce().getOrDefault("cleanup.policy", "").contains("compact")
-                ? "records of a key go to another partition now, and compaction keeps its last one in the old partition too"
-                : "records of a key go to another partition now, and are not in order with its old ones",
+                ? "keys will map to different partitions, and compaction also keeps a key's last"
+                    + " record in its old partition"
+                : "keys will map to different partitions, so a key's new records are not ordered"
+                    + " with its old ones",
             topic.place(),
             cluster -> cluster.addPartitions(topic.name(), wanted)));
   }

@@ -47,7 +47,7 @@ final class UserComparison {
     }
     if (present.acls() == null && wanted.stream().anyMatch(user -> user.acls() != null)) {
       planner.notice(
-          "Not compared: ACLs, because this cluster checks no permissions (authorizer.class.name)");
+          "Not compared: ACLs, because this cluster has no authorizer (authorizer.class.name)");
     }
   }
 
@@ -58,7 +58,7 @@ final class UserComparison {
         Step.ADD_PASSWORD,
         List.of(
             new ValueDifference(
-                "password", null, variable == null ? "generated" : "that of $" + variable)),
+                "password", null, variable == null ? "generated" : "from $" + variable)),
         Set.of(),
         cluster -> cluster.addPassword(user.name(), variable));
   }

@@ -44,7 +44,7 @@ final class YamlObject {
     for (NodeTuple field : mapping.getValue()) {
       String name = scalar(field.getKeyNode(), "");
       if (fields.put(name, field.getValueNode()) != null) {
-        throw problem(field.getKeyNode(), name, "is there twice");
+        throw problem(field.getKeyNode(), name, "is specified twice");
       }
     }
   }
@@ -118,7 +118,7 @@ final class YamlObject {
       throw problem(
           value,
           field,
-          "has the value %s, which programs read differently: write \"%1$s\" for this text, or a number in plain digits"
+          "has the value %s, which YAML parsers interpret differently: write \"%1$s\" for a string, or plain digits for a number"
               .formatted(text));
     }
     return text;
@@ -129,7 +129,7 @@ final class YamlObject {
     String text = text(field);
     if (text != null && !allowed.contains(text)) {
       throw problem(
-          field, "is '%s', and must be one of %s".formatted(text, String.join(", ", allowed)));
+          field, "is '%s', but must be one of %s".formatted(text, String.join(", ", allowed)));
     }
     return text;
   }
@@ -147,14 +147,14 @@ final class YamlObject {
       }
     }
     throw problem(
-        field, "is '%s', and must be a whole number from %d to %d".formatted(text, least, most));
+        field, "is '%s', but must be an integer from %d to %d".formatted(text, least, most));
   }
 
   /** A number that is not negative. */
   double amount(String field) {
     String text = required(field);
     if (!NUMBER.matcher(text).matches() || text.startsWith("-")) {
-      throw problem(field, "is '%s', and must be a number from 0".formatted(text));
+      throw problem(field, "is '%s', but must be a non-negative number".formatted(text));
     }
     return Double.parseDouble(text);
   }
@@ -218,8 +218,8 @@ final class YamlObject {
         String suggestion =
             NearestName.of(field, known)
                 .map(" (did you mean %s?)"::formatted)
-                .orElse(": known are " + String.join(", ", known));
-        throw problem(field, "is no field of this object" + suggestion);
+                .orElse("; valid fields are " + String.join(", ", known));
+        throw problem(field, "is not a known field" + suggestion);
       }
     }
   }

@@ -52,7 +52,7 @@ record DataContract(@Nullable JsonFragment metadata, @Nullable JsonFragment rule
             .orElse(null);
     if (merged != null && merged.json().length() > JsonFragment.LENGTH_MAX) {
       throw RegistryException.tooLarge(
-          "The metadata and the rules of a schema have at most %,d characters each."
+          "The metadata and the rules of a schema must not exceed %,d characters each."
               .formatted(JsonFragment.LENGTH_MAX));
     }
     return merged;

@@ -44,7 +44,7 @@ public record JsonFragment(String json) {
     try {
       return new JsonFragment(JSON.writeValueAsString(value));
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a tree is always JSON", e);
+      throw new IllegalStateException("cannot serialize a JSON tree", e);
     }
   }
 
@@ -61,7 +61,7 @@ public record JsonFragment(String json) {
     try {
       return JSON.readTree(json);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("it was written as JSON", e);
+      throw new IllegalStateException("cannot parse the stored JSON", e);
     }
   }
 
@@ -76,7 +76,7 @@ public record JsonFragment(String json) {
       }
       return parser.getValueAsString("");
     } catch (IOException e) {
-      throw new UncheckedIOException("it was written as JSON", e);
+      throw new UncheckedIOException("cannot parse the stored JSON", e);
     }
   }
 

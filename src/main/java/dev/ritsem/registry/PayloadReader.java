@@ -118,7 +118,7 @@ final class PayloadReader {
     if (!parsed.isEmpty() && before + known.length() > schemas.charactersMax()) {
       throw new BatchRejected(
           ErrorCode.MESSAGE_TOO_LARGE,
-          "The schemas of the records are too large together: send smaller batches");
+          "The combined size of the records' schemas is too large: send smaller batches");
     }
     parsed.put(schema, known);
     return before + known.length();
@@ -155,7 +155,7 @@ final class PayloadReader {
     } catch (InvalidSchemaException e) {
       throw new BatchRejected(
           ErrorCode.INVALID_RECORD,
-          "Schema %s of the records is not valid: %s".formatted(schema, e.getMessage()));
+          "Schema %s, which the records use, is invalid: %s".formatted(schema, e.getMessage()));
     }
   }
 
@@ -202,7 +202,7 @@ final class PayloadReader {
           if (workedNanos + nanos > WORK_NANOS) {
             throw new BatchRejected(
                 ErrorCode.MESSAGE_TOO_LARGE,
-                "Reading the records with their schemas takes too long: send smaller batches");
+                "Validating the records against their schemas took too long: send smaller batches");
           }
           if (nanos > TIME_SLICE_NANOS) {
             workedNanos += nanos;
@@ -238,16 +238,17 @@ final class PayloadReader {
     String what = ofKey ? "key" : "value";
     int bytesMax = ofKey ? RecordIterator.OUTLINE_BYTES_MAX : valueBytesMax;
     if (whole.remaining() >= bytesMax) {
-      return "Its %s is too large to be read: the limit is %,d bytes".formatted(what, bytesMax);
+      return "The record's %s is too large to validate: the limit is %,d bytes"
+          .formatted(what, bytesMax);
     }
     SchemaPayload payload = SchemaPayload.of(record, ofKey);
     Known schema = payload == null ? null : parsed.get(payload.schema());
     if (payload == null || schema == null) {
-      return "The schema of its %s is behind too many headers".formatted(what);
+      return "The record has too many headers to find the schema of its %s".formatted(what);
     }
     String problem = schema.parsed().problemOf(payload.data());
     return problem.isEmpty()
         ? ""
-        : "Its %s does not fit schema %s: %s".formatted(what, payload.schema(), problem);
+        : "The record's %s does not match schema %s: %s".formatted(what, payload.schema(), problem);
   }
 }

@@ -72,7 +72,7 @@ public record RegistryCall(
       // Limits, of levels for example, have no place.
       JsonLocation at = e.getLocation();
       throw RegistryException.badRequest(
-          "The body is no JSON: %s%s"
+          "The body is not valid JSON: %s%s"
               .formatted(
                   e.getOriginalMessage(),
                   at == null
@@ -99,7 +99,7 @@ public record RegistryCall(
     String text = value("subject");
     if (text.length() > SUBJECT_LENGTH_MAX) {
       throw RegistryException.tooLarge(
-          "The name of a subject has at most %,d characters.".formatted(SUBJECT_LENGTH_MAX));
+          "A subject name must not exceed %,d characters.".formatted(SUBJECT_LENGTH_MAX));
     }
     SubjectName name = SubjectName.of(text);
     // A prefix behind that of the default context would name another subject after the next load.

@@ -30,7 +30,7 @@ public final class RegistryEnvelope {
           .setRequestPrincipal(null)
           .setClientHostAddress(new byte[0]);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a call is always JSON", e);
+      throw new IllegalStateException("cannot serialize the request as JSON", e);
     }
   }
 
@@ -49,7 +49,7 @@ public final class RegistryEnvelope {
     if (data.remaining() > CALL_BYTES_MAX) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST,
-          "A call of the schema registry has at most %,d bytes.".formatted(CALL_BYTES_MAX));
+          "A schema registry request must not exceed %,d bytes.".formatted(CALL_BYTES_MAX));
     }
     byte[] bytes = new byte[data.remaining()];
     data.duplicate().get(bytes);
@@ -57,7 +57,7 @@ public final class RegistryEnvelope {
       return JSON.readValue(bytes, RegistryCall.class);
     } catch (IOException e) {
       throw new WireException(
-          ErrorCode.INVALID_REQUEST, "The envelope has no call of the schema registry.");
+          ErrorCode.INVALID_REQUEST, "The envelope does not contain a schema registry request.");
     }
   }
 }

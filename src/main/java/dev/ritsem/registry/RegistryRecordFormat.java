@@ -192,7 +192,7 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
           : new Respelled(keyText, event);
     } catch (IOException | RuntimeException e) {
       log.info(
-          "Skipping a record of the schema registry, with the key %s: %s"
+          "Skipping the schema registry record with key %s: %s"
               .formatted(ClientNames.kept(keyText), ClientNames.kept(String.valueOf(e))));
       return null;
     }
@@ -284,7 +284,7 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
   private static int positive(JsonNode from, String field) {
     int number = from.path(field).asInt();
     if (number < 1) {
-      throw new IllegalArgumentException("its %s is no positive number".formatted(field));
+      throw new IllegalArgumentException("its %s is not a positive number".formatted(field));
     }
     return number;
   }
@@ -316,7 +316,7 @@ public final class RegistryRecordFormat implements CoordinatorEventFormat<Regist
     try {
       return Json.MAPPER.writeValueAsBytes(json);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a tree is always JSON", e);
+      throw new IllegalStateException("cannot serialize a JSON tree", e);
     }
   }
 

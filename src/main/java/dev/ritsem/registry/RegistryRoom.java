@@ -26,13 +26,13 @@ record RegistryRoom(RegistryState state, long sizeMax) {
     long all = state.sizeInBytes() + more;
     if (all > sizeMax) {
       throw RegistryException.tooLarge(
-          "The registry has schemas of %,d bytes and takes no more: delete some for good, or give the nodes more heap."
+          "The registry is full, with %,d bytes of schemas: permanently delete some, or increase the nodes' heap size."
               .formatted(state.sizeInBytes()));
     }
     String topic = SubjectPermissions.topicOf(subject);
     if (all > sizeMax / 2 && !topic.isEmpty() && sizeOf(topic) + more > sizeMax / 2) {
       throw RegistryException.tooLarge(
-          "The schemas of topic '%s' take half of the registry, and get no more: delete some for good, or give the nodes more heap."
+          "The schemas of topic '%s' have reached their limit of half of the registry: permanently delete some, or increase the nodes' heap size."
               .formatted(topic));
     }
   }

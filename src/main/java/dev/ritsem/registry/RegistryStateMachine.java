@@ -51,7 +51,7 @@ public final class RegistryStateMachine
     if (state.sizeInBytes() > sizeMax) {
       // Without the registry, but not out of memory.
       throw new IllegalStateException(
-          "the schemas in the topic %s take more than %,d bytes: delete records of it, or give the nodes more heap"
+          "the schemas in topic %s exceed %,d bytes: delete records from the topic, or increase the nodes' heap size"
               .formatted(SchemaRegistry.TOPIC, sizeMax));
     }
   }

@@ -73,7 +73,7 @@ public record SchemaContent(
     try {
       return MessageDigest.getInstance("MD5");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has MD5", e);
+      throw new IllegalStateException("MD5 is not available", e);
     }
   }
 }

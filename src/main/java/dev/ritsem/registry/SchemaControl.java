@@ -38,9 +38,9 @@ final class SchemaControl {
     if (imports != added.id() > 0) {
       throw RegistryException.notPermitted(
           imports
-              ? "Subject '%s' is in mode IMPORT, and takes only schemas with their ids."
+              ? "Subject '%s' is in IMPORT mode and accepts only schemas with an id."
                   .formatted(added.subject())
-              : "A schema with an id can be registered only in mode IMPORT.");
+              : "A schema with an id can be registered only in IMPORT mode.");
     }
     List<SchemaVersion> same = same(state, added.subject(), added.content());
     Optional<SchemaVersion> live =
@@ -108,7 +108,7 @@ final class SchemaControl {
       int highest = subject == null ? 0 : subject.highest();
       if (highest == Integer.MAX_VALUE) {
         throw RegistryException.tooLarge(
-            "All versions of subject '%s' are used: delete the last one for good."
+            "Subject '%s' has run out of version numbers: permanently delete the latest version."
                 .formatted(added.subject()));
       }
       return highest + 1;
@@ -116,7 +116,7 @@ final class SchemaControl {
     SchemaVersion known = state.version(added.subject(), added.version());
     if (known != null && !known.content().equals(added.content())) {
       throw RegistryException.notPermitted(
-          "Version %d of subject '%s' is another schema."
+          "Version %d of subject '%s' already exists with a different schema."
               .formatted(added.version(), added.subject()));
     }
     return added.version();

@@ -42,7 +42,9 @@ record SchemaProposal(String subject, SchemaContent content, int id, int version
                           && session.permissions().mayRead(subject))
               .flatMap(found -> found.latest(false))
               .orElseThrow(
-                  () -> RegistryException.badSchema("the field 'schema' must have its text"))
+                  () ->
+                      RegistryException.badSchema(
+                          "the 'schema' field must contain the schema text"))
               .content();
       content =
           new SchemaContent(latest.type(), latest.text(), latest.references(), metadata, ruleSet);

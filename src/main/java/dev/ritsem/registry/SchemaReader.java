@@ -32,7 +32,7 @@ record SchemaReader(RegistryState state) {
             .orElseThrow(
                 () ->
                     RegistryException.badSchema(
-                        "its type '%s' is none of %s"
+                        "its type '%s' is not one of %s"
                             .formatted(content.type(), List.of(SchemaType.values()))));
     List<ReferencedSchema> references = references(context, content);
     try {
@@ -75,7 +75,7 @@ record SchemaReader(RegistryState state) {
         }
         if (begun.size() > SchemaType.REFERENCES_MAX) {
           throw RegistryException.badSchema(
-              "it uses more than %,d others".formatted(SchemaType.REFERENCES_MAX));
+              "it references more than %,d schemas".formatted(SchemaType.REFERENCES_MAX));
         }
         add(SubjectName.of(place.subject()).context(), used.content());
         texts.add(new ReferencedSchema(reference.name(), used.content().text()));

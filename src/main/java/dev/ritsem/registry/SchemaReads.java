@@ -256,7 +256,7 @@ final class SchemaReads {
     List<SchemaVersion> page = session.call().page(all).stream().limit(SCHEMAS_MAX).toList();
     if (page.stream().mapToLong(one -> one.content().sizeInBytes()).sum() > LIST_BYTES_MAX) {
       throw RegistryException.tooLarge(
-          "The list has more than %,d bytes: ask for fewer schemas with 'limit' or 'subjectPrefix'."
+          "The list exceeds %,d bytes: request fewer schemas with 'limit' or 'subjectPrefix'."
               .formatted(LIST_BYTES_MAX));
     }
     return RegistryReply.json(
@@ -293,7 +293,7 @@ final class SchemaReads {
       // No schema has it.
     }
     if (found == null || !mayRead(session, found)) {
-      throw RegistryException.noSchema("no schema that you may read has the id " + text);
+      throw RegistryException.noSchema("no schema that you are authorized to read has id " + text);
     }
     return found;
   }
@@ -317,7 +317,7 @@ final class SchemaReads {
     try {
       guid = UUID.fromString(text);
     } catch (IllegalArgumentException e) {
-      throw RegistryException.noSchema("'%s' is no global id".formatted(text));
+      throw RegistryException.noSchema("'%s' is not a valid GUID".formatted(text));
     }
     List<Registered> found =
         session.state().contexts().values().stream()
@@ -325,7 +325,8 @@ final class SchemaReads {
             .filter(one -> mayRead(session, one))
             .toList();
     if (found.isEmpty()) {
-      throw RegistryException.noSchema("no schema that you may read has the global id " + text);
+      throw RegistryException.noSchema(
+          "no schema that you are authorized to read has GUID " + text);
     }
     return found;
   }

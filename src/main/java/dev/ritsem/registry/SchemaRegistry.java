@@ -164,7 +164,7 @@ public final class SchemaRegistry {
     if (operation == null) {
       return CompletableFuture.completedFuture(
           RegistryReply.of(
-              RegistryException.badRequest("'%s' is not known here.".formatted(call.operation()))));
+              RegistryException.badRequest("Unknown operation '%s'.".formatted(call.operation()))));
     }
     Object owner = ownerOf(user);
     if (!calls.begin(owner, call)) {
@@ -255,7 +255,7 @@ public final class SchemaRegistry {
                   "The topic %s has no leader, or too few in-sync replicas; try again."
                       .formatted(TOPIC))
               : RegistryException.notForwarded(
-                  "The leader of the topic %s does not respond, but may have done it."
+                  "The leader of topic %s did not respond. The request may have been applied."
                       .formatted(TOPIC)));
     }
     return parts.timers().pauseMs(PAUSE_MS).thenCompose(over -> ask(open));
@@ -347,6 +347,6 @@ public final class SchemaRegistry {
     return repeatable && isWithoutLeader(error)
         ? new WireException(error, reason)
         : RegistryException.notStored(
-            "The change is not confirmed, but may be stored: %s".formatted(reason));
+            "The change was not acknowledged, but may have been stored: %s".formatted(reason));
   }
 }

@@ -160,7 +160,7 @@ final class SchemaWrites {
               }
               if (attempts == 1) {
                 throw RegistryException.timedOut(
-                    "Other versions of subject '%s' were registered all the time; try again."
+                    "Too many concurrent registrations under subject '%s'; try again."
                         .formatted(proposal.subject()));
               }
               return session.again().thenCompose(changed -> register(changed, attempts - 1));
@@ -222,7 +222,7 @@ final class SchemaWrites {
         .orElseThrow(
             () ->
                 RegistryException.noSchema(
-                    "subject '%s' has no version with this text".formatted(proposal.subject())));
+                    "subject '%s' has no version with this schema".formatted(proposal.subject())));
   }
 
   /** The versions that the level of the subject demands. */

@@ -49,7 +49,7 @@ final class SettingControl {
             .sum()
         > JsonFragment.LENGTH_MAX) {
       throw RegistryException.tooLarge(
-          "A config has at most %,d characters.".formatted(JsonFragment.LENGTH_MAX));
+          "A config must not exceed %,d characters.".formatted(JsonFragment.LENGTH_MAX));
     }
     requireRoom(state, before, new Setting(subject, merged), sizeMax);
     return new Decision<>(List.of(new SettingStored(SettingKind.CONFIG, subject, merged)), fields);
@@ -78,7 +78,8 @@ final class SettingControl {
             .anyMatch(one -> !one.isDeleted());
     if (mode == RegistryMode.IMPORT && hasSchemas && !force) {
       throw RegistryException.notPermitted(
-          "Mode IMPORT is for places without schemas, so that ids do not collide; force=true sets it all the same.");
+          "Cannot switch to IMPORT mode while schemas exist, because ids could collide;"
+              + " use force=true to override.");
     }
     Map<String, JsonFragment> fields = Map.of(SubjectRules.MODE, JsonFragment.ofText(mode.name()));
     requireRoom(state, state.modes().get(subject), new Setting(subject, fields), sizeMax);
@@ -121,7 +122,7 @@ final class SettingControl {
     String name = new SubjectName(context, "").text();
     if (name.isEmpty() || state.ids(context).byId().size() > 0) {
       throw RegistryException.notPermitted(
-          "Context '%s' has subjects: first delete them for good.".formatted(context));
+          "Context '%s' still has subjects: permanently delete them first.".formatted(context));
     }
     return new Decision<>(
         Stream.of(SettingKind.values())

@@ -56,7 +56,7 @@ record SubjectPermissions(RequestAccess access) {
     if (SubjectName.of(subject).subject().isEmpty()) {
       if (!access.allowsOnCluster(operation)) {
         throw RegistryException.forbidden(
-            "User '%s' needs the %s permission on the cluster for this."
+            "User '%s' needs the %s permission on the cluster."
                 .formatted(access.request().principal().getName(), operation));
       }
     } else if (!access.allows(operation, ResourceType.TOPIC, topicOf(subject))) {
@@ -67,7 +67,7 @@ record SubjectPermissions(RequestAccess access) {
   private RegistryException missing(String subject, AclOperation operation) {
     String user = access.request().principal().getName();
     return RegistryException.forbidden(
-        "User '%s' needs the %s permission on topic '%s' for this. An administrator gives it with: ritsem acls allow %s %s"
+        "User '%s' needs the %s permission on topic '%s'. An administrator can grant it with: ritsem acls allow %s %s"
             .formatted(
                 user,
                 operation,

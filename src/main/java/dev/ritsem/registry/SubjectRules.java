@@ -105,7 +105,7 @@ record SubjectRules(RegistryState state, String subject) {
   void requireChanges() {
     if (!mode().allowsChanges()) {
       throw RegistryException.notPermitted(
-          "Subject '%s' is in mode %s.".formatted(subject, mode()));
+          "Subject '%s' is in %s mode.".formatted(subject, mode()));
     }
   }
 

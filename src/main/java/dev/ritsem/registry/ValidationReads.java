@@ -64,7 +64,8 @@ final class ValidationReads {
   private static String problem(
       RegistrySession session, String schema, @Nullable Registered found) {
     if (found == null) {
-      return "The schema registry has no schema %s: register it here first".formatted(schema);
+      return "The schema registry has no schema %s: register it in this cluster first"
+          .formatted(schema);
     }
     RegistryCall call = session.call();
     String topic = call.value(TOPIC);
@@ -87,7 +88,7 @@ final class ValidationReads {
                     });
     return fits
         ? ""
-        : "Schema %s is not registered for this topic: register it in the subject '%s' first"
+        : "Schema %s is not registered for this topic: register it under subject '%s' first"
             .formatted(
                 schema,
                 switch (subjects) {
@@ -107,7 +108,7 @@ final class ValidationReads {
   }
 
   private static String anyOf(Set<String> names) {
-    return names.stream().min(Comparator.naturalOrder()).orElse("<name of the record>");
+    return names.stream().min(Comparator.naturalOrder()).orElse("<record name>");
   }
 
   private static boolean isLive(RegistryState state, Place place) {

@@ -34,7 +34,7 @@ record ClusterLookup(RemoteRegistry registry) implements SchemaLookup {
     } catch (ExecutionException e) {
       Throwable cause = CompletionCause.of(e);
       throw cause instanceof RegistryException fault && fault.status() == NOT_FOUND
-          ? new FileNotFoundException("the schema registry does not have it")
+          ? new FileNotFoundException("not found in the schema registry")
           : new IOException("the schema registry does not respond: " + cause.getMessage(), cause);
     }
   }

@@ -10,7 +10,7 @@ final class LimitedText extends Writer {
     private static final long serialVersionUID = 1L;
 
     private TooLongException(long lengthMax) {
-      super("as JSON it has more than %,d characters".formatted(lengthMax));
+      super("its JSON form exceeds %,d characters".formatted(lengthMax));
     }
   }
 

@@ -70,7 +70,8 @@ final class RegistryClient implements SchemaLookup {
     } catch (IllegalArgumentException e) {
       // The same message as for other texts that are not URLs.
     }
-    throw new SettingsException(SchemaSettings.URL_NAME + " must be like http://registry:8081");
+    throw new SettingsException(
+        SchemaSettings.URL_NAME + " must be a URL such as http://registry:8081");
   }
 
   /** Clients know most names without the prefix, too. */
@@ -148,7 +149,7 @@ final class RegistryClient implements SchemaLookup {
     }
     try (InputStream body = response.body()) {
       if (response.statusCode() == NOT_FOUND) {
-        throw new FileNotFoundException("the schema registry does not have it");
+        throw new FileNotFoundException("not found in the schema registry");
       }
       if (response.statusCode() != OK) {
         throw new IOException("the schema registry responded with status " + response.statusCode());

@@ -63,7 +63,7 @@ public final class RegistryException extends RuntimeException {
     return new RegistryException(
         NOT_FOUND,
         40404,
-        "Subject '%s' is deleted already. To remove it for good, repeat the request with permanent=true."
+        "Subject '%s' was soft deleted. To delete it permanently, repeat the request with permanent=true."
             .formatted(subject));
   }
 
@@ -71,14 +71,15 @@ public final class RegistryException extends RuntimeException {
     return new RegistryException(
         NOT_FOUND,
         40405,
-        "Subject '%s' is in use: first delete it without permanent=true.".formatted(subject));
+        "Subject '%s' must be soft deleted first: delete it without permanent=true."
+            .formatted(subject));
   }
 
   public static RegistryException versionDeleted(String subject, int version) {
     return new RegistryException(
         NOT_FOUND,
         40406,
-        "Version %d of subject '%s' is deleted already. To remove it for good, repeat the request with permanent=true."
+        "Version %d of subject '%s' was soft deleted. To delete it permanently, repeat the request with permanent=true."
             .formatted(version, subject));
   }
 
@@ -86,7 +87,7 @@ public final class RegistryException extends RuntimeException {
     return new RegistryException(
         NOT_FOUND,
         40407,
-        "Version %d of subject '%s' is in use: first delete it without permanent=true."
+        "Version %d of subject '%s' must be soft deleted first: delete it without permanent=true."
             .formatted(version, subject));
   }
 
@@ -94,7 +95,7 @@ public final class RegistryException extends RuntimeException {
     return new RegistryException(
         NOT_FOUND,
         40408,
-        "Subject '%s' has no compatibility level of its own; defaultToGlobal=true returns the one in force."
+        "Subject '%s' has no subject-level compatibility configured; use defaultToGlobal=true to get the effective level."
             .formatted(subject));
   }
 
@@ -102,7 +103,7 @@ public final class RegistryException extends RuntimeException {
     return new RegistryException(
         NOT_FOUND,
         40409,
-        "Subject '%s' has no mode of its own; defaultToGlobal=true returns the one in force."
+        "Subject '%s' has no subject-level mode configured; use defaultToGlobal=true to get the effective mode."
             .formatted(subject));
   }
 
@@ -114,13 +115,12 @@ public final class RegistryException extends RuntimeException {
   }
 
   public static RegistryException badSchema(String reason) {
-    return new RegistryException(
-        UNUSABLE, 42201, "The schema cannot be used: %s".formatted(reason));
+    return new RegistryException(UNUSABLE, 42201, "Invalid schema: %s".formatted(reason));
   }
 
   public static RegistryException badVersion(String text) {
     return new RegistryException(
-        UNUSABLE, 42202, "The version '%s' must be a number from 1, or latest.".formatted(text));
+        UNUSABLE, 42202, "The version '%s' must be a positive integer or latest.".formatted(text));
   }
 
   public static RegistryException badLevel(String text) {
@@ -155,7 +155,7 @@ public final class RegistryException extends RuntimeException {
     return new RegistryException(
         UNUSABLE,
         42206,
-        "Version %d of subject '%s' is used by the schema with the id %d."
+        "Version %d of subject '%s' is referenced by the schema with id %d."
             .formatted(version, subject, userId));
   }
 
@@ -166,7 +166,7 @@ public final class RegistryException extends RuntimeException {
 
   public static RegistryException badSubject(String name) {
     return new RegistryException(
-        UNUSABLE, 42208, "'%s' cannot be the name of a subject.".formatted(name));
+        UNUSABLE, 42208, "'%s' is not a valid subject name.".formatted(name));
   }
 
   public static RegistryException tooLarge(String reason) {
@@ -176,7 +176,9 @@ public final class RegistryException extends RuntimeException {
   /** Clients try again after this status. */
   public static RegistryException busy() {
     return new RegistryException(
-        TOO_MANY, TOO_MANY, "The registry has too many requests, or you have; try again.");
+        TOO_MANY,
+        TOO_MANY,
+        "The registry has too many pending requests, in total or from this user; try again.");
   }
 
   public static RegistryException notStored(String reason) {

@@ -47,7 +47,7 @@ public record RegistryReply(int status, ByteBuffer body) {
     try {
       return new RegistryReply(status, ByteBuffer.wrap(JSON.writeValueAsBytes(value)));
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a response cannot be written as JSON", e);
+      throw new IllegalStateException("cannot serialize the response as JSON", e);
     }
   }
 

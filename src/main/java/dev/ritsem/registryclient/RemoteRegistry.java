@@ -88,7 +88,7 @@ public final class RemoteRegistry {
     try {
       return json.length == 0 ? MissingNode.getInstance() : Json.MAPPER.readTree(json);
     } catch (IOException e) {
-      throw new UncheckedIOException("The registry's response is no JSON", e);
+      throw new UncheckedIOException("The registry's response is not valid JSON", e);
     }
   }
 }

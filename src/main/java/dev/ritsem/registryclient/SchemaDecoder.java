@@ -125,7 +125,7 @@ public final class SchemaDecoder {
       return Optional.of(of(new RegistryClient(properties), true, wait, clock));
     } catch (KafkaException e) {
       throw new SettingsException(
-          "The TLS settings of the schema registry cannot be used: " + e.getMessage(), e);
+          "Invalid TLS settings for the schema registry: " + e.getMessage(), e);
     }
   }
 
@@ -189,7 +189,7 @@ public final class SchemaDecoder {
       return notKnown(id, missing);
     }
     if (!mayRead) {
-      return new Decoded(id, "", null, "the user may not read its schema");
+      return new Decoded(id, "", null, "the user is not authorized to read its schema");
     }
     return decode(id, parsed, bytes.slice().position(PREFIX_BYTES));
   }
@@ -215,12 +215,13 @@ public final class SchemaDecoder {
         schema.writeJson(value, json);
       }
       if (value.hasRemaining()) {
-        throw new IOException("%d more bytes follow".formatted(value.remaining()));
+        throw new IOException("%d trailing bytes".formatted(value.remaining()));
       }
     } catch (LimitedText.TooLongException e) {
       return new Decoded(id, format, null, "it is too large: " + e.getMessage());
     } catch (IOException | RuntimeException e) {
-      return new Decoded(id, format, null, "it does not fit its schema: " + KnownSchemas.reason(e));
+      return new Decoded(
+          id, format, null, "it does not match its schema: " + KnownSchemas.reason(e));
     }
     return new Decoded(id, format, text.toString(), "");
   }

@@ -61,8 +61,7 @@ interface SchemaLookup {
         Stream.of(SchemaType.values())
             .filter(one -> one.name().equals(name))
             .findFirst()
-            .orElseThrow(
-                () -> new IllegalArgumentException("schemas of type " + name + " are not known"));
+            .orElseThrow(() -> new IllegalArgumentException("unknown schema type " + name));
     Map<String, String> references = new LinkedHashMap<>();
     addReferences(schema, new HashSet<>(), references);
     String text = schema.path("schema").asText();
@@ -86,7 +85,7 @@ interface SchemaLookup {
       if (begun.add(name)) {
         if (begun.size() > SchemaType.REFERENCES_MAX) {
           throw new IOException(
-              "the schema uses more than %d others".formatted(SchemaType.REFERENCES_MAX));
+              "the schema references more than %d schemas".formatted(SchemaType.REFERENCES_MAX));
         }
         JsonNode used =
             version(reference.path("subject").asText(), reference.path("version").asInt());

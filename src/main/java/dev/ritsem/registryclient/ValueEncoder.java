@@ -74,7 +74,7 @@ public record ValueEncoder(int id, ParsedSchema schema) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("The thread was stopped while it read a schema", e);
+      throw new IllegalStateException("Interrupted while reading a schema", e);
     }
   }
 
@@ -100,7 +100,7 @@ public record ValueEncoder(int id, ParsedSchema schema) {
       throw new InvalidRequestException("The value is not JSON: " + e.getOriginalMessage(), e);
     } catch (IOException e) {
       throw new InvalidRequestException(
-          "The value does not fit schema %d: %s".formatted(id, e.getMessage()), e);
+          "The value does not match schema %d: %s".formatted(id, e.getMessage()), e);
     }
   }
 }

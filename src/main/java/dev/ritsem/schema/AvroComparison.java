@@ -68,7 +68,7 @@ final class AvroComparison {
     try {
       comparison.canRead(reader, writer, ValuePlace.ROOT);
     } catch (SchemaLimitException e) {
-      return List.of("the schemas are too complex to compare them: " + e.getMessage());
+      return List.of("the schemas are too complex to compare: " + e.getMessage());
     }
     return comparison.problems.toList();
   }
@@ -76,7 +76,7 @@ final class AvroComparison {
   private boolean canRead(Schema reader, Schema writer, ValuePlace place) {
     if (++steps > STEPS_MAX || depth >= DEPTH_MAX) {
       throw new SchemaLimitException(
-          "this takes more than %,d steps or %,d levels".formatted(STEPS_MAX, DEPTH_MAX));
+          "the comparison exceeds %,d steps or %,d nesting levels".formatted(STEPS_MAX, DEPTH_MAX));
     }
     depth++;
     try {
@@ -88,7 +88,7 @@ final class AvroComparison {
       }
       if (reader.getType() != writer.getType()) {
         return PROMOTED.getOrDefault(reader.getType(), Set.of()).contains(writer.getType())
-            || problem(place, "was %s, and is %s".formatted(name(writer), name(reader)));
+            || problem(place, "changed from %s to %s".formatted(name(writer), name(reader)));
       }
       return switch (reader.getType()) {
         case ARRAY -> canRead(reader.getElementType(), writer.getElementType(), place.inside("*"));
@@ -121,7 +121,7 @@ final class AvroComparison {
       return false; // There is one of this name: what it lacks says more.
     }
     problems.keep(found);
-    return problem(place, "no type of the union can read " + name(writer));
+    return problem(place, "no branch of the union can read " + name(writer));
   }
 
   /** Unions can have thousands of records, of which few have the right name. */
@@ -165,14 +165,14 @@ final class AvroComparison {
     Set<String> names = names(reader);
     steps += names.size() / NAMES_PER_STEP;
     if (!names.contains(writer.getName()) && !names.contains(FULL + writer.getFullName())) {
-      return problem(place, "was %s, and is %s".formatted(name(writer), name(reader)));
+      return problem(place, "changed from %s to %s".formatted(name(writer), name(reader)));
     }
     return switch (reader.getType()) {
       case FIXED ->
           reader.getFixedSize() == writer.getFixedSize()
               || problem(
                   place,
-                  "had %,d bytes, and has %,d"
+                  "size changed from %,d to %,d bytes"
                       .formatted(writer.getFixedSize(), reader.getFixedSize()));
       case ENUM -> canReadSymbols(reader, writer, place);
       default -> canReadRecord(reader, writer, place);
@@ -187,7 +187,7 @@ final class AvroComparison {
         || reader.getEnumDefault() != null
         || problem(
             place,
-            "the enum %s has no default, and no longer has the symbols %s"
+            "enum %s has no default and is missing the symbols %s"
                 .formatted(reader.getFullName(), String.join(", ", missing)));
   }
 
@@ -196,7 +196,7 @@ final class AvroComparison {
         compared.computeIfAbsent(reader, one -> new IdentityHashMap<>());
     Boolean known = ofReader.putIfAbsent(writer, true);
     if (known != null) {
-      return known || problem(place, "breaks as elsewhere");
+      return known || problem(place, "has the same incompatibility as reported elsewhere");
     }
     int begun = readable.size();
     readable.add(new Entry(ofReader, writer));
@@ -207,7 +207,7 @@ final class AvroComparison {
       if (written != null) {
         canRead &= canRead(field.schema(), written.schema(), place.inside(field.name()));
       } else if (!field.hasDefaultValue()) {
-        canRead = problem(place.inside(field.name()), "the field is new, and has no default");
+        canRead = problem(place.inside(field.name()), "the field was added without a default");
       }
     }
     if (!canRead) {

@@ -62,14 +62,14 @@ final class AvroInput {
     long fixedBytes = schema.getType() == Schema.Type.FIXED ? schema.getFixedSize() : 0;
     if (++parts > PARTS_MAX || out.size() + fixedBytes > BYTES_MAX) {
       throw new IOException(
-          "the value has more than %,d parts or %,d bytes".formatted(PARTS_MAX, BYTES_MAX));
+          "the value exceeds %,d elements or %,d bytes".formatted(PARTS_MAX, BYTES_MAX));
     }
     boolean isExplainedLater =
         schema.getType() == Schema.Type.UNION
             || (schema.getType() == Schema.Type.RECORD && value.isObject());
     if (!isExplainedLater && !fits(schema, value)) {
       throw new IOException(
-          "%s must be %s, and is %s".formatted(place, schema.getType().getName(), cut(value)));
+          "%s must be %s, but is %s".formatted(place, schema.getType().getName(), cut(value)));
     }
     switch (schema.getType()) {
       case NULL -> {
@@ -156,7 +156,8 @@ final class AvroInput {
       };
     } catch (DateTimeException e) {
       throw new IOException(
-          "%s must be like 2026-11-20 or 2026-11-20T08:00:00Z, and is %s".formatted(place, text),
+          "%s must have the form 2026-11-20 or 2026-11-20T08:00:00Z, but is %s"
+              .formatted(place, text),
           e);
     }
   }
@@ -168,7 +169,8 @@ final class AvroInput {
     if (decimal.getScale() > SCALE_MAX
         || !Double.isFinite(value.doubleValue())
         || Math.abs((long) value.decimalValue().scale()) > SCALE_MAX) {
-      throw new IOException("a decimal has too many digits for a number: give its bytes in base64");
+      throw new IOException(
+          "the decimal has too many digits for a number: pass its bytes in base64");
     }
     return new BigDecimal(value.asText())
         .setScale(decimal.getScale(), RoundingMode.HALF_EVEN)
@@ -180,7 +182,7 @@ final class AvroInput {
     byte[] bytes = bytes(schema, value);
     int missing = schema.getFixedSize() - bytes.length;
     if (missing < 0 || (missing > 0 && !value.isNumber())) {
-      throw new IOException("%s must have %d bytes".formatted(place, schema.getFixedSize()));
+      throw new IOException("%s must be %d bytes long".formatted(place, schema.getFixedSize()));
     }
     for (int i = 0; i < missing; i++) {
       // The sign goes on in front of a number.
@@ -198,7 +200,7 @@ final class AvroInput {
       }
     }
     throw new IOException(
-        "%s must be one of %s, and is %s"
+        "%s must be one of %s, but is %s"
             .formatted(place, types.stream().map(Schema::getName).toList(), cut(value)));
   }
 
@@ -231,12 +233,12 @@ final class AvroInput {
       }
     }
     if (++depth > DEPTH_MAX) {
-      throw new IOException("the value has more than %d levels".formatted(DEPTH_MAX));
+      throw new IOException("the value is nested more than %d levels deep".formatted(DEPTH_MAX));
     }
     for (Schema.Field field : schema.getFields()) {
       JsonNode given = value.get(field.name());
       if (given == null && !field.hasDefaultValue()) {
-        throw new IOException("%s lacks the field %s".formatted(place, field.name()));
+        throw new IOException("%s is missing the field %s".formatted(place, field.name()));
       }
       write(field.schema(), given == null ? standard(field) : given, place + "." + field.name());
     }

@@ -97,7 +97,8 @@ final class AvroOutline {
 
   private static int above(int height) throws InvalidSchemaException {
     if (height >= HEIGHT_MAX) {
-      throw new InvalidSchemaException("it has more than %d levels".formatted(HEIGHT_MAX));
+      throw new InvalidSchemaException(
+          "it is nested more than %d levels deep".formatted(HEIGHT_MAX));
     }
     return height + 1;
   }
@@ -110,7 +111,7 @@ final class AvroOutline {
     }
     if (height == null) {
       throw new InvalidSchemaException(
-          "the type " + name + " is not defined, or not before its use");
+          "type " + name + " is undefined, or is used before its definition");
     }
     return height;
   }

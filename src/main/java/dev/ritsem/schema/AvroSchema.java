@@ -144,7 +144,7 @@ final class AvroSchema implements ParsedSchema {
   @Override
   public List<String> problemsReading(ParsedSchema writer, CompatibilityPolicy policy) {
     if (!(writer instanceof AvroSchema other)) {
-      return List.of("it is " + writer.type() + ", and not " + type());
+      return List.of("the schema type is " + writer.type() + ", not " + type());
     }
     return AvroComparison.problems(schema, other.schema);
   }
@@ -180,7 +180,7 @@ final class AvroSchema implements ParsedSchema {
   private void checkGrammar() throws IOException {
     if (isTooLargeForJson) {
       throw new IOException(
-          "written out, its schema has more than %,d types".formatted(AvroGrammar.TYPES_MAX));
+          "its expanded schema has more than %,d types".formatted(AvroGrammar.TYPES_MAX));
     }
   }
 
@@ -189,7 +189,7 @@ final class AvroSchema implements ParsedSchema {
     // Avro's reader allocates this size before it looks at the value.
     if (fixedBytesMax > AvroInput.BYTES_MAX) {
       throw new IOException(
-          "its type fixed has %,d bytes; the limit is %,d"
+          "it has a fixed type of %,d bytes; the limit is %,d"
               .formatted(fixedBytesMax, AvroInput.BYTES_MAX));
     }
     checkGrammar();

@@ -37,7 +37,7 @@ final class AvroValue {
   /** Writes the next value. */
   void write(Schema schema) throws IOException {
     if (++parts > PARTS_MAX) {
-      throw new IOException("the value has more than %,d parts".formatted(PARTS_MAX));
+      throw new IOException("the value has more than %,d elements".formatted(PARTS_MAX));
     }
     switch (schema.getType()) {
       case NULL -> out.writeNull();
@@ -96,7 +96,7 @@ final class AvroValue {
 
   private byte[] take(long size) throws IOException {
     if (size < 0 || size > in.remaining()) {
-      throw new IOException("the value ends too early");
+      throw new IOException("the value is truncated");
     }
     byte[] bytes = new byte[(int) size];
     in.get(bytes);

@@ -60,12 +60,16 @@ public enum CompatibilityLevel {
       ParsedSchema other = version.getValue().get();
       if (readsOthers) {
         schema.problemsReading(other, policy).stream()
-            .map(("The new schema cannot read data of version " + version.getKey() + ": ")::concat)
+            .map(
+                ("The new schema cannot read data written with version " + version.getKey() + ": ")
+                    ::concat)
             .forEach(problems::add);
       }
       if (isReadByOthers) {
         other.problemsReading(schema, policy).stream()
-            .map(("Version " + version.getKey() + " cannot read data of the new schema: ")::concat)
+            .map(
+                ("Version " + version.getKey() + " cannot read data written with the new schema: ")
+                    ::concat)
             .forEach(problems::add);
       }
       if (!isTransitive || !problems.isEmpty()) {

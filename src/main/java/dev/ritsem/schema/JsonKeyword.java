@@ -43,10 +43,10 @@ enum JsonKeyword {
   EXCLUSIVE_LIMIT("a number"),
 
   /** What values are multiples of. */
-  DIVISOR("a number above 0"),
+  DIVISOR("a positive number"),
 
   /** A number of members or characters. */
-  COUNT("a whole number from 0 on"),
+  COUNT("a non-negative integer"),
 
   /** Whether something applies. */
   BOOLEAN("true or false"),

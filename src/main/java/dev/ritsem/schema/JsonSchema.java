@@ -54,12 +54,12 @@ final class JsonSchema implements ParsedSchema {
     try {
       return JsonText.read(canonicalText);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("it was written as JSON", e);
+      throw new IllegalStateException("cannot parse the stored JSON", e);
     }
   }
 
   private static JsonNode read(String text, String what) throws InvalidSchemaException {
-    String reason = "it is neither an object nor true or false";
+    String reason = "it must be an object or a boolean";
     try {
       JsonNode schema = JsonText.read(text);
       if (schema.isObject() || schema.isBoolean()) {
@@ -100,7 +100,7 @@ final class JsonSchema implements ParsedSchema {
   public List<String> problemsReading(ParsedSchema writer, CompatibilityPolicy policy) {
     return writer instanceof JsonSchema other
         ? JsonSchemaComparison.problems(schema, other.schema, policy)
-        : List.of("it is " + writer.type() + ", and not " + type());
+        : List.of("the schema type is " + writer.type() + ", not " + type());
   }
 
   /** Numbers keep their digits. */

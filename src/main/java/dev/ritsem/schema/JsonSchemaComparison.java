@@ -76,7 +76,7 @@ final class JsonSchemaComparison {
         comparison.accepts(reader.root(), List.of(writer.root()), ValuePlace.ROOT);
       }
     } catch (SchemaLimitException e) {
-      return List.of("the schemas are too complex to compare them: " + e.getMessage());
+      return List.of("the schemas are too complex to compare: " + e.getMessage());
     }
     return comparison.problems.toList();
   }
@@ -84,7 +84,8 @@ final class JsonSchemaComparison {
   /** Whether a schema of the reader accepts all values that fit all of the writer's. */
   boolean accepts(JsonNode now, List<JsonNode> before, ValuePlace place) {
     if (depth >= DEPTH_MAX) {
-      throw new SchemaLimitException("they have more than %,d levels".formatted(DEPTH_MAX));
+      throw new SchemaLimitException(
+          "they are nested more than %,d levels deep".formatted(DEPTH_MAX));
     }
     step();
     depth++;
@@ -98,7 +99,7 @@ final class JsonSchemaComparison {
   /** Counts a piece of work. */
   void step() {
     if (++steps > STEPS_MAX) {
-      throw new SchemaLimitException("this takes more than %,d steps".formatted(STEPS_MAX));
+      throw new SchemaLimitException("the comparison exceeds %,d steps".formatted(STEPS_MAX));
     }
   }
 
@@ -125,7 +126,7 @@ final class JsonSchemaComparison {
     Boolean known = compared.get(key);
     if (known != null) {
       if (!known) {
-        problems.add(place + ": breaks as elsewhere");
+        problems.add(place + ": has the same incompatibility as reported elsewhere");
       }
       return known;
     }
@@ -198,7 +199,7 @@ final class JsonSchemaComparison {
     if (now.path("oneOf").size() > 1
         && before.stream().anyMatch(one -> areSame(now.get("oneOf"), one.get("anyOf")))) {
       problems.add(
-          place + ": anyOf became oneOf, which refuses values that fit several alternatives");
+          place + ": anyOf changed to oneOf, which rejects values that match several alternatives");
       return false;
     }
     int found = problems.count();
@@ -227,7 +228,7 @@ final class JsonSchemaComparison {
       step();
       if (before.stream().allMatch(part -> written.problem(part, value).isEmpty())
           && !read.problem(now, value).isEmpty()) {
-        problems.add(place + ": the value " + value + " was allowed");
+        problems.add(place + ": the value " + value + " is no longer allowed");
         isAccepted = false;
       }
     }
@@ -302,7 +303,8 @@ final class JsonSchemaComparison {
     }
     for (String union : UNIONS) {
       if (now.has(union) && !acceptsOne(now.get(union), before, place)) {
-        problems.add(place + ": no alternative of " + union + " accepts all that was allowed");
+        problems.add(
+            place + ": no alternative of " + union + " accepts all previously allowed values");
         isAccepted = false;
       }
     }

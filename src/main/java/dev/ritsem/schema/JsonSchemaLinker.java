@@ -83,8 +83,7 @@ final class JsonSchemaLinker {
         throw new InvalidSchemaException(
             "The schema is not valid JSON Schema: $ref "
                 + text
-                + " has no target. A schema that is"
-                + " not inside this one needs a reference of that name");
+                + " cannot be resolved. An external schema requires a schema reference with that name");
       }
       targets.put(reference.schema(), target);
       // Schemas may also stand where no keyword expects them.
@@ -198,9 +197,7 @@ final class JsonSchemaLinker {
             break; // From here on, an earlier one has found an end.
           }
           throw new InvalidSchemaException(
-              "The schema is not valid JSON Schema: $ref "
-                  + reference(schema)
-                  + " leads back to itself");
+              "The schema is not valid JSON Schema: $ref " + reference(schema) + " is circular");
         }
         schema = targets.get(schema);
       }

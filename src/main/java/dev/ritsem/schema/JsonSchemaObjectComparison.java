@@ -109,7 +109,7 @@ final class JsonSchemaObjectComparison {
     }
     names.removeIf(name -> now.path("properties").path(name).has("default"));
     for (String name : names) {
-      problems.add(place.inside(name) + ": the property is now required, and has no default");
+      problems.add(place.inside(name) + ": the property is now required and has no default");
     }
     return names.isEmpty();
   }
@@ -135,7 +135,7 @@ final class JsonSchemaObjectComparison {
           problems.keep(found);
           problems.add(
               place
-                  + ": the property was added, but objects could already have one of this name with"
+                  + ": the property was added, but existing objects may already contain it with"
                   + " any value, because additionalProperties was not false");
         } else if (isGone && isForbidden) {
           problems.keep(found);

@@ -59,7 +59,7 @@ final class JsonSchemaPatterns {
   private void count(long more) {
     work += more;
     if (work > WORK_MAX) {
-      throw new SchemaLimitException("the patterns of the schema need too much work");
+      throw new SchemaLimitException("the schema's patterns are too expensive to evaluate");
     }
   }
 

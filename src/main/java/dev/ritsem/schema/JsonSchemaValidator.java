@@ -71,7 +71,7 @@ final class JsonSchemaValidator {
   private void countSteps(long more) {
     steps += more;
     if (steps > STEPS_MAX || depth >= DEPTH_MAX) {
-      throw new SchemaLimitException("the schema needs too much work for this value");
+      throw new SchemaLimitException("the schema is too expensive to evaluate for this value");
     }
   }
 
@@ -139,7 +139,7 @@ final class JsonSchemaValidator {
     if (types.isArray()
         && StreamSupport.stream(types.spliterator(), false)
             .noneMatch(type -> JsonSchemaTypes.has(type.textValue(), value))) {
-      return "is of none of the types " + types;
+      return "is not one of the types " + types;
     }
     if (part.has("const") && !key(part.get("const")).equals(key(value))) {
       return "is not the allowed value";
@@ -153,7 +153,7 @@ final class JsonSchemaValidator {
                         .map(JsonText::key)
                         .collect(Collectors.toSet()))
             .contains(key(value))) {
-      return "is none of the allowed values";
+      return "is not one of the allowed values";
     }
     return "";
   }
@@ -169,7 +169,7 @@ final class JsonSchemaValidator {
     }
     return part.has("multipleOf")
             && !JsonLimit.isMultiple(value, part.get("multipleOf").decimalValue())
-        ? "is no multiple of " + part.get("multipleOf")
+        ? "is not a multiple of " + part.get("multipleOf")
         : "";
   }
 
@@ -204,7 +204,7 @@ final class JsonSchemaValidator {
         return at(i, problem);
       }
       if (isUnique && !unique.add(key(item))) {
-        return at(i, "is there twice");
+        return at(i, "is a duplicate");
       }
       if (part.has("contains") && accepts(part.get("contains"), item)) {
         matching++;
@@ -213,7 +213,7 @@ final class JsonSchemaValidator {
     int minimum = part.path("minContains").asInt(1);
     return part.has("contains")
             && (matching < minimum || isOutside(part, "", "maxContains", matching))
-        ? "has %,d items of the kind that it must contain".formatted(matching)
+        ? "has %,d items that match 'contains'".formatted(matching)
         : "";
   }
 
@@ -264,7 +264,7 @@ final class JsonSchemaValidator {
     for (JsonNode name : counted(names)) {
       countSteps(name.textValue().length() / CHARACTERS_PER_STEP);
       if (!value.has(name.textValue())) {
-        return "has no property " + shown(name.textValue());
+        return "is missing the property " + shown(name.textValue());
       }
     }
     return "";
@@ -278,16 +278,18 @@ final class JsonSchemaValidator {
       }
     }
     if (part.has("anyOf") && count(part.get("anyOf"), value, 1) == 0) {
-      return "fits none of the alternatives";
+      return "matches none of the alternatives";
     }
     if (part.has("oneOf")) {
       int fitting = count(part.get("oneOf"), value, 2);
       if (fitting != 1) {
-        return fitting == 0 ? "fits none of the alternatives" : "fits several alternatives";
+        return fitting == 0
+            ? "matches none of the alternatives"
+            : "matches more than one alternative";
       }
     }
     if (part.has("not") && accepts(part.get("not"), value)) {
-      return "fits a schema that it must not fit";
+      return "matches a schema that it must not match";
     }
     if (part.has("if")) {
       JsonNode consequence = part.path(accepts(part.get("if"), value) ? "then" : "else");

@@ -68,7 +68,7 @@ final class JsonText {
       }
       parser.skipChildren();
       if (parser.nextToken() != null) {
-        throw new IOException("more than one value follow each other");
+        throw new IOException("unexpected content after the JSON value");
       }
     }
   }
@@ -78,7 +78,7 @@ final class JsonText {
     try {
       return JSON.writeValueAsString(value);
     } catch (JsonProcessingException e) {
-      throw new UncheckedIOException("a tree could not be written", e);
+      throw new UncheckedIOException("cannot serialize a JSON tree", e);
     }
   }
 

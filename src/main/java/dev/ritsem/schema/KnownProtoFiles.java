@@ -156,7 +156,7 @@ final class KnownProtoFiles implements Loader {
     }
     if (!STANDARD.containsKey(path)) {
       throw new IllegalStateException(
-          path + " is imported, but there is no reference of this name");
+          path + " is imported, but there is no reference with that name");
     }
     try (InputStream source = DescriptorProtos.class.getResourceAsStream("/" + path)) {
       return new String(

@@ -23,7 +23,7 @@ final class LimitedJson extends ByteArrayOutputStream {
 
   private void checkRoom(int more) {
     if (more > BYTES_MAX - size()) {
-      throw new SchemaLimitException("as JSON it has more than %,d bytes".formatted(BYTES_MAX));
+      throw new SchemaLimitException("its JSON form exceeds %,d bytes".formatted(BYTES_MAX));
     }
   }
 

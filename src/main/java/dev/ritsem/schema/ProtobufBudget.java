@@ -74,7 +74,8 @@ final class ProtobufBudget {
 
   private void addMessage(Descriptor type, CodedInputStream in, int depth) throws IOException {
     if (depth > DEPTH_MAX) {
-      throw new SchemaLimitException("the value has more than %d levels".formatted(DEPTH_MAX));
+      throw new SchemaLimitException(
+          "the value is nested more than %d levels deep".formatted(DEPTH_MAX));
     }
     add(sizeOf(type));
     if (type.equals(Any.getDescriptor())) {

@@ -60,7 +60,7 @@ final class ProtobufComparison {
       Schema reader, ProtoFile readerFile, Schema writer, ProtoFile writerFile) {
     if (!Objects.equals(readerFile.getPackageName(), writerFile.getPackageName())) {
       return List.of(
-          "the package was %s, and is %s"
+          "the package changed from %s to %s"
               .formatted(name(writerFile.getPackageName()), name(readerFile.getPackageName())));
     }
     ProtobufComparison comparison = new ProtobufComparison(reader, writer);
@@ -108,12 +108,12 @@ final class ProtobufComparison {
       if (other != null) {
         field(now, other, field);
       } else if (field.isRequired()) {
-        problem(now, field, "was required, and is removed");
+        problem(now, field, "was required and has been removed");
       }
     }
     for (Field added : left.values()) {
       if (added.isRequired()) {
-        problem(now, added, "is new and required");
+        problem(now, added, "was added as a required field");
       }
     }
   }
@@ -172,7 +172,7 @@ final class ProtobufComparison {
     if (isMessage && now.equals(before)) {
       compareLater(now);
     } else if (isMessage || !areLike(scalar(reader, now), scalar(writer, before))) {
-      problem(message, field, "was of type " + before + ", and is of type " + now);
+      problem(message, field, "changed type from " + before + " to " + now);
     }
   }
 
@@ -200,7 +200,8 @@ final class ProtobufComparison {
       if (now.oneOf(oneOf.getName()) != null) {
         for (Field field : oneOf.getFields()) {
           if (!numbers.contains(field.getTag())) {
-            problem(now, field, "was removed from oneof " + oneOf.getName() + ", which stays");
+            problem(
+                now, field, "was removed from oneof " + oneOf.getName() + ", which still exists");
           }
         }
       }

@@ -51,8 +51,7 @@ final class ProtobufOutline {
         depth++;
       } else if (c == '(' && ++options > OPTIONS_MAX) {
         throw new InvalidSchemaException(
-            "it has more than %,d custom options and message types of methods"
-                .formatted(OPTIONS_MAX));
+            "it has more than %,d custom options and RPC message types".formatted(OPTIONS_MAX));
       } else if (c == '}' || c == ']' || c == '>') {
         depth--;
       } else if (c == '"' || c == '\'') {
@@ -65,7 +64,7 @@ final class ProtobufOutline {
       }
       if (depth > DEPTH_MAX || blocks > BLOCKS_MAX) {
         throw new InvalidSchemaException(
-            "it has more than %,d blocks, or more than %,d levels"
+            "it has more than %,d blocks or more than %,d nesting levels"
                 .formatted(BLOCKS_MAX, DEPTH_MAX));
       }
     }

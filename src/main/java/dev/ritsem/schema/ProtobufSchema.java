@@ -191,7 +191,7 @@ final class ProtobufSchema implements ParsedSchema {
   public List<String> problemsReading(ParsedSchema writer, CompatibilityPolicy policy) {
     return writer instanceof ProtobufSchema other
         ? ProtobufComparison.problems(linked, file, other.linked, other.file)
-        : List.of("it is " + writer.type() + ", and not " + type());
+        : List.of("the schema type is " + writer.type() + ", not " + type());
   }
 
   @Override

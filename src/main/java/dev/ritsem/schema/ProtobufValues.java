@@ -65,7 +65,7 @@ final class ProtobufValues {
     }
     JsonFormat.parser().usingTypeRegistry(types).merge(json, message);
     if (!message.isInitialized()) {
-      throw new IOException("the value lacks " + message.getInitializationErrorString());
+      throw new IOException("the value is missing " + message.getInitializationErrorString());
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     bytes.write(0);
@@ -77,7 +77,7 @@ final class ProtobufValues {
   Message decode(ByteBuffer value) throws IOException {
     int depth = ZigZag.readInt(value);
     if (depth < 0 || depth > NESTED_MAX) {
-      throw new IOException("the value does not name a message of its schema");
+      throw new IOException("the value does not identify a message type in its schema");
     }
     Descriptor type = at(topLevel, depth == 0 ? 0 : ZigZag.readInt(value));
     for (int level = 1; level < depth; level++) {
@@ -88,7 +88,7 @@ final class ProtobufValues {
       return DynamicMessage.parseFrom(type, ByteString.copyFrom(value));
     } catch (InvalidProtocolBufferException e) {
       throw new IOException(
-          "the value is no %s: %s".formatted(type.getFullName(), e.getMessage()), e);
+          "the value is not a valid %s: %s".formatted(type.getFullName(), e.getMessage()), e);
     }
   }
 

@@ -20,7 +20,7 @@ final class SchemaNames {
     characters += moreCharacters;
     if (characters > TOTAL_MAX) {
       throw new InvalidSchemaException(
-          "its full names have more than %,d characters together".formatted(TOTAL_MAX));
+          "its fully qualified names exceed %,d characters in total".formatted(TOTAL_MAX));
     }
   }
 
@@ -32,7 +32,7 @@ final class SchemaNames {
   String checked(String name) throws InvalidSchemaException {
     if (name.length() > CHARACTERS_MAX) {
       throw new InvalidSchemaException(
-          "it has a name of more than %,d characters".formatted(CHARACTERS_MAX));
+          "it has a name longer than %,d characters".formatted(CHARACTERS_MAX));
     }
     count(name.length());
     return name;

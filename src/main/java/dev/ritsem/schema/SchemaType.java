@@ -79,8 +79,8 @@ public enum SchemaType {
         || length > TOTAL_LENGTH_MAX
         || references.size() > REFERENCES_MAX) {
       throw new InvalidSchemaException(
-          ("The schema has %,d characters, and %,d with %,d others that it uses. At most %,d, %,d"
-                  + " and %,d are allowed")
+          ("The schema has %,d characters, or %,d including its %,d references. The"
+                  + " limits are %,d, %,d and %,d")
               .formatted(
                   text.length(),
                   length,
@@ -91,7 +91,7 @@ public enum SchemaType {
     }
     if (weight(text, references) > WEIGHT_MAX) {
       throw new InvalidSchemaException(
-          "The schema and those that it uses would take more than %,d bytes of memory"
+          "The schema and its references would take more than %,d bytes of memory"
               .formatted(WEIGHT_MAX * SchemaCache.BYTES_PER_CHARACTER));
     }
     // The libraries of a type are loaded with its first schema.

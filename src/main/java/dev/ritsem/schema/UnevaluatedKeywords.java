@@ -52,7 +52,7 @@ final class UnevaluatedKeywords {
   private void step() {
     if (++steps > STEPS_MAX) {
       throw new SchemaLimitException(
-          "its unevaluated members take more than %,d steps to find".formatted(STEPS_MAX));
+          "finding its unevaluated members takes more than %,d steps".formatted(STEPS_MAX));
     }
   }
 

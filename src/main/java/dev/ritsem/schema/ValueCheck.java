@@ -34,8 +34,8 @@ final class ValueCheck {
     try (JsonGenerator nowhere = JSON.createGenerator(Writer.nullWriter())) {
       reader.read(left, nowhere);
     } catch (IOException | RuntimeException e) {
-      return e.getMessage() == null ? "the value ends too early" : e.getMessage();
+      return e.getMessage() == null ? "the value is truncated" : e.getMessage();
     }
-    return left.hasRemaining() ? "%,d more bytes follow".formatted(left.remaining()) : "";
+    return left.hasRemaining() ? "%,d trailing bytes".formatted(left.remaining()) : "";
   }
 }

@@ -69,7 +69,7 @@ public final class ClockScheduler extends TicklessScheduler {
   private static TestClock clockOf(Config config) {
     TestClock known = CLOCKS.get(config.getLong(CLOCK));
     if (known == null) {
-      throw new IllegalStateException("the clock of this test was closed");
+      throw new IllegalStateException("the test clock is closed");
     }
     return known;
   }

@@ -16,7 +16,8 @@ public record ClusterPlan(int nodes, boolean manualClock, Map<String, String> se
 
   public ClusterPlan {
     if (nodes < 1 || nodes > NODES_MAX) {
-      throw new IllegalArgumentException(nodes + " nodes are not from 1 to " + NODES_MAX);
+      throw new IllegalArgumentException(
+          "the node count is " + nodes + ", but must be from 1 to " + NODES_MAX);
     }
     settings = Map.copyOf(settings);
   }

@@ -48,7 +48,7 @@ public final class FailingDisk implements Disk {
 
   private void checkTakes(Path path) throws IOException {
     if (failed && (where.isEmpty() || lies(path, where))) {
-      throw new IOException(path + ": Input/output error (the test has made the disk fail)");
+      throw new IOException(path + ": Input/output error (disk failure injected by the test)");
     }
   }
 

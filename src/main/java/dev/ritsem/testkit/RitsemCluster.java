@@ -171,7 +171,7 @@ public final class RitsemCluster implements AutoCloseable {
       }
     }
     if (running.isEmpty()) {
-      throw new IllegalStateException("no node runs");
+      throw new IllegalStateException("no node is running");
     }
     return running;
   }
@@ -184,7 +184,7 @@ public final class RitsemCluster implements AutoCloseable {
   public TestClock clock() {
     TestClock own = clock;
     if (own == null) {
-      throw new IllegalStateException("the cluster was not planned with a manual clock");
+      throw new IllegalStateException("the cluster was not configured with a manual clock");
     }
     return own;
   }
@@ -229,7 +229,7 @@ public final class RitsemCluster implements AutoCloseable {
   /** Starts a node that was killed or stopped, with its data and at its addresses. */
   public void startNode(int id) {
     if (node(id).running() != null) {
-      throw new IllegalStateException("node " + id + " runs already");
+      throw new IllegalStateException("node " + id + " is already running");
     }
     startMissing(List.of(node(id)));
   }
@@ -253,7 +253,8 @@ public final class RitsemCluster implements AutoCloseable {
   private TestNode node(int id) {
     TestNode node = nodes.get(id);
     if (node == null) {
-      throw new IllegalArgumentException("there are nodes 1 to " + nodes.size() + ", not " + id);
+      throw new IllegalArgumentException(
+          "the node id must be from 1 to " + nodes.size() + ", but got " + id);
     }
     return node;
   }

@@ -105,7 +105,7 @@ final class RitsemExtension
     RitsemCluster cluster = find(context);
     if (cluster == null) {
       throw new ParameterResolutionException(
-          "there is no cluster here yet for %s: put @RitsemTest on the class"
+          "no cluster is available yet for %s: annotate the class with @RitsemTest"
               .formatted(parameter.getParameter()));
     }
     Class<?> type = parameter.getParameter().getType();

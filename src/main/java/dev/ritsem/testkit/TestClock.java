@@ -32,7 +32,7 @@ public final class TestClock implements Clock {
    */
   public void advance(Duration by) {
     if (by.isNegative()) {
-      throw new IllegalArgumentException("time does not go back by " + by);
+      throw new IllegalArgumentException("cannot advance the clock by a negative duration: " + by);
     }
     aheadNanos.addAndGet(by.toNanos());
     listeners.forEach(Runnable::run);

@@ -67,7 +67,8 @@ final class TestNode implements AutoCloseable {
   Link link(Kind kind) {
     Link link = links.get(kind);
     if (link == null) {
-      throw new IllegalArgumentException("node " + id + " stands alone and has no link " + kind);
+      throw new IllegalArgumentException(
+          "node " + id + " is standalone and has no link of kind " + kind);
     }
     return link;
   }
@@ -106,7 +107,7 @@ final class TestNode implements AutoCloseable {
   RitsemNode leave() {
     RitsemNode node = running;
     if (node == null) {
-      throw new IllegalStateException("node " + id + " does not run");
+      throw new IllegalStateException("node " + id + " is not running");
     }
     running = null;
     return node;
@@ -150,7 +151,7 @@ final class TestNode implements AutoCloseable {
   private ReservedPort port(Kind kind) {
     ReservedPort port = ports.get(kind);
     if (port == null) {
-      throw new IllegalStateException("node " + id + " listens for no " + kind);
+      throw new IllegalStateException("node " + id + " has no listener of kind " + kind);
     }
     return port;
   }

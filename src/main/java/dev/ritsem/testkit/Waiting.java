@@ -40,7 +40,7 @@ final class Waiting {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting", e);
     } catch (TimeoutException e) {
-      throw new IllegalStateException("nothing happened within " + LIMIT, e);
+      throw new IllegalStateException("timed out after " + LIMIT, e);
     } catch (ExecutionException e) {
       Throwable cause = e.getCause();
       if (cause instanceof RuntimeException known) {

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(240)
 class BadSituationsTest {
   /** Never true while something is wrong. */
-  private static final List<String> GREEN = List.of("HEALTHY", "up to date", "All 3 nodes run");
+  private static final List<String> GREEN = List.of("HEALTHY", "up to date", "All 3 nodes are up");
 
   /**
    * A row of the table.
@@ -86,14 +86,14 @@ class BadSituationsTest {
                     "Node 1: not running (it was killed)",
                     "start it again",
                     "is DEGRADED: Node 1 is down",
-                    "Node 1 is down. Start it again"),
+                    "Node 1 is down. Start the node"),
                 new Row("health TOPIC-0", "node 1 is down"),
                 new Row("can-restart 2", "no: "),
                 new Row("voters", " down "),
                 new Row(
                     "health --checks",
                     "node 1 does not respond",
-                    "versions  those of nodes [1] are not known"),
+                    "versions  the versions of nodes [1] are unknown"),
                 new Row("top --count 1", "Could not list the clients of node 1"),
                 new Row("topics --describe --topic TOPIC", "Isr: 2,3"),
                 new Row("groups --describe --group readers", "readers"),
@@ -115,7 +115,8 @@ class BadSituationsTest {
             List.of(
                 new Row("health", "the disks of node 1: it does not respond"),
                 new Row("health --local", "Node 1: not responding", "'kill -CONT "),
-                new Row("health TOPIC-0", "node 1  has not said what it has: it does not respond"),
+                new Row(
+                    "health TOPIC-0", "node 1  has not reported its replicas: it does not respond"),
                 new Row("health --checks", "node 1 does not respond"),
                 new Row("disks", "Node 1: it does not respond"),
                 new Row("find silent", "topic silent-node", "Could not list the groups of node 1"),
@@ -132,9 +133,9 @@ class BadSituationsTest {
               writeToAllPartitions(cluster, "on-failed-disk");
             },
             List.of(
-                new Row("health", "1 log directory cannot be used"),
-                new Row("health --local", "1 log directory cannot be used"),
-                new Row("health --checks", "b of node 2 has failed"))));
+                new Row("health", "1 log directory offline"),
+                new Row("health --local", "1 log directory offline"),
+                new Row("health --checks", "b on node 2 has failed"))));
   }
 
   private static void writeToAllPartitions(RitsemCluster cluster, String topic) {

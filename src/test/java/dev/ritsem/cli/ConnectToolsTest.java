@@ -133,7 +133,7 @@ class ConnectToolsTest {
 
       assertThat(requests).allMatch(request -> request.startsWith("GET "));
       assertThat(plan.exitCode()).isEqualTo(ExitCode.CHANGES);
-      assertThat(plan.out()).contains("evil.example", "Not checked: the settings of connectors");
+      assertThat(plan.out()).contains("evil.example", "Not checked: connector settings");
 
       ToolRun.at(servers, "n\n", "apply", options);
 

@@ -63,7 +63,7 @@ class GroupCausesTest {
     commit("accounting", "paid", RECORDS);
 
     assertThat(client("health", "accounting").out())
-        .isEqualTo("accounting (Empty): It has read everything.\n");
+        .isEqualTo("accounting (Empty): The group is caught up.\n");
     assertThat(client("health").out()).doesNotContain("accounting");
   }
 
@@ -82,7 +82,7 @@ class GroupCausesTest {
     }
     commit("buyers", "offers", 0);
 
-    assertThat(client("health", "buyers").out()).contains("It has read everything");
+    assertThat(client("health", "buyers").out()).contains("The group is caught up");
   }
 
   @Test
@@ -96,15 +96,15 @@ class GroupCausesTest {
 
       assertThat(client("health", "billing").out())
           .contains(
-              "held by the open transaction forgetful-1 for ",
+              "blocked by the open transaction forgetful-1 for ",
               "(ritsem transactions terminate --transactional-id forgetful-1)")
-          .doesNotContain("add some");
-      assertThat(client("top", "--count", "1").out()).contains("held by the open transaction");
+          .doesNotContain("add more");
+      assertThat(client("top", "--count", "1").out()).contains("blocked by the open transaction");
       ToolRun health = client("health");
       assertThat(health.exitCode()).isEqualTo(ExitCode.FAILED);
       assertThat(health.out())
           .startsWith("DEGRADED")
-          .contains("1 group is held by the open transaction forgetful-1");
+          .contains("1 group is blocked by the open transaction forgetful-1");
 
       ToolRun ended =
           ToolRun.of(
@@ -115,7 +115,7 @@ class GroupCausesTest {
               "--transactional-id",
               "forgetful-1");
       assertThat(ended.exitCode()).as(ended.err()).isEqualTo(ExitCode.OK);
-      Patience.await(() -> client("health", "billing").out().contains("It has read everything"));
+      Patience.await(() -> client("health", "billing").out().contains("The group is caught up"));
     }
   }
 
@@ -150,9 +150,11 @@ class GroupCausesTest {
       Patience.await(() -> !worker.poll(Duration.ofMillis(100)).isEmpty());
     }
 
-    Patience.await(() -> client("health", "workers").out().contains("It has 3 records to finish"));
-    assertThat(client("health", "workers").out()).contains("the oldest written 2 h");
-    assertThat(client("health").out()).contains("behind by more than 5 min", "workers");
+    Patience.await(
+        () ->
+            client("health", "workers").out().contains("The group has 3 records left to process"));
+    assertThat(client("health", "workers").out()).contains(" (2 h");
+    assertThat(client("health").out()).contains("lagging by more than 5 min", "workers");
   }
 
   private static KafkaProducer<String, String> producer(Map<String, String> more) {

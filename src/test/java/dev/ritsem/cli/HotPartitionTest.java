@@ -58,7 +58,7 @@ class HotPartitionTest {
       assertThat(health.exitCode()).isEqualTo(ExitCode.OK);
       assertThat(health.out())
           .startsWith("HEALTHY")
-          .containsPattern("A partition is hot: .* the other partitions of its topic get much less")
+          .containsPattern("Hot partition: .* the other partitions of its topic get much less")
           .containsPattern("\n +rides-0\n");
 
       for (int minute = 0; !get("/metrics").contains(COUNT + 0); minute++) {

@@ -84,7 +84,7 @@ class InsightToolsTest {
     ToolRun run = client("health");
 
     assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
-    assertThat(run.out()).startsWith("HEALTHY: The node runs").contains("1 (controller)");
+    assertThat(run.out()).startsWith("HEALTHY: The node is up").contains("1 (controller)");
     assertThat(client("health", "--output", "json").out()).contains("\"status\" : \"HEALTHY\"");
     assertThat(client("health", "--watch", "--exit-when-healthy").exitCode()).isEqualTo(0);
   }
@@ -135,8 +135,7 @@ class InsightToolsTest {
           .get();
 
       assertThat(client("health", "partial").out())
-          .contains(
-              "It is 7 records behind", "all 6 records of 2 partitions without a committed offset");
+          .contains("Lag is 7 records", "all 6 records in 2 partitions without a committed offset");
       admin.deleteConsumerGroups(List.of("partial")).all().get();
       admin.deleteTopics(List.of("partly-read")).all().get();
     }
@@ -171,7 +170,7 @@ class InsightToolsTest {
     assertThat(client("health", "orders-0").out())
         .contains("orders-0: All replicas are in sync.", "node 1  leads");
     assertThat(client("health", "billing").out())
-        .contains("It is 15 records behind, the oldest written", "nobody reads");
+        .contains("Lag is 15 records (", "no active members");
     ToolRun unknown = client("health", "nothing");
     assertThat(unknown.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(unknown.err()).contains("there is no partition, topic or group named 'nothing'");
@@ -358,7 +357,7 @@ class InsightToolsTest {
           .isEqualTo("{\"id\":1,\"customer\":\"Ada\"}\n{\"id\":2,\"customer\":\"Bob\"}\n");
       registry.forget();
       assertThat(client("consume", with(all, "schema.registry.url=" + registry.url())).err())
-          .containsOnlyOnce("Could not decode with schema 7: the schema registry does not have it");
+          .containsOnlyOnce("Could not decode with schema 7: not found in the schema registry");
     }
   }
 
@@ -459,8 +458,8 @@ class InsightToolsTest {
     cluster.createTopic("moved", 3, 2, Map.of());
     String servers = cluster.bootstrapServers();
 
-    assertThat(at(servers, "move moved --to 1").err()).contains("name at least as many nodes");
-    assertThat(at(servers, "move moved --to 1,9").err()).contains("node 9 does not run");
+    assertThat(at(servers, "move moved --to 1").err()).contains("specify at least that many nodes");
+    assertThat(at(servers, "move moved --to 1,9").err()).contains("node 9 is not running");
     assertThat(at(servers, "move moved:7 --to 1,2").err()).contains("no partition 7");
     assertThat(at(servers, "move moved:0 --to 3,1 --dry-run").out()).doesNotContain(" moves");
 
@@ -490,7 +489,7 @@ class InsightToolsTest {
   void aMoveThatIsRefusedSetsNoThrottle() {
     ToolRun refused = at(servers, "move orders --to 9 --throttle 1000");
 
-    assertThat(refused.err()).contains("node 9 does not run");
+    assertThat(refused.err()).contains("node 9 is not running");
     assertThat(refused.out()).isEmpty();
     assertThat(at(servers, "configs --describe --topic orders").out())
         .contains("orders")

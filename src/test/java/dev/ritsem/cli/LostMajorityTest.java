@@ -46,8 +46,8 @@ class LostMajorityTest {
     } else {
       assertThat(run.out())
           .as(command)
-          .containsPattern("[Nn]o controller responds|no: not known: the voters")
-          .doesNotContain("HEALTHY", "has its heartbeats");
+          .containsPattern("[Nn]o active controller|no: unknown: the metadata quorum")
+          .doesNotContain("HEALTHY", "receives its heartbeats");
     }
   }
 

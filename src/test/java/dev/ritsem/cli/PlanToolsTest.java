@@ -342,7 +342,7 @@ class PlanToolsTest {
     assertThat(run.out())
         .contains("delete topic owned")
         .containsPattern(
-            "up to 1 records and \\d+ bytes are lost, the last one of 1970-01-01T00:00:01Z; groups with offsets: readers");
+            "up to 1 records and \\d+ bytes will be lost, last written at 1970-01-01T00:00:01Z; groups with offsets: readers");
     assertThat(admin.listTopics().names().get()).contains("foreign").doesNotContain("owned");
   }
 

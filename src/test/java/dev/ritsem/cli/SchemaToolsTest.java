@@ -103,7 +103,7 @@ class SchemaToolsTest {
             "--with-schema",
             "--file",
             file("tours.txt", "{\"km\":\"5\"}\n"));
-    assertThat(refused.err()).contains("the value.km must be int, and is \"5\"");
+    assertThat(refused.err()).contains("the value.km must be int, but is \"5\"");
 
     assertThat(ToolRun.at(servers, "", "tail", "tours", "--since", "start").out())
         .endsWith(" {\"km\":5}\n");

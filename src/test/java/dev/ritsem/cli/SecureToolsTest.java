@@ -103,15 +103,15 @@ class SecureToolsTest {
     SoftAssertions all = new SoftAssertions();
     Map.of(
             "health",
-            "UNKNOWN: Not known: the voters of the metadata: Cluster authorization failed;",
+            "UNKNOWN: Could not check the metadata quorum: Cluster authorization failed;",
             "health --checks",
-            "needs the DescribeConfigs permission on the cluster",
+            "requires the DescribeConfigs permission on the cluster",
             "disks",
             "Node 1: the user lacks the Describe permission on the cluster",
             "top --count 1",
             "Could not list the clients of node 1",
             "can-restart 1",
-            "no: not known",
+            "no: unknown",
             "verify",
             "node 1: the user lacks the Alter permission on the cluster",
             "health hidden-0",

@@ -52,7 +52,8 @@ class TieredTopicReasonsTest {
       awaitAsserted(
           () ->
               assertThat(why(node))
-                  .containsPattern("The remote storage has [1-9].* and 0 B wait\\.\\R"));
+                  .containsPattern(
+                      "Remote storage holds [1-9].* with 0 B waiting for upload\\.\\R"));
     }
   }
 

@@ -18,6 +18,6 @@ class WrongClockTest {
     clock.advance(Duration.ofMinutes(121));
 
     assertThat(ToolRun.at(servers, "", "health", "--checks").out())
-        .contains("WARNING  clocks    the controller's clock and the one here differ by 2 h");
+        .contains("WARNING  clocks    the controller's clock and the local clock differ by 2 h");
   }
 }

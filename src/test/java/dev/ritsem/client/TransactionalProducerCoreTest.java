@@ -350,7 +350,7 @@ class TransactionalProducerCoreTest {
     assertThat(core.isEnded()).isTrue();
     assertThat(core.failure())
         .isInstanceOf(TimeoutException.class)
-        .hasMessageContaining("whether it is committed is not known");
+        .hasMessageContaining("may or may not have been committed");
   }
 
   @Test

@@ -152,7 +152,9 @@ class HttpServerTest {
         .startsWith("HTTP/1.1 400")
         .contains("n must be a number from 0 to 10");
     assertThat(get("/api/unknown")).startsWith("HTTP/1.1 404").contains("no such topic");
-    assertThat(get("/api/topics/%zz")).startsWith("HTTP/1.1 400").contains("%zz is not encoded");
+    assertThat(get("/api/topics/%zz"))
+        .startsWith("HTTP/1.1 400")
+        .contains("%zz is not a valid URL-encoded");
   }
 
   @ParameterizedTest
@@ -167,7 +169,7 @@ class HttpServerTest {
     assertThat(exchange("POST /api/topics/a HTTP/1.1\r\nHost: localhost\r\n"))
         .startsWith("HTTP/1.1 405")
         .containsIgnoringCase("Allow: GET, PUT, DELETE")
-        .contains("this path serves GET, PUT, DELETE");
+        .contains("method not allowed; this path supports GET, PUT, DELETE");
     assertThat(exchange("BREW / HTTP/1.1\r\nHost: localhost\r\n")).startsWith("HTTP/1.1 405");
   }
 
@@ -276,7 +278,7 @@ class HttpServerTest {
   void pagesOfOtherSitesCannotRead() throws Exception {
     assertThat(exchange("GET / HTTP/1.1\r\nHost: evil.example\r\n"))
         .startsWith("HTTP/1.1 403")
-        .contains("does not know the host name evil.example");
+        .contains("unknown host name evil.example");
     assertThat(exchange("GET / HTTP/1.1\r\nHost: localhost\r\nOrigin: http://evil.example\r\n"))
         .startsWith("HTTP/1.1 403");
     for (String foreign :
@@ -460,7 +462,7 @@ class HttpServerTest {
           .startsWith("HTTP/1.1 200");
       assertThat(new String(user.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
           .startsWith("HTTP/1.1 403")
-          .contains("passwords travel only encrypted");
+          .contains("passwords are accepted only over TLS");
     }
   }
 

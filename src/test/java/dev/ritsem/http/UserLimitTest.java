@@ -13,7 +13,7 @@ class UserLimitTest {
     limit.add("ada");
     limit.add("ada");
 
-    assertThatThrownBy(() -> limit.checkRoom("ada")).hasMessageContaining("at most 2");
+    assertThatThrownBy(() -> limit.checkRoom("ada")).hasMessageContaining("per-user limit of 2");
     limit.checkRoom("bob");
     limit.add("bob");
     assertThatThrownBy(() -> limit.checkRoom("eve")).hasMessageContaining("try another");
@@ -27,7 +27,8 @@ class UserLimitTest {
     CompletableFuture<String> slow = new CompletableFuture<>();
     var unused = limit.during("ada", 150, () -> slow);
 
-    assertThatThrownBy(() -> limit.during("ada", 1, () -> slow)).hasMessageContaining("at most");
+    assertThatThrownBy(() -> limit.during("ada", 1, () -> slow))
+        .hasMessageContaining("per-user limit of");
     assertThat(limit.during("bob", 1, () -> CompletableFuture.completedFuture("done")))
         .isCompletedWithValue("done");
 

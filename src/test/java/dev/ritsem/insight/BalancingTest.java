@@ -45,11 +45,11 @@ class BalancingTest {
         .isEqualTo(
             Map.of(
                 OPEN,
-                "the traffic of node 1 is not known: the user of the nodes lacks the DescribeConfigs"
-                    + " permission on the cluster",
+                "the traffic of node 1 is unknown: the inter-broker user lacks the"
+                    + " DescribeConfigs permission on the cluster",
                 CLOSED,
-                "the load of node 2 is not known: the user of the nodes lacks the Describe permission on"
-                    + " the cluster"));
+                "the load of node 2 is unknown: the inter-broker user lacks the Describe"
+                    + " permission on the cluster"));
   }
 
   private static short error(boolean refused) {

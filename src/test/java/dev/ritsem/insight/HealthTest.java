@@ -71,7 +71,7 @@ class HealthTest {
     Health health = Health.of(cluster(ALL, partition(1, 1, 2, 3)), EMPTY_DISKS, GroupLags.NONE);
 
     assertThat(health.status()).isEqualTo(Status.HEALTHY);
-    assertThat(health.summary()).isEqualTo("All 3 nodes run, and all replicas are in sync");
+    assertThat(health.summary()).isEqualTo("All 3 nodes are up, and all replicas are in sync");
     assertThat(health.nodes()).allMatch(node -> node.restart().allowed());
   }
 
@@ -101,7 +101,7 @@ class HealthTest {
   @Test
   void theAdviceForSeveralStoppedNodesIsInThePlural() {
     assertThat(Health.of(cluster(List.of(1)), EMPTY_DISKS, GroupLags.NONE).problems())
-        .anyMatch(problem -> problem.next().startsWith("Start them again"));
+        .anyMatch(problem -> problem.next().startsWith("Start the nodes"));
   }
 
   @Test
@@ -169,9 +169,9 @@ class HealthTest {
         .containsExactly("offline-partitions", "under-min-isr", "nodes-down", "under-replicated");
     assertThat(health.problems().get(1).examples()).containsExactly("orders-2");
     assertThat(health.problems().get(1).next())
-        .isEqualTo("They recover by themselves once node 3 is up again");
+        .isEqualTo("The partitions recover automatically once node 3 is up again");
     assertThat(health.problems().get(2).next())
-        .contains("Node 3 is a voter", "another node", "log of node 1, the controller");
+        .contains("Node 3 is a voter", "another node", "log of the controller, node 1");
   }
 
   @Test
@@ -190,7 +190,7 @@ class HealthTest {
     assertThat(health.status()).isEqualTo(Status.DEGRADED);
     assertThat(health.problems().stream().map(problem -> problem.text() + problem.examples()))
         .containsExactly(
-            "1 log directory cannot be used[node 3:/other]",
+            "1 log directory offline[node 3:/other]",
             "2 disks are nearly full[node 2:/data, node 3:/data]");
   }
 
@@ -212,7 +212,7 @@ class HealthTest {
             GroupLags.NONE);
 
     assertThat(health.status()).isEqualTo(Status.HEALTHY);
-    assertThat(health.summary()).startsWith("All 3 nodes run");
+    assertThat(health.summary()).startsWith("All 3 nodes are up");
     assertThat(health.problems().stream().flatMap(problem -> problem.examples().stream()))
         .containsExactly("node 2:/data/gone-0.12-stray");
   }
@@ -250,16 +250,16 @@ class HealthTest {
     assertThat(health.isServing()).isTrue();
     assertThat(health.summary())
         .isEqualTo(
-            "1 topic has not been copied to the remote storage for 12 min, because the bucket is"
-                + " gone");
+            "1 topic has not been uploaded to remote storage for 12 min, because the"
+                + " bucket is gone");
     assertThat(health.problems().get(0).examples()).containsExactly("orders");
     assertThat(health.problems().get(0).next()).isEqualTo("Create the bucket");
     assertThat(PartitionReport.of(state, "orders", withCopy(name, late)))
         .singleElement()
         .extracting(PartitionReport::remote)
         .isEqualTo(
-            "The remote storage has 2.0 MB, and 1.0 MB wait. Nothing was copied for 12 min, because"
-                + " the bucket is gone. Create the bucket");
+            "Remote storage holds 2.0 MB, with 1.0 MB waiting for upload. Nothing has been uploaded"
+                + " for 12 min, because the bucket is gone. Create the bucket");
 
     assertThat(Health.of(state, withCopy(name, soon), GroupLags.NONE).problems()).isEmpty();
     assertThat(PartitionReport.of(state, "orders", withCopy(name, soon))).isEmpty();
@@ -321,7 +321,7 @@ class HealthTest {
             new RestartCheck(
                 false,
                 false,
-                "orders-0 would fall below min.insync.replicas; the other voters are no majority: there would be no controller"));
+                "orders-0 would fall below min.insync.replicas; the remaining voters are not a majority: there would be no controller"));
     assertThat(RestartCheck.of(state, EMPTY_DISKS, 3).allowed()).isTrue();
     assertThat(RestartCheck.of(state, EMPTY_DISKS, 9).reason()).isEqualTo("there is no node 9");
   }
@@ -338,7 +338,9 @@ class HealthTest {
     assertThat(RestartCheck.of(state, disks, 2))
         .isEqualTo(
             new RestartCheck(
-                false, false, "not known: it has replicas of topics that you may not see"));
+                false,
+                false,
+                "unknown: it hosts replicas of topics that you are not authorized to see"));
   }
 
   @Test
@@ -351,9 +353,7 @@ class HealthTest {
     assertThat(RestartCheck.of(state, disks, 2))
         .isEqualTo(
             new RestartCheck(
-                false,
-                false,
-                "not known: its log directories cannot be read (it does not respond)"));
+                false, false, "unknown: its log directories cannot be read (it does not respond)"));
     assertThat(RestartCheck.of(state, disks, 3).allowed())
         .as("it was down at the reading")
         .isFalse();
@@ -362,7 +362,7 @@ class HealthTest {
   @Test
   void aRestartThatWouldLeaveNoMajorityOfVotersIsForbidden() {
     assertThat(RestartCheck.of(cluster(List.of(1, 2)), EMPTY_DISKS, 1).reason())
-        .startsWith("the other voters are no majority");
+        .startsWith("the remaining voters are not a majority");
   }
 
   @Test
@@ -454,8 +454,8 @@ class HealthTest {
 
     assertThat(report.verdict())
         .isEqualTo(
-            "Writes with acks=all fail: 1 of 2 needed replicas are in sync:"
-                + " node 2 copies: it has 25 % of the leader's 4.0 MB; node 3 is down");
+            "Writes with acks=all fail: 1 of 2 required replicas are in sync: node 2 is"
+                + " catching up: it has 25% of the leader's 4.0 MB; node 3 is down");
   }
 
   @Test
@@ -472,7 +472,7 @@ class HealthTest {
             directories(new LogDirectory(2, "/data", false, false, 0, sizes, NO_DETAILS)),
             null);
 
-    assertThat(report.verdict()).contains("node 2 cannot use its log", "restart it");
+    assertThat(report.verdict()).contains("node 2 has an offline log", "restart it");
   }
 
   @Test

@@ -86,8 +86,8 @@ class MovePlanTest {
   void noMoveWeakensAPartition() {
     ClusterState state = cluster();
     assertThatThrownBy(() -> MovePlan.to(state, state.allPartitions(), List.of(3)))
-        .hasMessage("rides-0 has 2 replicas: name at least as many nodes");
+        .hasMessage("rides-0 has 2 replicas: specify at least that many nodes");
     assertThatThrownBy(() -> MovePlan.to(state, state.allPartitions(), List.of(3, NODES)))
-        .hasMessage("node 4 does not run");
+        .hasMessage("node 4 is not running");
   }
 }

@@ -109,17 +109,17 @@ class SuspectLogsTest {
     suspect(new SuspectPartition("orders", 0, 1, logs, true, List.of(3), null, 0));
 
     assertThat(examples("partitions-comparing-logs"))
-        .containsExactly("orders-0: waits for the log of node 3");
+        .containsExactly("orders-0: waiting for the log of node 3");
     assertThat(examples("partitions-with-short-logs"))
         .containsExactly("orders-0: offsets 440-899 on node 1");
     assertThat(why().replicas())
         .extracting(PartitionReport.Replica::state)
         .containsExactly(
-            "has lost offsets 440-899 at the end of its log, and has reported the log end offset 440",
-            "has reported the log end offset 500",
+            "has lost offsets 440-899 at the end of its log, and has reported log end offset 440",
+            "has reported log end offset 500",
             "is down, and has not reported its log yet");
     assertThat(why().next()).contains("--accept-data-loss");
-    assertThat(restart(2).reason()).endsWith("the partition compares its logs to elect a leader");
+    assertThat(restart(2).reason()).endsWith("replica logs are being compared to elect a leader");
   }
 
   @Test
@@ -130,7 +130,7 @@ class SuspectLogsTest {
     assertThat(health().status()).isEqualTo(Status.FAILING);
     assertThat(examples("diverged-partitions"))
         .containsExactly("orders-0: offsets 500-899 on node 3");
-    assertThat(restart(3).reason()).endsWith("the leader lacks offsets 500-899");
+    assertThat(restart(3).reason()).endsWith("the leader is missing offsets 500-899");
   }
 
   @Test
@@ -140,8 +140,7 @@ class SuspectLogsTest {
             "orders", 0, 1, List.of(), false, List.of(), new OffsetRange(600, END), 0));
 
     assertThat(health().status()).isEqualTo(Status.FAILING);
-    assertThat(why().verdict())
-        .contains("the records that had offsets 600-899 are lost on all replicas");
+    assertThat(why().verdict()).contains("the records at offsets 600-899 are lost on all replicas");
     assertThat(restart(1).allowed()).isTrue();
   }
 

@@ -54,7 +54,7 @@ class SchemaValidationTest {
       assertThatThrownBy(() -> producer.send(new ProducerRecord<>("rides", value(other, 0))).get())
           .hasCauseInstanceOf(InvalidRecordException.class)
           .hasMessageContaining(
-              "Schema %d is not registered for this topic: register it in the subject 'rides-value' first"
+              "Schema %d is not registered for this topic: register it under subject 'rides-value' first"
                   .formatted(other));
       assertThatThrownBy(() -> producer.send(new ProducerRecord<>("rides", value(999, 0))).get())
           .hasMessageContaining("The schema registry has no schema 999");
@@ -129,7 +129,8 @@ class SchemaValidationTest {
       }
       assertThatThrownBy(() -> producer.send(new ProducerRecord<>("flags", value(flag, 2))).get())
           .hasMessageContaining(
-              "Its value does not fit schema %d: a boolean is neither 0 nor 1".formatted(flag));
+              "The record's value does not match schema %d: a boolean is neither 0 nor 1"
+                  .formatted(flag));
     }
     assertThat(read(cluster, "flags")).hasSize(100);
   }
@@ -172,7 +173,7 @@ class SchemaValidationTest {
       assertThatThrownBy(() -> producer.send(wrong).get())
           .hasMessageContaining("a boolean is neither 0 nor 1");
       assertThatThrownBy(() -> producer.send(hidden).get())
-          .hasMessageContaining("behind too many headers");
+          .hasMessageContaining("has too many headers");
     }
     assertThat(read(cluster, "switches")).hasSize(1);
   }

@@ -151,29 +151,29 @@ class ClusterFilesTest {
         .containsExactly("a true", "c false");
     assertThat(wanted.notices())
         .containsExactly(
-            "Not compared: 1 documents with a KafkaNodePool of kafka.strimzi.io/v1",
-            "Not compared: 1 documents with a Secret of v1");
+            "Not compared: 1 documents of kind KafkaNodePool in kafka.strimzi.io/v1",
+            "Not compared: 1 documents of kind Secret in v1");
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "partitions: 0             | :5: spec.partitions is '0', and must be a whole number from 1 to 2147483647",
-        "partitions: 99999999999   | whole number from 1 to",
+        "partitions: 0             | :5: spec.partitions is '0', but must be an integer from 1 to 2147483647",
+        "partitions: 99999999999   | an integer from 1 to",
         "partitions: six           | :5: spec.partitions is 'six'",
         "replicas: 40000           | from 1 to 32767",
-        "partition: 3              | :5: spec.partition is no field of this object (did you mean partitions?)",
-        "colour: red               | spec.colour is no field of this object: known are config, partitions",
-        "topicName: a/b            | :5: spec.topicName is no name of a topic",
-        "config: { a: yes }        | :5: spec.config.a has the value yes, which programs read differently",
+        "partition: 3              | :5: spec.partition is not a known field (did you mean partitions?)",
+        "colour: red               | spec.colour is not a known field; valid fields are config, partitions",
+        "topicName: a/b            | :5: spec.topicName is not a valid topic name",
+        "config: { a: yes }        | :5: spec.config.a has the value yes, which YAML parsers interpret differently",
         "config: { a: 0644 }       | has the value 0644",
         "config: { a: 6.048e+08 }  | has the value 6.048e+08",
         "config: { a: }            | spec.config.a has no value",
         "config: { a: { b: c } }   | spec.config.a must be a single value",
-        "config: { a: 1, a: 2 }    | :5: spec.config.a is there twice",
+        "config: { a: 1, a: 2 }    | :5: spec.config.a is specified twice",
         "config: [a]               | :5: spec.config must be an object with fields",
-        "config: {                 | :6: is no YAML"
+        "config: {                 | :6: invalid YAML"
       })
   void anErrorInATopicNamesItsPlace(String line, String problem) {
     assertThatThrownBy(() -> read(TOPIC + "  " + line + "\n"))
@@ -185,15 +185,15 @@ class ClusterFilesTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "quotas: { producerByteRate: -1 }           | must be a number from 0",
+        "quotas: { producerByteRate: -1 }           | must be a non-negative number",
         "quotas: { producerByterate: 1 }            | did you mean producerByteRate?",
-        "authentication: { type: scram-sha-256 }    | and must be one of",
+        "authentication: { type: scram-sha-256 }    | but must be one of",
         "authentication: { type: scram-sha-512, password: secret } | password must be an object",
         "authentication: { type: scram-sha-512, password: { value: secret } } | passwords do not belong in files",
         "authorization: { acls: [] }                | spec.authorization.type is missing",
         "authorization: { type: simple, acls: [ { resource: { type: topic, name: '', patternType: prefix }, operations: [Read] } ] } | acls[0].resource.name is missing",
-        "authorization: { type: simple, acls: [ { resource: { type: topic, name: a }, operations: [Raed] } ] } | has 'Raed', and knows All, Alter",
-        "authorization: { type: simple, acls: [ { resource: { type: topic, name: a }, host: a.example, operations: [Read] } ] } | acls[0].host is 'a.example', and must be *",
+        "authorization: { type: simple, acls: [ { resource: { type: topic, name: a }, operations: [Raed] } ] } | contains 'Raed'; valid values are All, Alter",
+        "authorization: { type: simple, acls: [ { resource: { type: topic, name: a }, host: a.example, operations: [Read] } ] } | acls[0].host is 'a.example', but must be *",
         "authorization: { type: simple, acls: [ { resource: { type: topic, name: a } } ] } | operations is missing"
       })
   void anErrorInAUserNamesItsPlace(String line, String problem) {
@@ -222,8 +222,8 @@ class ClusterFilesTest {
             "a.yaml:5: spec.partitions",
             "b.yml:11: spec.replicas",
             "c.json:1: apiVersion is missing",
-            "d.yaml:1: rides is in the files twice, also at ",
-            "z.yaml: is no text in UTF-8")
+            "d.yaml:1: rides is already defined at ",
+            "z.yaml: is not valid UTF-8")
         .hasMessageNotContaining("no object");
   }
 

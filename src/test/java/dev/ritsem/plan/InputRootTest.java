@@ -42,14 +42,14 @@ class InputRootTest {
         """
             .formatted(reference.replace("HOME", home.toString())));
 
-    assertRefused("is no visible file below");
+    assertRefused("is not a regular, non-hidden file under");
   }
 
   @Test
   void aDocumentIsNotReadThroughALinkToTheOutside() throws IOException {
     Files.createSymbolicLink(proposal.resolve("topic.yaml"), home.resolve("token"));
 
-    assertRefused("is a link to a file outside");
+    assertRefused("links to a file outside");
   }
 
   private void assertRefused(String reason) {

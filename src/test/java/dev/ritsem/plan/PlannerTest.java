@@ -88,14 +88,14 @@ class PlannerTest {
 
     assertThat(texts(plan.changes()))
         .containsExactly(
-            "add a password of user v, password: generated",
+            "add a password for user v, password: generated",
             "create topic new, partitions: 1",
             "create topic new, ritsem.managed.by: a",
             "add partitions to topic grown, partitions: 3 -> 4",
             "change the replicas of topic grown, replicas: 2 -> 3",
             "change settings of topic grown, retention.ms: -1",
             "change quotas of user v, requestPercentage: 1.5",
-            "add ACLs of user u, acl: allow Read on topic new",
+            "add ACLs for user u, acl: allow Read on topic new",
             "delete topic gone");
   }
 
@@ -153,7 +153,7 @@ class PlannerTest {
     assertThat(plan.problems())
         .singleElement()
         .asString()
-        .startsWith("standard input:2: topic t has 3 partitions, and the file wants 2");
+        .startsWith("standard input:2: topic t has 3 partitions, but the file specifies 2");
   }
 
   @Test
@@ -200,7 +200,7 @@ class PlannerTest {
     assertThat(plan(cluster, topic("other", "partitions: 9"), allowed("a")).problems())
         .singleElement()
         .asString()
-        .contains("belongs to the files of 'b'", "--owner b");
+        .contains("is owned by 'b'", "--owner b");
     assertThat(plan(cluster, topic("other", "partitions: 9"), allowed("b")).changes()).hasSize(1);
   }
 
@@ -215,7 +215,7 @@ class PlannerTest {
     String files = user("u", rule("type: group, name: g", "Read"));
 
     assertThat(texts(plan(cluster, files, allowed(null, Deletion.ACLS)).changes()))
-        .containsExactly("add ACLs of user u, acl: allow Read on group g");
+        .containsExactly("add ACLs for user u, acl: allow Read on group g");
   }
 
   /** Internal topics were deleted, and those of a control centre. */
@@ -243,7 +243,7 @@ class PlannerTest {
 
     assertThat(plan.changes()).isEmpty();
     assertThat(plan.notices())
-        .containsExactly("Not compared: __consumer_offsets, which the brokers keep");
+        .containsExactly("Not compared: __consumer_offsets, which is an internal topic");
   }
 
   /** A second file was applied, and the topics of the first were deleted. */
@@ -364,7 +364,7 @@ class PlannerTest {
 
     String document = exported.documents().get("connectors/shop.yaml");
     assertThat(document).contains("table: rides").doesNotContain("hunter2");
-    assertThat(exported.notices()).containsExactly("Left out of connector shop: db.password");
+    assertThat(exported.notices()).containsExactly("Omitted from connector shop: db.password");
     assertThat(plan(cluster, Objects.requireNonNull(document), nothingAllowed()).isFulfilled())
         .isTrue();
   }
@@ -390,8 +390,8 @@ class PlannerTest {
     assertThat(plan.isFulfilled()).isTrue();
     assertThat(plan.notices())
         .containsExactly(
-            "Not compared: schemas, because this cluster has no registry of its own",
-            "Not compared: ACLs, because this cluster checks no permissions (authorizer.class.name)");
+            "Not compared: schemas, because this cluster has no built-in schema registry",
+            "Not compared: ACLs, because this cluster has no authorizer (authorizer.class.name)");
   }
 
   @Test
@@ -404,6 +404,6 @@ class PlannerTest {
     assertThat(plan.problems())
         .singleElement()
         .asString()
-        .contains("no worker of Kafka Connect responds");
+        .contains("no Kafka Connect worker is reachable");
   }
 }

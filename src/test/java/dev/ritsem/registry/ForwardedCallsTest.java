@@ -105,7 +105,7 @@ class ForwardedCallsTest {
         ValidationReads.call(
             ValidationReads.CONTENT, Map.of(), Stream.of(new NamedSchema(1, null)));
 
-    assertThat(answer(registry, content)).contains("is not known here");
+    assertThat(answer(registry, content)).contains("Unknown operation");
     assertThat(leader.asked).isEmpty();
     assertThat(text(registry.answerBroker(content, ada))).isEqualTo("answer 1");
   }

@@ -94,7 +94,7 @@ class RegisteredSchemasTest {
     PayloadReader reader = new PayloadReader(leader.registry(), leader.clock, 1_000);
 
     assertThat(read(reader, 1, 10)).isEqualTo("[]");
-    assertThat(read(reader, 1, 11)).contains("MESSAGE_TOO_LARGE", "too large together");
+    assertThat(read(reader, 1, 11)).contains("MESSAGE_TOO_LARGE", "schemas is too large");
   }
 
   private String read(PayloadReader reader, int records) {

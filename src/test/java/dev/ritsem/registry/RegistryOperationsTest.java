@@ -239,7 +239,7 @@ class RegistryOperationsTest {
 
     assertThat(registry.post("/subjects/rides-value/versions", now))
         .startsWith("409 ")
-        .contains("#/km: the property was added, but objects could already have one of this name");
+        .contains("#/km: the property was added, but existing objects may already contain it");
     assertThat(registry.put("/config/rides-value", "{\"compatibilityPolicy\":\"MILD\"}"))
         .startsWith("422 {\"error_code\":42203,")
         .contains("must be one of [STRICT, LENIENT]");

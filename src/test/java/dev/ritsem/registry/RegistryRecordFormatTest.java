@@ -161,7 +161,7 @@ class RegistryRecordFormatTest {
             () ->
                 machine.replay(
                     event(format, 10, "x".repeat(10_000)), CoordinatorStateMachine.NO_PRODUCER))
-        .hasMessageContaining("more than 10,000 bytes", "give the nodes more heap");
+        .hasMessageContaining("exceed 10,000 bytes", "increase the nodes' heap size");
   }
 
   private static RegistryEvent event(RegistryRecordFormat format, int version, String schema) {

@@ -70,7 +70,7 @@ class ValidationReadsTest {
     "TOPIC_RECORD, 6,",
     "RECORD, 3,",
     "RECORD, 4,",
-    "RECORD, 5, Schema 5 is not registered for this topic: register it in the subject 'com.acme.Halt' first",
+    "RECORD, 5, Schema 5 is not registered for this topic: register it under subject 'com.acme.Halt' first",
     "RECORD, 6, Schema 6 is not registered for this topic"
   })
   void theSubjectsOfATopicDecide(Subjects subjects, String schema, String problem)

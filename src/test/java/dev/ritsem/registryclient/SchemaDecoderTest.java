@@ -267,7 +267,8 @@ class SchemaDecoderTest {
 
     assertThat(decode(decoder(), value(9, '{', '"', 'a', '"', ':', '7', '.', '9', '0', '}')).json())
         .isEqualTo("{\"a\":7.90}");
-    assertThat(decode(decoder(), value(9, '{', '"')).problem()).contains("does not fit its schema");
+    assertThat(decode(decoder(), value(9, '{', '"')).problem())
+        .contains("does not match its schema");
   }
 
   @Test
@@ -292,9 +293,9 @@ class SchemaDecoderTest {
     registry.add("/schemas/ids/3", "XML", "<a/>", List.of());
 
     assertThat(decode(decoder, value(1, 1)).problem())
-        .isEqualTo("the schema registry does not have it");
+        .isEqualTo("not found in the schema registry");
     assertThat(decode(decoder, value(2, 1)).problem()).startsWith("the schema cannot be used");
-    assertThat(decode(decoder, value(3, 1)).problem()).contains("type XML are not known");
+    assertThat(decode(decoder, value(3, 1)).problem()).contains("unknown schema type XML");
     registry.close();
     assertThat(decode(decoder, value(4, 1)).problem())
         .isEqualTo("the schema registry at localhost:%d does not respond", registry.port());
@@ -315,10 +316,10 @@ class SchemaDecoderTest {
     SchemaDecoder decoder = decoder();
 
     assertThat(decode(decoder, value(1, 0xfe, 0xff, 0xff, 0xff, 0x0f)).problem())
-        .isEqualTo("it is too large: as JSON it has more than 64,500 characters");
-    assertThat(decode(decoder, value(2, deep)).problem()).contains("does not fit its schema");
+        .isEqualTo("it is too large: its JSON form exceeds 64,500 characters");
+    assertThat(decode(decoder, value(2, deep)).problem()).contains("does not match its schema");
     assertThat(decode(decoder, value(3, 0xfe, 0xff, 0xff, 0xff, 0x0f)).problem())
-        .contains("the value ends too early");
+        .contains("the value is truncated");
   }
 
   @Test

@@ -23,25 +23,25 @@ class AvroComparisonTest {
           'int' | 'long' |
           'long' | 'double' |
           'bytes' | 'string' |
-          'long' | 'int' | #/f: was long, and is int
+          'long' | 'int' | #/f: changed from long to int
           'int' | ['null','int'] |
           ['null','int'] | ['int','null','string'] |
-          ['null','int'] | 'int' | #/f: was null, and is int
-          ['null','int'] | ['null','string'] | #/f: no type of the union can read int
-          {'type':'array','items':'int'} | {'type':'array','items':'string'} | #/f/*: was int, and is string
+          ['null','int'] | 'int' | #/f: changed from null to int
+          ['null','int'] | ['null','string'] | #/f: no branch of the union can read int
+          {'type':'array','items':'int'} | {'type':'array','items':'string'} | #/f/*: changed from int to string
           {'type':'map','values':'int'} | {'type':'map','values':'long'} |
           {'type':'fixed','name':'F','size':2} | {'type':'fixed','name':'n.F','size':2} |
-          {'type':'fixed','name':'F','size':2} | {'type':'fixed','name':'F','size':3} | #/f: had 2 bytes, and has 3
-          {'type':'fixed','name':'F','size':2} | {'type':'fixed','name':'G','size':2} | #/f: was fixed F, and is fixed G
+          {'type':'fixed','name':'F','size':2} | {'type':'fixed','name':'F','size':3} | #/f: size changed from 2 to 3 bytes
+          {'type':'fixed','name':'F','size':2} | {'type':'fixed','name':'G','size':2} | #/f: changed from fixed F to fixed G
           {'type':'fixed','name':'F','size':2} | {'type':'fixed','name':'G','size':2,'aliases':['F']} |
           {'type':'enum','name':'E','symbols':['A']} | {'type':'enum','name':'E','symbols':['B','A']} |
-          {'type':'enum','name':'E','symbols':['A','B']} | {'type':'enum','name':'E','symbols':['A']} | #/f: the enum E has no default, and no longer has the symbols B
+          {'type':'enum','name':'E','symbols':['A','B']} | {'type':'enum','name':'E','symbols':['A']} | #/f: enum E has no default and is missing the symbols B
           {'type':'enum','name':'E','symbols':['A','B']} | {'type':'enum','name':'E','symbols':['A'],'default':'A'} |
-          {'type':'record','name':'S','fields':[]} | {'type':'record','name':'S','fields':[{'name':'a','type':'int'}]} | #/f/a: the field is new, and has no default
+          {'type':'record','name':'S','fields':[]} | {'type':'record','name':'S','fields':[{'name':'a','type':'int'}]} | #/f/a: the field was added without a default
           {'type':'record','name':'S','fields':[]} | {'type':'record','name':'S','fields':[{'name':'a','type':'int','default':1}]} |
           {'type':'record','name':'S','fields':[{'name':'b','type':'int'}]} | {'type':'record','name':'S','fields':[{'name':'a','aliases':['b'],'type':'int'}]} |
           {'type':'record','name':'S','fields':[{'name':'b','type':'int'}]} | {'type':'record','name':'S','fields':[]} |
-          ['null',{'type':'record','name':'S','fields':[]}] | ['null',{'type':'record','name':'S','fields':[{'name':'a','type':'int'}]}] | #/f/a: the field is new, and has no default
+          ['null',{'type':'record','name':'S','fields':[]}] | ['null',{'type':'record','name':'S','fields':[{'name':'a','type':'int'}]}] | #/f/a: the field was added without a default
           ['null',{'type':'record','name':'S','fields':[{'name':'r','type':['null','R']}]}] | ['null',{'type':'record','name':'S','fields':[{'name':'r','type':['null','R']}]}] |
           """)
   void findsWhatBreaks(String before, String now, String problem) throws Exception {

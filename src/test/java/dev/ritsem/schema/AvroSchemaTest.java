@@ -84,7 +84,7 @@ class AvroSchemaTest {
           `` | null
           string | Unrecognized token 'string'
           {} | No type
-          {"type":"strin"} | the type strin is not defined, or not before its use
+          {"type":"strin"} | type strin is undefined, or is used before its definition
           {"type":"record","name":"R","fields":[{"name":"a","type":"int"},{"name":"a","type":"int"}]} | Duplicate field a
           ["null","null"] | Duplicate in union
           "int" "int" | Trailing token
@@ -113,7 +113,7 @@ class AvroSchemaTest {
           {"name":"km","type":"int"},{"name":"to","type":"string","default":""} | ``
           {"name":"km","type":["null","long"]} | ``
           {"name":"km","type":"int"},{"name":"to","type":"string"} | to
-          {"name":"km","type":"string"} | #/km: was int, and is string
+          {"name":"km","type":"string"} | #/km: changed from int to string
           """)
   void namesWhatCannotBeRead(String fields, String problem) throws Exception {
     ParsedSchema reader =

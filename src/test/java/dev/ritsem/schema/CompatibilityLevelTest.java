@@ -50,12 +50,12 @@ class CompatibilityLevelTest {
     assertThat(problems(CompatibilityLevel.FORWARD, "double", versions))
         .singleElement()
         .asString()
-        .startsWith("Version 1 cannot read data of the new schema: ");
+        .startsWith("Version 1 cannot read data written with the new schema: ");
     assertThat(problems(CompatibilityLevel.FORWARD, "int", versions)).isEmpty();
     assertThat(problems(CompatibilityLevel.FULL, "int", versions))
         .singleElement()
         .asString()
-        .startsWith("The new schema cannot read data of version 1: ");
+        .startsWith("The new schema cannot read data written with version 1: ");
   }
 
   @Test

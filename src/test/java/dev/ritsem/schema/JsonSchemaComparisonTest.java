@@ -25,7 +25,7 @@ class JsonSchemaComparisonTest {
           false | {'type':'string'} |
           {'type':'string'} | false | #: no value is allowed any more
           {'enum':['a']} | {'enum':['a','b']} |
-          {'enum':['a','b']} | {'enum':['a']} | #: the value "b" was allowed
+          {'enum':['a','b']} | {'enum':['a']} | #: the value "b" is no longer allowed
           {'enum':['a','b'],'type':'string'} | {'type':'string'} |
           {'enum':['a',1],'type':'string'} | {'enum':['a']} |
           {'enum':[1.0]} | {'const':1} |
@@ -66,7 +66,7 @@ class JsonSchemaComparisonTest {
           {'type':'string'} | {'oneOf':[{'type':'integer'},{'type':'string'}]} |
           {'type':['string','null']} | {'oneOf':[{'type':'null'},{'type':'string'}]} |
           {'oneOf':[{'type':'null'},{'type':'string'}]} | {'type':['string','null']} |
-          {'oneOf':[{'type':'string'},{'type':'integer'}]} | {'oneOf':[{'type':'string'}]} | #: no alternative of oneOf accepts all that was allowed
+          {'oneOf':[{'type':'string'},{'type':'integer'}]} | {'oneOf':[{'type':'string'}]} | #: no alternative of oneOf accepts all previously allowed values
           {'oneOf':[{'type':'string'},{'type':'integer'}]} | {'type':'integer'} | #: values of type string are no longer allowed
           {'allOf':[{'minimum':1},{'maximum':2}],'type':'number'} | {'allOf':[{'minimum':1}],'type':'number'} |
           {'allOf':[{'minimum':1}],'type':'number'} | {'type':'number','minimum':1} |
@@ -89,7 +89,7 @@ class JsonSchemaComparisonTest {
           """
           'required':['a','b'] | 'required':['a'] |
           'required':['x'],'oneOf':[{'anyOf':[{'required':['a']},{'required':['b']}]},{'required':['z']}] | 'oneOf':[{'anyOf':[{'required':['a']},{'required':['b']}]},{'required':['z']}] |
-          'anyOf':[{'required':['a']},{'required':['b']}] | 'oneOf':[{'required':['a']},{'required':['b']}] | #: anyOf became oneOf
+          'anyOf':[{'required':['a']},{'required':['b']}] | 'oneOf':[{'required':['a']},{'required':['b']}] | #: anyOf changed to oneOf
           'properties':{'a':{}},'unevaluatedProperties':false | 'unevaluatedProperties':false | #/a: the property was removed, and unevaluatedProperties applies to it
           'allOf':[{'properties':{'a':{}}}],'unevaluatedProperties':false | 'allOf':[{}],'unevaluatedProperties':false | #/a: the property was removed, and unevaluatedProperties
           'allOf':[{'properties':{'a':{}}}],'unevaluatedProperties':false | 'unevaluatedProperties':false | #/a: the property was removed, and unevaluatedProperties
@@ -104,11 +104,11 @@ class JsonSchemaComparisonTest {
           'if':{'required':['a']},'then':{'properties':{'a':{}}},'minProperties':1,'unevaluatedProperties':false | 'if':{'required':['a']},'then':{'properties':{'a':{}}},'unevaluatedProperties':false |
           'if':{'required':['a']},'then':{'properties':{'a':{}}},'unevaluatedProperties':false | 'unevaluatedProperties':false | #/a: the property was removed, and unevaluatedProperties
           'properties':{'id':{'type':'string'}} | 'properties':{'id':{'type':'integer'}} | #/id: values of type string are no longer allowed
-          'required':['a'] | 'required':['a','b'] | #/b: the property is now required, and has no default
+          'required':['a'] | 'required':['a','b'] | #/b: the property is now required and has no default
           'properties':{'a':{'default':1}} | 'required':['a'],'properties':{'a':{'default':1}} |
           'additionalProperties':false | 'additionalProperties':false,'properties':{'a':{'type':'string'}} |
           `` | 'properties':{'a':{}} |
-          `` | 'properties':{'a':{'type':'string'}} | #/a: the property was added, but objects could already have one of this name
+          `` | 'properties':{'a':{'type':'string'}} | #/a: the property was added, but existing objects may already contain it
           'properties':{'a':{'type':'string'}} | `` |
           'properties':{'a':{'type':'string'}},'additionalProperties':false | 'additionalProperties':false | #/a: the property was removed, and additionalProperties does not allow it
           'additionalProperties':{'type':'integer'} | 'properties':{'a':{'type':'number'}},'additionalProperties':{'type':'integer'} |

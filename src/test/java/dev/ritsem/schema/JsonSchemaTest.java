@@ -35,10 +35,10 @@ class JsonSchemaTest {
       quoteCharacter = '`',
       textBlock =
           """
-          `` | it is neither an object nor true or false
+          `` | it must be an object or a boolean
           {'type':'object' | Unexpected end-of-input
           {} {} | Trailing token
-          1 | it is neither an object nor true or false
+          1 | it must be an object or a boolean
           {'type':'text'} | type must be a type or an array of types
           {'properties':{'a':{'type':'text'}}} | type must be a type or an array of types
           {'properties':[]} | properties must be an object of schemas
@@ -46,17 +46,17 @@ class JsonSchemaTest {
           {'required':'a'} | required must be an array of names
           {'items':[1]} | items must be a schema or an array of schemas
           {'allOf':{}} | allOf must be an array of schemas
-          {'maxLength':-1} | maxLength must be a whole number from 0 on
-          {'maxLength':1.5} | maxLength must be a whole number from 0 on
-          {'multipleOf':0} | multipleOf must be a number above 0
+          {'maxLength':-1} | maxLength must be a non-negative integer
+          {'maxLength':1.5} | maxLength must be a non-negative integer
+          {'multipleOf':0} | multipleOf must be a positive number
           {'minimum':'1'} | minimum must be a number
           {'dependencies':{'a':1}} | dependencies must be an object of schemas or arrays of names
           {'pattern':1} | pattern must be a string
-          {'$ref':'#/definitions/a'} | $ref #/definitions/a has no target
-          {'$ref':'#a'} | $ref #a has no target
-          {'$ref':'other.json'} | $ref other.json has no target. A schema that is not inside this one needs a reference of that name
-          {'$ref':'#'} | $ref # leads back to itself
-          {'$ref':'#/a','a':{'$ref':'#/b'},'b':{'$ref':'#/a'}} | leads back to itself
+          {'$ref':'#/definitions/a'} | $ref #/definitions/a cannot be resolved
+          {'$ref':'#a'} | $ref #a cannot be resolved
+          {'$ref':'other.json'} | $ref other.json cannot be resolved. An external schema requires a schema reference with that name
+          {'$ref':'#'} | $ref # is circular
+          {'$ref':'#/a','a':{'$ref':'#/b'},'b':{'$ref':'#/a'}} | is circular
           """)
   void refusesWhatIsNoSchema(String text, String reason) {
     assertThatThrownBy(() -> json(text))

@@ -34,20 +34,20 @@ class ProtobufComparisonTest {
           string a = 1; | bytes a = 1; |
           fixed32 a = 1; | sfixed32 a = 1; |
           fixed64 a = 1; | sfixed64 a = 1; |
-          int32 a = 1; | sint32 a = 1; | field 1 (a) was of type int32, and is of type sint32
-          int32 a = 1; | fixed32 a = 1; | field 1 (a) was of type int32, and is of type fixed32
-          fixed32 a = 1; | fixed64 a = 1; | field 1 (a) was of type fixed32, and is of type fixed64
-          fixed32 a = 1; | float a = 1; | field 1 (a) was of type fixed32, and is of type float
-          float a = 1; | double a = 1; | field 1 (a) was of type float, and is of type double
-          string a = 1; | int32 a = 1; | field 1 (a) was of type string, and is of type int32
-          E a = 1; | string a = 1; | field 1 (a) was of type E, and is of type string
-          string a = 1; | X a = 1; | field 1 (a) was of type string, and is of type X
-          X a = 1; | bytes a = 1; | field 1 (a) was of type X, and is of type bytes
-          X a = 1; | Y a = 1; | field 1 (a) was of type X, and is of type Y
-          X a = 1; | map<int32, int32> a = 1; | field 1 (a) was of type X, and is of type map<int32, int32>
+          int32 a = 1; | sint32 a = 1; | field 1 (a) changed type from int32 to sint32
+          int32 a = 1; | fixed32 a = 1; | field 1 (a) changed type from int32 to fixed32
+          fixed32 a = 1; | fixed64 a = 1; | field 1 (a) changed type from fixed32 to fixed64
+          fixed32 a = 1; | float a = 1; | field 1 (a) changed type from fixed32 to float
+          float a = 1; | double a = 1; | field 1 (a) changed type from float to double
+          string a = 1; | int32 a = 1; | field 1 (a) changed type from string to int32
+          E a = 1; | string a = 1; | field 1 (a) changed type from E to string
+          string a = 1; | X a = 1; | field 1 (a) changed type from string to X
+          X a = 1; | bytes a = 1; | field 1 (a) changed type from X to bytes
+          X a = 1; | Y a = 1; | field 1 (a) changed type from X to Y
+          X a = 1; | map<int32, int32> a = 1; | field 1 (a) changed type from X to map<int32, int32>
           map<int32, int32> a = 1; | map<int64, E> a = 1; |
-          map<int32, X> a = 1; | map<int32, Y> a = 1; | field 1 (a) was of type X, and is of type Y
-          map<int32, X> a = 1; | map<string, X> a = 1; | field 1 (a) was of type int32, and is of type string
+          map<int32, X> a = 1; | map<int32, Y> a = 1; | field 1 (a) changed type from X to Y
+          map<int32, X> a = 1; | map<string, X> a = 1; | field 1 (a) changed type from int32 to string
           string a = 1; | repeated string a = 1; |
           repeated bytes a = 1; | bytes a = 1; |
           X a = 1; | repeated X a = 1; |
@@ -61,12 +61,12 @@ class ProtobufComparisonTest {
           oneof o { int32 a = 1; int32 b = 2; } | int32 a = 1; int32 b = 2; |
           int32 a = 1; int32 b = 2; | int32 a = 1; oneof o { int32 b = 2; int32 c = 3; } |
           oneof o { int32 a = 1; int32 b = 2; } | oneof p { int32 a = 1; int32 b = 2; } |
-          oneof o { int32 a = 1; int32 b = 2; } | oneof o { int32 a = 1; } | field 2 (b) was removed from oneof o, which stays
+          oneof o { int32 a = 1; int32 b = 2; } | oneof o { int32 a = 1; } | field 2 (b) was removed from oneof o, which still exists
           int32 a = 1; int32 b = 2; | oneof o { int32 a = 1; int32 b = 2; } | fields [1, 2] were moved into oneof o
           int32 a = 1; oneof o { int32 b = 2; } | oneof o { int32 b = 2; int32 a = 1; } | fields [1] were moved into oneof o
           oneof o { int32 a = 1; } oneof p { int32 b = 2; } | oneof q { int32 a = 1; int32 b = 2; } | fields [1, 2] were moved into oneof q
           message N { int32 a = 1; } | message N { int32 a = 1; string b = 2; } |
-          message N { int32 a = 1; } | message N { string a = 1; } | message M.N: field 1 (a) was of type int32
+          message N { int32 a = 1; } | message N { string a = 1; } | message M.N: field 1 (a) changed type from int32
           message N { int32 a = 1; } | `` | message M.N was removed
           enum N { A = 0; } | `` |
           enum N { A = 0; B = 1; } | enum N { C = 0; } |
@@ -96,8 +96,8 @@ class ProtobufComparisonTest {
       textBlock =
           """
           optional int32 a = 1; | required int32 a = 1; | field 1 (a) is now required
-          optional int32 a = 1; | optional int32 a = 1; required int32 b = 2; | field 2 (b) is new and required
-          optional int32 a = 1; required int32 b = 2; | optional int32 a = 1; | field 2 (b) was required, and is removed
+          optional int32 a = 1; | optional int32 a = 1; required int32 b = 2; | field 2 (b) was added as a required field
+          optional int32 a = 1; required int32 b = 2; | optional int32 a = 1; | field 2 (b) was required and has been removed
           required int32 a = 1; | optional int32 a = 1; |
           """)
   void requiredFieldsMustStay(String before, String now, String problem) throws Exception {
@@ -121,9 +121,9 @@ class ProtobufComparisonTest {
         .containsExactly("message p.B was removed");
     assertThat(both.problemsReading(protobuf("package p; message A {}"))).isEmpty();
     assertThat(protobuf("package q; message A {} message B {}").problemsReading(both))
-        .containsExactly("the package was p, and is q");
+        .containsExactly("the package changed from p to q");
     assertThat(protobuf("message A {}").problemsReading(protobuf("package p; message A {}")))
-        .containsExactly("the package was p, and is none");
+        .containsExactly("the package changed from p to none");
   }
 
   @Test
@@ -133,8 +133,7 @@ class ProtobufComparisonTest {
 
     assertThat(withUnit(text, "optional int64 length = 1;").problemsReading(before)).isEmpty();
     assertThat(withUnit(text, "optional string length = 1;").problemsReading(before))
-        .containsExactly(
-            "message p.Unit: field 1 (length) was of type int32, and is of type string");
+        .containsExactly("message p.Unit: field 1 (length) changed type from int32 to string");
   }
 
   private static ParsedSchema withUnit(String text, String unit) throws InvalidSchemaException {
@@ -149,6 +148,6 @@ class ProtobufComparisonTest {
         "message A { optional B b = 1; } message B { repeated A a = 1; optional %s x = 2; }";
 
     assertThat(protobuf(text.formatted("int32")).problemsReading(protobuf(text.formatted("float"))))
-        .containsExactly("message B: field 2 (x) was of type float, and is of type int32");
+        .containsExactly("message B: field 2 (x) changed type from float to int32");
   }
 }

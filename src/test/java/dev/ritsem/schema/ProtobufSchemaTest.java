@@ -369,7 +369,7 @@ class ProtobufSchemaTest {
           message A { optional B b = 1; } | unable to resolve B for field b (schema.proto:1:13) in message A
           message A { optional int32 a = 1; optional int32 b = 1; } | multiple fields share tag 1
           message A {} message A {} | A (schema.proto:1:14) is already defined
-          import "b.proto"; | b.proto is imported, but there is no reference of this name
+          import "b.proto"; | b.proto is imported, but there is no reference with that name
           message A { optional group B = 1 {} } | 'group' is not supported
           AAAA | The schema is not valid Protobuf
           abc | The schema is not valid Protobuf

@@ -47,7 +47,7 @@ class SchemaLimitsTest {
         avro(
             "names used too early",
             "[" + each(9_000, i -> record(i, ref(i + 1))) + "]",
-            "R1 is not"),
+            "R1 is undefined"),
         avro("many records", "[" + each(9_000, i -> record(i, "\"int\"")) + "]", "too many types"),
         avro(
             "a long namespace",
@@ -57,7 +57,7 @@ class SchemaLimitsTest {
             "many aliases in a long namespace",
             "{\"type\":\"fixed\",\"size\":1,\"name\":\"%s.F\",\"aliases\":[%s]}"
                 .formatted("a".repeat(900), each(20_000, i -> "\"a" + i + '"')),
-            "full names"),
+            "fully qualified names"),
         avro("each twice in the next", "[" + each(60, i -> record(i, twice(i))) + "]", ""),
         avro(
             "a large enum",
@@ -68,12 +68,19 @@ class SchemaLimitsTest {
 
   private static Stream<Arguments> protobuf() {
     return Stream.of(
-        protobuf("deep messages", nested("message A {", "", "}", 50_000), "100 levels"),
+        protobuf("deep messages", nested("message A {", "", "}", 50_000), "100 nesting levels"),
         protobuf(
-            "deep behind comments", nested("message A { /*}*/ //}\n", "", "}", 5_000), "100 lev"),
+            "deep behind comments",
+            nested("message A { /*}*/ //}\n", "", "}", 5_000),
+            "100 nesting levels"),
         protobuf(
-            "deep options", "option (a) = " + nested("{a:", "1", "}", 50_000) + ";", "100 lev"),
-        protobuf("deep lists", "option (a) = " + nested("[", "1", "]", 50_000) + ";", "100 levels"),
+            "deep options",
+            "option (a) = " + nested("{a:", "1", "}", 50_000) + ";",
+            "100 nesting levels"),
+        protobuf(
+            "deep lists",
+            "option (a) = " + nested("[", "1", "]", 50_000) + ";",
+            "100 nesting levels"),
         protobuf(
             "a long package",
             "package %s; message A {}".formatted("a".repeat(2_000)),
@@ -91,7 +98,7 @@ class SchemaLimitsTest {
             "package %s; message A { %s }"
                 .formatted(
                     "a".repeat(900), lines(15_000, i -> "optional A a" + i + "=" + (i + 1) + ";")),
-            "full names"),
+            "fully qualified names"),
         protobuf(
             "many errors that repeat a long name",
             "message A { optional A %s = 1; %s }"
@@ -227,7 +234,7 @@ class SchemaLimitsTest {
             SchemaType.AVRO,
             record(0, ref(1)),
             List.of(new ReferencedSchema("R1", record(1, ref(0)))),
-            "R0 is not defined"),
+            "R0 is undefined"),
         arguments(
             SchemaType.PROTOBUF,
             "import \"b.proto\"; message A { optional B b = 1; }",
@@ -244,7 +251,7 @@ class SchemaLimitsTest {
             List.of(
                 new ReferencedSchema("b", "{\"$ref\":\"c\"}"),
                 new ReferencedSchema("c", "{\"$ref\":\"b\"}")),
-            "leads back to itself"),
+            "is circular"),
         arguments(
             SchemaType.JSON,
             "{\"items\":{\"$ref\":\"b\"}}",
@@ -313,7 +320,7 @@ class SchemaLimitsTest {
 
     for (List<ReferencedSchema> references : List.of(large, many)) {
       assertThat(refused(() -> SchemaType.AVRO.parse("\"int\"", references).canonicalText()))
-          .contains("At most 1,000,000, 4,000,000 and 200 are allowed");
+          .contains("The limits are 1,000,000, 4,000,000 and 200");
     }
   }
 

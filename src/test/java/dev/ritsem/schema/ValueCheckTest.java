@@ -20,18 +20,18 @@ class ValueCheckTest {
       textBlock =
           """
           'int' | 0a |
-          'int' | `` | the value ends too early
-          'int' | 0a0a | 1 more bytes follow
+          'int' | `` | the value is truncated
+          'int' | 0a0a | 1 trailing bytes
           'int' | ffffffffff0f | a number has more than 32 bits
           'long' | ffffffffffffffffffff7f | a number has more than 64 bits
           'boolean' | 01 |
           'boolean' | 02 | a boolean is neither 0 nor 1
-          'string' | 0461 | the value ends too early
-          'string' | 01 | the value ends too early
+          'string' | 0461 | the value is truncated
+          'string' | 01 | the value is truncated
           ['null','int'] | 020a |
           ['null','int'] | 040a | Index 2 out of bounds
           {'type':'enum','name':'E','symbols':['A']} | 02 | Index 1 out of bounds
-          {'type':'array','items':'int'} | 0402040100 | the value ends too early
+          {'type':'array','items':'int'} | 0402040100 | the value is truncated
           {'type':'array','items':'int'} | 04020400 |
           {'type':'record','name':'R','fields':[{'name':'km','type':'int'}]} | 0a |
           """)
@@ -51,7 +51,7 @@ class ValueCheckTest {
           0002 | the value
           02020a0161 |
           0204 | the schema has no message 2
-          01 | the value does not name a message of its schema
+          01 | the value does not identify a message type in its schema
           0008ff | the value
           """)
   void checksProtobuf(String bytes, String problem) throws Exception {
@@ -68,13 +68,13 @@ class ValueCheckTest {
           {'type':'object','properties':{'km':{'type':'integer','maximum':9}}} | {'km':5} |
           {'type':'object','properties':{'km':{'type':'integer','maximum':9}}} | {'km':10} | /km is above the maximum
           {'type':'object','properties':{'km':{'type':'integer','maximum':9}}} | {'km':'5'} | /km is not of type integer
-          {'type':'object','required':['km']} | {} | has no property km
+          {'type':'object','required':['km']} | {} | is missing the property km
           {'items':{'items':{'type':'string'}}} | [[],['a',1]] | /1/1 is not of type string
           {'pattern':'^a+$'} | 'aab' | does not match the pattern "^a+$"
-          {'uniqueItems':true} | [1,2,1.0] | /2 is there twice
-          {'oneOf':[{'minimum':1},{'minimum':2}]} | 3 | fits several alternatives
-          {'dependentRequired':{'a':['b']}} | {'a':1} | has no property b
-          {'contains':{'type':'string'},'maxContains':1} | ['a','b'] | has 2 items of the kind that it must contain
+          {'uniqueItems':true} | [1,2,1.0] | /2 is a duplicate
+          {'oneOf':[{'minimum':1},{'minimum':2}]} | 3 | matches more than one alternative
+          {'dependentRequired':{'a':['b']}} | {'a':1} | is missing the property b
+          {'contains':{'type':'string'},'maxContains':1} | ['a','b'] | has 2 items that match 'contains'
           {'if':{'type':'string'},'then':{'minLength':2}} | 'a' | has a length of 1
           true | {'a' | Unexpected end-of-input
           true | 1 2 | Trailing token
@@ -117,7 +117,7 @@ class ValueCheckTest {
           SchemaType.JSON,
           schema.toString(),
           value.getBytes(StandardCharsets.UTF_8),
-          "too much work");
+          "too expensive to evaluate");
     }
   }
 
@@ -135,11 +135,11 @@ class ValueCheckTest {
             SchemaType.JSON
                 .parse(schema.toString(), List.of())
                 .problemOf(ByteBuffer.wrap(new byte[] {'1'})))
-        .isEqualTo("the schema needs too much work for this value");
+        .isEqualTo("the schema is too expensive to evaluate for this value");
     assertThat(
             SchemaType.AVRO
                 .parse("{\"type\":\"array\",\"items\":\"null\"}", List.of())
                 .problemOf(ByteBuffer.wrap(HexFormat.of().parseHex("feffffff0f00"))))
-        .isEqualTo("the value has more than 1,000,000 parts");
+        .isEqualTo("the value has more than 1,000,000 elements");
   }
 }

@@ -100,8 +100,8 @@ class ValuesFromJsonTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "AVRO|{\"id\":1}|the value lacks the field on",
-        "AVRO|{\"id\":1,\"on\":\"today\",\"price\":1,\"state\":\"OPEN\",\"stops\":[]}|the value.on must be like",
+        "AVRO|{\"id\":1}|the value is missing the field on",
+        "AVRO|{\"id\":1,\"on\":\"today\",\"price\":1,\"state\":\"OPEN\",\"stops\":[]}|the value.on must have the form",
         "AVRO|{\"id\":1,\"on\":1,\"price\":1,\"state\":\"OPEN\",\"stops\":[],\"x\":1}|the value has no field x",
         "PROTOBUF|{\"seats\":{\"x\":3000000000}}|Not an int32 value",
         "PROTOBUF|{\"id\":1.5}|Not an int64 value",

@@ -5,6 +5,6 @@ public final class SourceEndedException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
   public SourceEndedException() {
-    super("the source has ended");
+    super("the source has terminated");
   }
 }

@@ -96,7 +96,7 @@ public final class ConnectedBrokers implements BrokerClient {
     BrokerAddress address = addresses.get(broker.value());
     return address == null
         ? CompletableFuture.failedFuture(
-            new DisconnectException("the address of node %s is not known".formatted(broker)))
+            new DisconnectException("the address of node %s is unknown".formatted(broker)))
         : send(address, api, request, highestVersion);
   }
 

@@ -81,7 +81,7 @@ final class InProcessTransport implements Transport {
           api, highestVersion, options.clientId(), given, answer -> answer(call, answer));
     } catch (RuntimeException e) {
       refused(e.getMessage());
-      fail(call, new DisconnectException("The node refused the request: " + e.getMessage(), e));
+      fail(call, new DisconnectException("The node rejected the request: " + e.getMessage(), e));
     }
     return call.answer;
   }
@@ -131,7 +131,7 @@ final class InProcessTransport implements Transport {
         fail(
             call,
             new TimeoutException(
-                "%s did not answer within %d ms"
+                "%s did not respond within %d ms"
                     .formatted(local.address(), options.requestTimeoutMs())));
       }
     }

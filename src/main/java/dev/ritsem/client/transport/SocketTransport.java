@@ -65,7 +65,7 @@ public final class SocketTransport implements Transport {
           () -> connection.exchange(api, request, highestVersion), executor);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(
-          new DisconnectException("The client's threads have ended."));
+          new DisconnectException("The client's threads have terminated."));
     }
   }
 

@@ -159,7 +159,8 @@ public final class ConnectPaths {
    */
   private static String segment(String name) {
     if (name.isEmpty() || name.equals(".") || name.equals("..")) {
-      throw HttpException.badRequest("Kafka Connect cannot serve the name '%s'".formatted(name));
+      throw HttpException.badRequest(
+          "Kafka Connect does not support the name '%s'".formatted(name));
     }
     return encoded(name);
   }

@@ -91,7 +91,9 @@ final class ConnectWorkers {
     if (workers.isEmpty()) {
       throw new HttpException(
           UNAVAILABLE,
-          "This cluster names no worker of Kafka Connect. An administrator does it with: ritsem configs --alter --broker-defaults --add-config ritsem.connect.workers=HOST:8083");
+          "No Kafka Connect worker is configured for this cluster. An administrator can"
+              + " add one with: ritsem configs --alter --broker-defaults --add-config"
+              + " ritsem.connect.workers=HOST:8083");
     }
     return waiting.during(user, 1, () -> send(workers, 0, method, path, body));
   }
@@ -101,7 +103,7 @@ final class ConnectWorkers {
     if (index == workers.size()) {
       throw new HttpException(
           UNAVAILABLE,
-          "This node reaches no worker of Kafka Connect at %s. Start one with 'ritsem connect start', or correct ritsem.connect.workers"
+          "This node cannot reach a Kafka Connect worker at %s. Start one with 'ritsem connect start', or correct ritsem.connect.workers"
               .formatted(String.join(", ", workers)));
     }
     HttpRequest.Builder builder =
@@ -136,7 +138,7 @@ final class ConnectWorkers {
               return CompletableFuture.failedFuture(
                   new HttpException(
                       UNAVAILABLE,
-                      "The worker of Kafka Connect has not responded. It may have done what was requested."));
+                      "The Kafka Connect worker did not respond. The request may have been applied."));
             });
   }
 
@@ -145,7 +147,7 @@ final class ConnectWorkers {
     if (response.statusCode() == UNAUTHORIZED) {
       return new HttpException(
               UNAVAILABLE,
-              "The worker refuses this node's password. Set %s as in the worker's %s"
+              "The worker rejected this node's password. Set %s to match the worker's %s"
                   .formatted(WorkerEndpoints.PASSWORD, WorkerCredentials.FILE))
           .document();
     }

@@ -43,7 +43,7 @@ final class LimitedBody implements BodySubscriber<byte[]> {
     bytes += parts.stream().mapToInt(ByteBuffer::remaining).sum();
     if (bytes > bytesMax) {
       subscription.cancel();
-      body.onError(new IOException("the response has more than %,d bytes".formatted(bytesMax)));
+      body.onError(new IOException("the response exceeds %,d bytes".formatted(bytesMax)));
     } else {
       body.onNext(parts);
     }

@@ -67,7 +67,7 @@ final class BodyParser extends UTF8StreamJsonParser {
       return reading.read((BodyParser) json);
     } catch (JsonProcessingException e) {
       throw HttpException.badRequest(
-          "the body is not as expected: %s, at byte %d"
+          "invalid request body: %s, at byte %d"
               .formatted(
                   e.getOriginalMessage(),
                   e.getLocation() == null ? 0 : e.getLocation().getByteOffset()));

@@ -70,7 +70,7 @@ final class CloudEvents {
 
   private static void requireEvent(boolean isExpected) {
     if (!isExpected) {
-      throw HttpException.badRequest("a CloudEvent is a JSON object");
+      throw HttpException.badRequest("a CloudEvent must be a JSON object");
     }
   }
 
@@ -88,7 +88,7 @@ final class CloudEvents {
 
   private static void requireBatch(boolean isExpected) {
     if (!isExpected) {
-      throw HttpException.badRequest("a batch is a JSON array of CloudEvents");
+      throw HttpException.badRequest("a batch must be a JSON array of CloudEvents");
     }
   }
 
@@ -141,14 +141,14 @@ final class CloudEvents {
     try {
       return URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw HttpException.badRequest("an attribute is badly encoded: " + value);
+      throw HttpException.badRequest("invalid attribute encoding: " + value);
     }
   }
 
   private static void requireAll(Set<String> names) {
     if (!names.containsAll(REQUIRED)) {
       throw HttpException.badRequest(
-          "a CloudEvent has the attributes id, source, specversion and type");
+          "a CloudEvent requires the attributes id, source, specversion and type");
     }
   }
 

@@ -115,7 +115,7 @@ record ConfigPaths(ClusterPaths cluster) {
     for (JsonNode one : body.path("data")) {
       String operation = one.path("operation").asText("SET");
       if (!operation.equals("SET") && !operation.equals("DELETE")) {
-        throw HttpException.badRequest("operation is SET or DELETE, not " + operation);
+        throw HttpException.badRequest("operation must be SET or DELETE, not " + operation);
       }
       changes.add(change(one.path("name").asText(), OpType.valueOf(operation), one.path("value")));
     }

@@ -96,7 +96,7 @@ final class ConsumedRecords {
     if (isEmpty()) {
       throw new HttpException(
           UNSUITABLE,
-          "The record at offset %d of partition %d of %s %s. Skip it with the path /positions, or read with the format binary"
+          "The record at offset %d of partition %d of %s %s. Skip it with /positions, or use the binary format"
               .formatted(one.record().offset(), partition.partition(), partition.topic(), problem));
     }
     return false;
@@ -111,7 +111,7 @@ final class ConsumedRecords {
       if (!write(json, "key", record.key()) || !write(json, "value", record.value())) {
         return schemas == null
             ? "is not " + format.describe()
-            : "has no schema that the registry knows, or does not fit it";
+            : "has no registered schema, or does not match its schema";
       }
       json.writeNumberField("partition", partition.partition());
       json.writeNumberField("offset", record.offset());

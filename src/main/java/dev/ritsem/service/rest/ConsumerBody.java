@@ -64,7 +64,7 @@ record ConsumerBody(JsonNode json) {
     String format = json.path("format").asText("binary").toLowerCase(Locale.ROOT);
     String start = json.path("auto.offset.reset").asText("latest");
     if (!start.equals("earliest") && !start.equals("latest")) {
-      throw HttpException.badRequest("auto.offset.reset is earliest or latest, not " + start);
+      throw HttpException.badRequest("auto.offset.reset must be earliest or latest, not " + start);
     }
     JsonNode commits = json.path("auto.commit.enable");
     boolean withSchemas = WITH_SCHEMAS.contains(format);
@@ -87,7 +87,7 @@ record ConsumerBody(JsonNode json) {
     JsonNode items = json.path(name);
     if (items.size() > max) {
       throw HttpException.badRequest(
-          "a request names at most %,d %s, and not %,d".formatted(max, name, items.size()));
+          "a request can contain at most %,d %s, but has %,d".formatted(max, name, items.size()));
     }
     return items;
   }
@@ -95,7 +95,7 @@ record ConsumerBody(JsonNode json) {
   private static String topicName(JsonNode name) {
     if (!Topic.isValid(name.asText())) {
       throw HttpException.badRequest(
-          "a topic has a name of at most 249 letters, digits, dots, underscores and hyphens");
+          "a topic name must consist of at most 249 letters, digits, dots, underscores and hyphens");
     }
     return name.asText();
   }
@@ -105,7 +105,7 @@ record ConsumerBody(JsonNode json) {
     String text = json.path("topic_pattern").asText();
     if (text.isEmpty() || text.length() > PATTERN_CHARACTERS_MAX) {
       throw HttpException.badRequest(
-          "a subscription has topics, or a topic_pattern of at most %,d characters"
+          "a subscription requires either topics or a topic_pattern of at most %,d characters"
               .formatted(PATTERN_CHARACTERS_MAX));
     }
     return text;
@@ -133,7 +133,7 @@ record ConsumerBody(JsonNode json) {
       JsonNode offset = one.path("offset");
       if (!offset.canConvertToLong() || offset.asLong() + added < 0) {
         throw HttpException.badRequest(
-            "an offset is a number from %d, not %s".formatted(-added, offset));
+            "an offset must be an integer of at least %d, not %s".formatted(-added, offset));
       }
       offsets.put(partition(one), offset.asLong() + added);
     }
@@ -144,7 +144,7 @@ record ConsumerBody(JsonNode json) {
     JsonNode partition = one.path("partition");
     if (!one.path("topic").isTextual() || !partition.canConvertToInt() || partition.asInt() < 0) {
       throw HttpException.badRequest(
-          "a partition is named by {\"topic\":\"rides\",\"partition\":0}, not by " + one);
+          "a partition must have the form {\"topic\":\"rides\",\"partition\":0}, not " + one);
     }
     return new TopicPartition(topicName(one.path("topic")), partition.asInt());
   }

@@ -179,7 +179,8 @@ final class ConsumerPaths {
   private CompletionStage<Reply> readUntil(ConsumerCall read, HttpCall call, long untilNanos) {
     if (call.isAbandoned()) {
       // Records that were read now would count as received.
-      return CompletableFuture.failedFuture(HttpException.badRequest("the client has left"));
+      return CompletableFuture.failedFuture(
+          HttpException.badRequest("the client has disconnected"));
     }
     return find(nodes(read), read, call.access())
         .thenCompose(

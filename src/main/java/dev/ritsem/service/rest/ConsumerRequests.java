@@ -79,7 +79,9 @@ final class ConsumerRequests {
       case SEEK -> consumer.seek(body.positions()).thenApply(ConsumerRequests::done);
       case SEEK_START -> seek(body, TopicReader.START, user);
       case SEEK_END -> seek(body, TopicReader.END, user);
-      case CREATE, DELETE -> throw new IllegalStateException(operation + " is no request to one");
+      case CREATE, DELETE ->
+          throw new IllegalStateException(
+              operation + " is not an operation on an existing consumer");
     };
   }
 
@@ -147,7 +149,9 @@ final class ConsumerRequests {
         && !accepted.contains(type)
         && !accepted.contains(EmbeddedFormat.PLAIN_TYPE)) {
       throw new HttpException(
-          NOT_ACCEPTABLE, WRONG_FORMAT, "This consumer sends %s, not %s".formatted(type, accepted));
+          NOT_ACCEPTABLE,
+          WRONG_FORMAT,
+          "This consumer returns %s, not %s".formatted(type, accepted));
     }
 
     return consumer

@@ -101,7 +101,7 @@ enum EmbeddedFormat {
             () ->
                 new HttpException(
                     UNSUPPORTED_TYPE,
-                    "records come as %s, not as %s"
+                    "records must be sent as %s, not %s"
                         .formatted(
                             String.join(
                                 ", ", Stream.of(values()).map(EmbeddedFormat::type).toList()),
@@ -131,7 +131,8 @@ enum EmbeddedFormat {
         .orElseThrow(
             () ->
                 HttpException.badRequest(
-                    "format is binary, json, text, avro, jsonschema or protobuf, not " + name));
+                    "format must be binary, json, text, avro, jsonschema or protobuf, not "
+                        + name));
   }
 
   /**
@@ -150,13 +151,13 @@ enum EmbeddedFormat {
 
   /** For messages. */
   String describe() {
-    return this == TEXT ? "text in UTF-8" : "JSON";
+    return this == TEXT ? "UTF-8 text" : "JSON";
   }
 
   private static void requireString(BodyParser json, String content) {
     if (!json.hasToken(JsonToken.VALUE_STRING)) {
       throw HttpException.badRequest(
-          "keys and values of this type are strings with %s; send Content-Type: %s for others"
+          "with this content type, keys and values must be strings containing %s; for other values, send Content-Type: %s"
               .formatted(content, JSON.type()));
     }
   }

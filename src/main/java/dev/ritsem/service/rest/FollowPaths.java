@@ -121,7 +121,7 @@ final class FollowPaths {
     stream.onClose(
         () -> {
           streams.remove(call.owner());
-          end.abort(new DisconnectException("The client has left."));
+          end.abort(new DisconnectException("The client has disconnected."));
         });
   }
 
@@ -236,11 +236,11 @@ final class FollowPaths {
             .orElseGet(() -> IntStream.range(0, count).boxed().toList());
     if (wanted.stream().anyMatch(partition -> partition < 0 || partition >= count)) {
       throw HttpException.badRequest(
-          "topic %s has the partitions 0 to %d".formatted(topic.name(), count - 1));
+          "topic %s has only partitions 0 to %d".formatted(topic.name(), count - 1));
     }
     if (wanted.size() > StreamPosition.PARTITIONS_MAX) {
       throw HttpException.badRequest(
-          "a stream has at most %d partitions; choose some of the %d with partition=0,1,2"
+          "a stream can read at most %d partitions; select some of the %d with partition=0,1,2"
               .formatted(StreamPosition.PARTITIONS_MAX, wanted.size()));
     }
     return wanted;
@@ -250,7 +250,8 @@ final class FollowPaths {
     try {
       return Arrays.stream(text.split(",", -1)).map(Integer::valueOf).distinct().toList();
     } catch (NumberFormatException e) {
-      throw HttpException.badRequest("partition has numbers, for example 0,2, and not " + text);
+      throw HttpException.badRequest(
+          "partition must be a list of numbers such as 0,2, not " + text);
     }
   }
 
@@ -264,7 +265,7 @@ final class FollowPaths {
           : Instant.parse(from).toEpochMilli();
     } catch (NumberFormatException | DateTimeException | ArithmeticException e) {
       throw HttpException.badRequest(
-          "from is start, end, or a time such as 2026-12-22T10:00:00Z, and not " + from);
+          "from must be start, end, or a time such as 2026-12-22T10:00:00Z, not " + from);
     }
   }
 }

@@ -295,7 +295,8 @@ final class HttpConsumer {
         .thenApply(
             found -> {
               if (!positions.keySet().containsAll(offsets.keySet())) {
-                throw HttpException.badRequest("the consumer does not have all these partitions");
+                throw HttpException.badRequest(
+                    "not all of these partitions are assigned to the consumer");
               }
               positions.putAll(offsets);
               // The client may go back because a response was lost.

@@ -94,7 +94,7 @@ final class HttpConsumerActor extends AbstractBehavior<HttpConsumerActor.Command
           .tell(
               Reply.of(
                   HttpException.tooManyRequests(
-                      "%d requests to this consumer wait already".formatted(WAITING_MAX),
+                      "this consumer already has %d pending requests".formatted(WAITING_MAX),
                       RETRY_S)));
       return this;
     }

@@ -137,15 +137,14 @@ final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command> {
   private void check(Key key, KafkaPrincipal owner) {
     if (key.group().length() + key.name().length() > NAME_CHARACTERS_MAX) {
       throw HttpException.badRequest(
-          "the names of a consumer and its group have at most %,d characters"
-              .formatted(NAME_CHARACTERS_MAX));
+          "consumer and group names must not exceed %,d characters".formatted(NAME_CHARACTERS_MAX));
     }
     limit.checkRoom(owner.toString());
     if (consumers.containsKey(key)) {
       throw new HttpException(
           CONFLICT,
           CONSUMER_EXISTS,
-          "Group %s has a consumer %s already".formatted(key.group(), key.name()));
+          "Group %s already has a consumer named %s".formatted(key.group(), key.name()));
     }
   }
 
@@ -160,7 +159,7 @@ final class HttpConsumers extends AbstractBehavior<HttpConsumers.Command> {
                   new HttpException(
                       NOT_FOUND,
                       UNKNOWN_CONSUMER,
-                      "Consumer instance not found: group %s has no %s; it ends when it is not used for five minutes"
+                      "Consumer instance not found: group %s has no consumer %s; consumers expire after five minutes of inactivity"
                           .formatted(key.group(), key.name()))));
     } else if (request.call().operation() == ConsumerOperation.DELETE) {
       close(key, request.replyTo());

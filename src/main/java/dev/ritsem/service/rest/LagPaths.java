@@ -56,7 +56,8 @@ record LagPaths(ClusterPaths cluster, ClusterMonitor monitor) {
             names -> {
               if (!names.missing().isEmpty()) {
                 throw new HttpException(
-                    UNAVAILABLE, "not all groups are known: " + String.join("; ", names.missing()));
+                    UNAVAILABLE,
+                    "some groups could not be listed: " + String.join("; ", names.missing()));
               }
               return Entities.list(
                   "KafkaConsumerGroup",

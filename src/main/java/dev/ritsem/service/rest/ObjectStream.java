@@ -39,7 +39,7 @@ final class ObjectStream {
       rest.writeBytes(part);
       if (rest.size() > OBJECT_BYTES_MAX) {
         throw HttpException.badRequest(
-            "a record has at most %,d bytes as JSON".formatted(OBJECT_BYTES_MAX));
+            "a record must not exceed %,d bytes as JSON".formatted(OBJECT_BYTES_MAX));
       }
       return new byte[0];
     }

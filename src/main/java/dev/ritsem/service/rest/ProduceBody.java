@@ -67,7 +67,7 @@ final class ProduceBody {
   static void checkCount(int count) {
     if (count == RECORDS_MAX) {
       throw new HttpException(
-          TOO_MANY_PARTS, "a request has at most %,d records".formatted(RECORDS_MAX));
+          TOO_MANY_PARTS, "a request can contain at most %,d records".formatted(RECORDS_MAX));
     }
   }
 
@@ -125,7 +125,7 @@ final class ProduceBody {
         case "headers" -> headers = headers();
         default ->
             throw HttpException.badRequest(
-                "a record has key, value, partition, timestamp and headers, but no " + name);
+                "a record accepts only key, value, partition, timestamp and headers, not " + name);
       }
     }
     return new RecordToWrite(own, key, value, headers, timestampMs);
@@ -135,7 +135,7 @@ final class ProduceBody {
     long timestampMs = json.getLongValue();
     if (timestampMs < 0) {
       throw HttpException.badRequest(
-          "a timestamp is a number of ms since 1970, not " + timestampMs);
+          "a timestamp must be in milliseconds since the epoch, not " + timestampMs);
     }
     return timestampMs;
   }
@@ -143,7 +143,7 @@ final class ProduceBody {
   /** Headers: {@code [{"key":"h","value":"eA=="}]}. */
   List<RecordHeader> headers() throws IOException {
     if (!json.hasToken(JsonToken.START_ARRAY)) {
-      throw HttpException.badRequest("headers are an array: [{\"key\":…,\"value\":…}]");
+      throw HttpException.badRequest("headers must be an array: [{\"key\":…,\"value\":…}]");
     }
     List<RecordHeader> headers = new ArrayList<>();
     while (json.nextToken() == JsonToken.START_OBJECT) {
@@ -161,7 +161,7 @@ final class ProduceBody {
       if (headerCount++ == HEADERS_MAX) {
         throw new HttpException(
             TOO_MANY_PARTS,
-            "the records of a request have at most %,d headers".formatted(HEADERS_MAX));
+            "a request can contain at most %,d record headers".formatted(HEADERS_MAX));
       }
       headers.add(new RecordHeader(key, value));
     }

@@ -67,7 +67,7 @@ record ProducePaths(
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {
-      throw HttpException.badRequest("%s is no partition".formatted(text));
+      throw HttpException.badRequest("%s is not a valid partition".formatted(text));
     }
   }
 
@@ -179,7 +179,7 @@ record ProducePaths(
     if (stored > BODY_BYTES_MAX) {
       throw new HttpException(
           TOO_LONG,
-          "The keys and values have more than %,d bytes together: send fewer at once"
+          "The keys and values exceed %,d bytes in total: send fewer records per request"
               .formatted(BODY_BYTES_MAX));
     }
     int bytes = (int) Math.max(sentBytes, stored);

@@ -67,7 +67,7 @@ final class RestPaths {
                 node.clock()),
             quotas,
             new UserLimit(
-                "bytes that wait to be written",
+                "bytes of pending writes",
                 partOfHeap(WAITING_PART_OF_HEAP),
                 partOfHeap(WAITING_OF_USER_PART_OF_HEAP)));
   }

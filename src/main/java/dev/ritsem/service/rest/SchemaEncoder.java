@@ -124,7 +124,7 @@ final class SchemaEncoder {
       if (workedNanos > WORK_NANOS) {
         throw new HttpException(
             TOO_LONG,
-            "encoding these records with their schema takes too long: send fewer at once");
+            "encoding these records with their schema took too long: send fewer records per request");
       }
       TypedRecord record = given.get(done.size());
       return lookUp(key, record.key().schema(), "key")
@@ -223,7 +223,7 @@ final class SchemaEncoder {
     if (json.remaining() > JSON_BYTES_MAX) {
       throw new HttpException(
           TOO_LONG,
-          "a value with a schema has at most %,d bytes as JSON".formatted(JSON_BYTES_MAX));
+          "a value with a schema must not exceed %,d bytes as JSON".formatted(JSON_BYTES_MAX));
     }
     try {
       byte[] value = schema.bytesOf(StandardCharsets.UTF_8.decode(json.duplicate()).toString());
@@ -236,7 +236,7 @@ final class SchemaEncoder {
       throw new HttpException(
           UNPROCESSABLE,
           BAD_VALUE,
-          "a value does not fit schema %d: %s".formatted(known.id(), e.getMessage()));
+          "a value does not match schema %d: %s".formatted(known.id(), e.getMessage()));
     }
   }
 }

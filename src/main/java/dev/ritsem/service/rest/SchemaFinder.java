@@ -47,7 +47,7 @@ record SchemaFinder(RemoteRegistry registry, String topic, Executor threads) {
             found -> {
               if (choice.type() != null && choice.type() != typeOf(found)) {
                 throw unusable(
-                    "schema %s is of type %s, and not %s"
+                    "schema %s is of type %s, not %s"
                         .formatted(found.path("id"), typeOf(found), choice.type()));
               }
               return found;
@@ -72,7 +72,8 @@ record SchemaFinder(RemoteRegistry registry, String topic, Executor threads) {
         .thenApply(
             found -> {
               if (!found.has("subject")) {
-                throw unusable("schema %d is not registered in subject %s".formatted(id, subject));
+                throw unusable(
+                    "schema %d is not registered under subject %s".formatted(id, subject));
               }
               return ((ObjectNode) found).put("id", id);
             });
@@ -97,9 +98,7 @@ record SchemaFinder(RemoteRegistry registry, String topic, Executor threads) {
                             : topic + "-" + name)
                 .orElseThrow(
                     () ->
-                        unusable(
-                            choice.strategy()
-                                + " needs the text or the id of a schema with a name")),
+                        unusable(choice.strategy() + " requires the text or id of a named schema")),
         threads);
   }
 

@@ -46,7 +46,8 @@ final class StreamPosition {
       }
     } catch (NumberFormatException e) {
       throw HttpException.badRequest(
-          "Last-Event-ID has the next offset of each partition, such as 0:17,1:4, and not " + text);
+          "Last-Event-ID must list the next offset of each partition, such as 0:17,1:4, not "
+              + text);
     }
     return new StreamPosition(offsets);
   }

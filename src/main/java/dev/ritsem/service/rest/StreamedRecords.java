@@ -55,7 +55,7 @@ record StreamedRecords(ProducePaths produce, ClusterPaths cluster) {
     part.bytes().duplicate().get(arrived);
     byte[] whole = objects.add(arrived);
     if (part.isLast() && objects.isInside()) {
-      throw HttpException.badRequest("the last record is not complete");
+      throw HttpException.badRequest("the last record is incomplete");
     }
     if (whole.length == 0) {
       return CompletableFuture.completedFuture(

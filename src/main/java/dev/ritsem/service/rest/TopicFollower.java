@@ -155,7 +155,7 @@ final class TopicFollower {
   private CompletionStage<byte[]> step() {
     if (!client.mayRead().getAsBoolean()) {
       return CompletableFuture.failedFuture(
-          new HttpException(FORBIDDEN, "You may not read this topic any more"));
+          new HttpException(FORBIDDEN, "You are no longer authorized to read this topic"));
     }
     if (open.isEmpty()) {
       return newRecords

@@ -135,7 +135,7 @@ final class TopicWriter {
         -1,
         error,
         error == ErrorCode.MESSAGE_TOO_LARGE
-            ? "the record is larger than the topic allows; its setting is max.message.bytes"
+            ? "the record is larger than the topic's max.message.bytes"
             : String.valueOf(rejection.getMessage()));
   }
 
@@ -144,7 +144,7 @@ final class TopicWriter {
         partition,
         -1,
         ErrorCode.REQUEST_TIMED_OUT,
-        "not confirmed, but perhaps stored: %s; try again later"
+        "not acknowledged, but possibly stored: %s; try again later"
             .formatted(CompletionCause.of(failure).getMessage()));
   }
 }

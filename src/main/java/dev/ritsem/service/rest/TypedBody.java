@@ -52,7 +52,7 @@ final class TypedBody {
     while (json.nextToken() != null) {
       if (!json.hasToken(JsonToken.START_OBJECT)) {
         throw HttpException.badRequest(
-            "the body has one JSON object after the other, each a record");
+            "the body must be a sequence of JSON objects, one per record");
       }
       ProduceBody.checkCount(records.size());
       records.add(oneRecord());
@@ -95,7 +95,7 @@ final class TypedBody {
       return Math.max(0, Instant.parse(text).toEpochMilli());
     } catch (DateTimeException | ArithmeticException e) {
       throw HttpException.badRequest(
-          "timestamp is a time such as 2026-12-22T10:00:00Z, not " + text);
+          "timestamp must be a time such as 2026-12-22T10:00:00Z, not " + text);
     }
   }
 
@@ -103,7 +103,7 @@ final class TypedBody {
   private Part part() throws IOException {
     if (!json.hasToken(JsonToken.START_OBJECT)) {
       throw HttpException.badRequest(
-          "key and value are objects with type and data: {\"type\":\"JSON\",\"data\":…}");
+          "key and value must be objects with type and data: {\"type\":\"JSON\",\"data\":…}");
     }
     Map<String, String> fields = new HashMap<>();
     ByteBuffer data = null;
@@ -132,8 +132,7 @@ final class TypedBody {
       case "" -> withSchema(null, fields, data);
       default ->
           throw HttpException.badRequest(
-              "the type of data is BINARY, JSON, STRING, AVRO, JSONSCHEMA or PROTOBUF, not "
-                  + type);
+              "type must be BINARY, JSON, STRING, AVRO, JSONSCHEMA or PROTOBUF, not " + type);
     };
   }
 
@@ -151,7 +150,7 @@ final class TypedBody {
     if (Stream.of("schema", "schema_id", "schema_version").filter(fields::containsKey).count() > 1
         || (type == null && fields.containsKey("schema"))) {
       throw HttpException.badRequest(
-          "a schema is named by one of schema_id, schema_version, or schema with its type");
+          "specify the schema with one of schema_id, schema_version, or schema with its type");
     }
     try {
       SchemaChoice schema =
@@ -166,7 +165,7 @@ final class TypedBody {
       return new Part(new TypedRecord.Form(null, schema), data);
     } catch (IllegalArgumentException e) {
       throw HttpException.badRequest(
-          "schema_id and schema_version are numbers, and subject_name_strategy is one of "
+          "schema_id and schema_version must be numbers, and subject_name_strategy must be one of "
               + List.of(SchemaChoice.Strategy.values()));
     }
   }

@@ -35,7 +35,7 @@ record UserQuotas(ServiceContext node) {
   private CompletionStage<Boolean> after(int waitMs, RequestAccess user, String quota) {
     if (waitMs > WAIT_MS_MAX) {
       throw HttpException.tooManyRequests(
-          "%s is above the quota %s".formatted(user.request().principal().getName(), quota),
+          "%s has exceeded the quota %s".formatted(user.request().principal().getName(), quota),
           TimeUnit.MILLISECONDS.toSeconds(waitMs));
     }
     return waitMs == 0

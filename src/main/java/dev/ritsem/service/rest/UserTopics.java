@@ -46,7 +46,7 @@ record UserTopics(ServiceContext node) {
     String target = node.forbiddenTarget(user, name).orElse(null);
     if (target != null) {
       throw HttpException.missingPermission(
-          user, "Write", "topic that gets these records", ShellWords.option("--write", target));
+          user, "Write", "topic that receives these records", ShellWords.option("--write", target));
     }
   }
 

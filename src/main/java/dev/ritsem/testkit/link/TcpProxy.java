@@ -50,7 +50,7 @@ public final class TcpProxy implements AutoCloseable {
     try {
       serverSocket = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress());
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot listen at port " + port, e);
+      throw new UncheckedIOException("cannot listen on port " + port, e);
     }
     start(this::accept, "tcp-proxy-" + port());
   }

@@ -137,7 +137,7 @@ class ConsoleBrowserTest {
   @Test
   void anOperatorFindsARecordWithTheKeyboard() throws Exception {
     browser.open(url);
-    browser.awaitText("The node runs, and all replicas are in sync");
+    browser.awaitText("The node is up, and all replicas are in sync");
     browser.screenshot(SCREENSHOTS.resolve("health.png"));
 
     browser.press("k", true);

@@ -68,15 +68,19 @@ class ConsoleFailuresTest {
   private static final List<Failure> FAILURES =
       List.of(
           new Failure("nothing is wrong", cluster -> {})
-              .shows(HEALTH, "All 3 nodes run, and all replicas are in sync", "3 of 3")
+              .shows(HEALTH, "All 3 nodes are up, and all replicas are in sync", "3 of 3")
               .shows(TOPICS, "\t9 KB\t3")
               .shows(PARTITIONS, "None: all replicas are in sync"),
           new Failure("another node is dead", cluster -> cluster.down.add(3))
-              .shows(HEALTH, "Node 3 is down", "2 of 3", "They recover by themselves once node 3")
+              .shows(
+                  HEALTH,
+                  "Node 3 is down",
+                  "2 of 3",
+                  "The partitions recover automatically once node 3")
               .shows(TOPICS, "orders\t", "\t≥ 6 KB\t3")
               .shows(TOPIC + "?tab=partitions", "node 1\t1 2 3")
               .shows(GROUPS, "billing\tup to date")
-              .shows(GROUP, "It has read everything")
+              .shows(GROUP, "The group is caught up")
               .shows(PARTITIONS, "2 of 3 replicas are in sync: node 3 is down")
               .shows(CLIENTS, "The clients of node 3 are missing")
               .shows(CHANGES, "No changes"),
@@ -87,10 +91,10 @@ class ConsoleFailuresTest {
               .shows(
                   TOPIC, "Some records are missing: node 3, which leads orders-2, does not respond")
               .shows(GROUPS, "\tunknown\t–", "This list omits the groups of node 3")
-              .shows(GROUP, "Its lag is not known: node 3, which leads orders-2, does not respond")
+              .shows(GROUP, "Lag is unknown: node 3, which leads orders-2, does not respond")
               .shows(CLIENTS, "The clients of node 3 are missing: it does not respond"),
           new Failure("the majority of the voters is lost", cluster -> cluster.lacksMajority = true)
-              .shows(HEALTH, "No controller responds", "Do not restart")
+              .shows(HEALTH, "No active controller", "Do not restart")
               .shows(TOPICS, "The controller is not responding, so")
               .shows(TOPIC, "The controller is not responding, so")
               .shows(GROUPS, "The controller is not responding, so")
@@ -99,20 +103,20 @@ class ConsoleFailuresTest {
           new Failure("a disk is full", cluster -> cluster.withFullDisk.add(2))
               .shows(HEALTH, "1 disk is nearly full", "node 2:/data/2", "0 B free"),
           new Failure("a log directory is offline", cluster -> cluster.withFailedDisk.add(2))
-              .shows(HEALTH, "1 log directory cannot be used", "Disk failed: /data/2"),
+              .shows(HEALTH, "1 log directory offline", "Disk failed: /data/2"),
           new Failure("a certificate has expired", cluster -> cluster.expired.add(3))
               .shows(HEALTH, "State unknown: the certificate of node 3 has expired")
               .shows(GROUPS, "the certificate of node 3 has expired")
               .shows(CLIENTS, "The clients of node 3 are missing: the certificate"),
           new Failure("a transaction is open", cluster -> cluster.hasOpenTransaction = true)
-              .shows(HEALTH, "1 group is held by the open transaction forgetful-1 for 8 min")
+              .shows(HEALTH, "1 group is blocked by the open transaction forgetful-1 for 8 min")
               .shows(TOPIC + "?tab=groups", "billing\tStable\t8 min")
-              .shows(GROUPS, "held by the open transaction forgetful-1 for 8 min")
+              .shows(GROUPS, "blocked by the open transaction forgetful-1 for 8 min")
               .shows(GROUP, "ritsem transactions terminate --transactional-id forgetful-1"),
           new Failure("a share group is stuck", cluster -> cluster.hasStuckQueue = true)
-              .shows(HEALTH, "1 group is behind by more than 5 min", "workers")
+              .shows(HEALTH, "1 group is lagging by more than 5 min", "workers")
               .shows(TOPIC + "?tab=groups", "workers\tStable\t2 h")
-              .shows(GROUPS, "300 records to finish, the oldest written 2 h", "up to date"),
+              .shows(GROUPS, "300 records left to process (2 h", "up to date"),
           new Failure(NO_PERMISSIONS, cluster -> {})
               .shows(TOPICS, "No topics found that you can access")
               .shows(TOPIC, "topic orders")

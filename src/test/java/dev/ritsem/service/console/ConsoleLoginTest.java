@@ -101,7 +101,7 @@ class ConsoleLoginTest {
     browser.awaitText("Log in");
     browser.screenshot(SCREENSHOTS.resolve("login.png"));
     logIn("wrong");
-    browser.awaitText("the name or the password is wrong");
+    browser.awaitText("invalid username or password");
 
     logIn("ada secret");
     browser.awaitText("orders");
@@ -113,7 +113,8 @@ class ConsoleLoginTest {
     browser.open(url + "/");
     browser.awaitText("orders");
     browser.evaluate("document.querySelector('nav a[href=\"/\"].view').click()");
-    browser.awaitText("ada may not do this: it needs the Describe permission on the cluster");
+    browser.awaitText(
+        "ada is not authorized: this requires the Describe permission on the cluster");
     browser.screenshot(SCREENSHOTS.resolve("refused.png"));
 
     browser.evaluate("document.querySelector('nav .me button').click()");

@@ -43,6 +43,6 @@ class ObjectStreamTest {
   @Test
   void anObjectWithoutAnEndIsRefused() {
     assertThatThrownBy(() -> add("{\"a\":\"" + "x".repeat(4_000_000)))
-        .hasMessageContaining("at most 4,000,000 bytes");
+        .hasMessageContaining("must not exceed 4,000,000 bytes");
   }
 }

@@ -107,10 +107,10 @@ class ProduceBodyTest {
         String.join(",", Collections.nCopies(ProduceBody.RECORDS_MAX + 1, "{\"value\":1}"));
 
     assertThatThrownBy(() -> parse("{\"records\":[" + many + "]}", EmbeddedFormat.JSON))
-        .hasMessage("a request has at most 10,000 records");
+        .hasMessage("a request can contain at most 10,000 records");
     assertThatThrownBy(
             () -> ProduceBody.lines("1\n".repeat(ProduceBody.RECORDS_MAX + 1).getBytes(UTF_8)))
-        .hasMessage("a request has at most 10,000 records");
+        .hasMessage("a request can contain at most 10,000 records");
   }
 
   @Test

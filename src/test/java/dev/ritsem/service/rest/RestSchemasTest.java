@@ -64,7 +64,7 @@ class RestSchemasTest {
 
     assertThat(rest.post(1, "/topics/boxes", AVRO, body).statusCode()).isEqualTo(200);
     assertThat(rest.post(1, "/topics/others", AVRO, body).body())
-        .contains("is not registered in subject others-value");
+        .contains("is not registered under subject others-value");
   }
 
   @Test

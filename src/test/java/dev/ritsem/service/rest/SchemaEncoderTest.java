@@ -58,7 +58,7 @@ class SchemaEncoderTest {
 
   @Test
   void aRequestThatTakesTooLongIsRefused() {
-    assertThatThrownBy(() -> encode(12)).hasMessageContaining("send fewer at once");
+    assertThatThrownBy(() -> encode(12)).hasMessageContaining("send fewer records per request");
   }
 
   /** Each holds its parsed schemas, which can be a million times as large as the request. */

@@ -120,7 +120,7 @@ public final class ClusterCredentials {
           .setSalt(salt)
           .setSaltedPassword(formatter.saltedPassword(password, salt, ITERATIONS));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has the hashes of SCRAM", e);
+      throw new IllegalStateException("the SCRAM hash algorithms are not available", e);
     }
   }
 

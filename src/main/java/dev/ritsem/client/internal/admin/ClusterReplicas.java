@@ -113,12 +113,13 @@ public final class ClusterReplicas {
   }
 
   public CompletionStage<Health> health() {
-    return retries.run("Reading the health", () -> monitor.state().thenCompose(monitor::health));
+    return retries.run(
+        "Checking cluster health", () -> monitor.state().thenCompose(monitor::health));
   }
 
   public CompletionStage<BalanceReport> balance(@Nullable BalancerCommand command) {
     return retries.run(
-        "Planning a balance",
+        "Planning replica moves",
         () -> monitor.state().thenCompose(state -> monitor.balancerPlan(state, command)));
   }
 

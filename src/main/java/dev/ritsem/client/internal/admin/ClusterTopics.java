@@ -184,7 +184,7 @@ public final class ClusterTopics {
   /** The broker that describes topics to this client can be behind the controller. */
   private CompletionStage<Done> awaitPartitions(String topic, int totalCount) {
     return retries.run(
-        "Topic %s has its new partitions. Waiting for a broker to show them".formatted(topic),
+        "Partitions were added to topic %s. Waiting for a broker to report them".formatted(topic),
         () ->
             cluster
                 .metadata(List.of(topic))
@@ -195,7 +195,7 @@ public final class ClusterTopics {
                           && found.errorCode() == ErrorCode.NONE.code()
                           && found.partitions().size() < totalCount) {
                         throw new LeaderNotAvailableException(
-                            "it shows " + found.partitions().size());
+                            "the broker reports " + found.partitions().size());
                       }
                       return Done.getInstance();
                     }));
@@ -278,7 +278,7 @@ public final class ClusterTopics {
     Map<TopicPartition, Long> timestamps = new HashMap<>();
     queries.forEach((partition, query) -> timestamps.put(partition, query.timestampMs()));
     return retries.run(
-        "Looking offsets up",
+        "Listing offsets",
         () ->
             cluster
                 .atLeaders(
@@ -359,7 +359,7 @@ public final class ClusterTopics {
   private static <T> T only(Collection<T> results, String name) {
     return results.stream()
         .findFirst()
-        .orElseThrow(() -> new IllegalStateException("the response does not speak about " + name));
+        .orElseThrow(() -> new IllegalStateException("the response has no result for " + name));
   }
 
   private static Config config(DescribeConfigsResult result) {

@@ -27,7 +27,7 @@ public record DeliveredOffset(
       return delivered;
     }
     throw new IllegalArgumentException(
-        "only offsets that a source of Consumer delivered can be committed, and not " + offset);
+        "only offsets emitted by a Consumer source can be committed, but got " + offset);
   }
 
   @Override

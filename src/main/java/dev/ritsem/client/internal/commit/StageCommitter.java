@@ -57,7 +57,7 @@ public final class StageCommitter implements OffsetCommitter {
     } else {
       settled.completeExceptionally(
           new LateCommitException(
-              "%d records, the first of %s, were committed after their partition had been revoked"
+              "%d records, the first from %s, were committed after their partition had been revoked"
                   .formatted(records.size(), records.get(0).from().partition())));
     }
   }
@@ -106,6 +106,7 @@ public final class StageCommitter implements OffsetCommitter {
     stage.end(
         failure != null
             ? failure
-            : new IllegalStateException("the source has ended, and its partitions are revoked"));
+            : new IllegalStateException(
+                "the source has terminated, and its partitions were revoked"));
   }
 }

@@ -54,7 +54,7 @@ final class FetchRequests {
     for (PartitionReader reader : readers) {
       Position.Lookup lookup = reader.lookup();
       if (lookup == null) {
-        throw new IllegalStateException(reader.partition + " has nothing to look up");
+        throw new IllegalStateException(reader.partition + " has no pending offset lookup");
       }
       topics
           .computeIfAbsent(reader.partition.topic(), name -> new ListOffsetsTopic().setName(name))

@@ -231,7 +231,7 @@ final class FetchResponses {
     if (fetched.nextOffset() <= reader.fetchPosition()) {
       failure =
           new RecordTooLargeException(
-              "%s at offset %d: %d bytes came, and no whole batch among them"
+              "%s at offset %d: received %d bytes without a complete batch"
                   .formatted(reader.partition, reader.fetchPosition(), bytes.remaining()));
       return;
     }

@@ -62,7 +62,7 @@ final class CommitWindow {
   void takenBack(long fromOffset) {
     while (size > 0 && at(size - 1) >= fromOffset) {
       if (done[slot(size - 1)]) {
-        throw new IllegalStateException("offset %d was done".formatted(at(size - 1)));
+        throw new IllegalStateException("offset %d was already processed".formatted(at(size - 1)));
       }
       size--;
     }
@@ -97,7 +97,7 @@ final class CommitWindow {
   /** The first record that is not done. */
   long firstOutstanding() {
     if (size == 0) {
-      throw new IllegalStateException("everything is done");
+      throw new IllegalStateException("no offset is outstanding");
     }
     return offsets[head];
   }

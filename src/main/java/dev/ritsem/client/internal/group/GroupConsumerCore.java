@@ -203,7 +203,7 @@ public final class GroupConsumerCore implements SourceCore {
   public AssignedPartition assignment(TopicPartition partition) {
     AssignedPartition assigned = owned.get(partition);
     if (assigned == null) {
-      throw new IllegalStateException(partition + " is read and not owned");
+      throw new IllegalStateException(partition + " is being read but is not owned");
     }
     return assigned;
   }
@@ -414,7 +414,7 @@ public final class GroupConsumerCore implements SourceCore {
   private void onHeartbeat(
       BrokerAddress broker, ConsumerGroupHeartbeatResponseData response, long nowMs) {
     if (membership == null) {
-      throw new IllegalStateException("only members have heartbeats");
+      throw new IllegalStateException("only group members send heartbeats");
     }
     switch (membership.onResponse(response, nowMs)) {
       case MEMBER, LATER -> {
@@ -434,7 +434,7 @@ public final class GroupConsumerCore implements SourceCore {
       long nowMs) {
     try {
       ErrorCode error = starts.onResponse(requested, response, nowMs);
-      onOffsetsError(error, broker, "looking committed offsets up", nowMs);
+      onOffsetsError(error, broker, "fetching committed offsets", nowMs);
     } catch (NoOffsetForPartitionException e) {
       fail(e);
     }

@@ -64,7 +64,7 @@ final class ManualAssignment implements GroupIdentity {
     everComplete = everComplete || isComplete();
     return everComplete || nowMs < completeBeforeMs
         ? null
-        : new TimeoutException("Topics of " + partitions + " were not found in time");
+        : new TimeoutException("Timed out looking up the topics of " + partitions);
   }
 
   long wakeAtMs() {

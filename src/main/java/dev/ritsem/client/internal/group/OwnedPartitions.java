@@ -145,7 +145,7 @@ final class OwnedPartitions {
       boolean tooLong = partition.blockedForMs(nowMs) > limits.blockedMaxMs();
       if (tooMany || tooLong) {
         return new UncommittedRecordException(
-            "offset %d of %s was delivered and not committed, and %d records wait behind it"
+            "offset %d of %s was delivered but not committed, and is blocking %d records"
                 .formatted(
                     partition.window.firstOutstanding(),
                     partition.partition(),

@@ -266,7 +266,7 @@ public final class PendingProducerBatch {
       return bytes;
     }
     if (builder == null) {
-      throw new IllegalStateException("batch of " + partition + " has left");
+      throw new IllegalStateException("batch of " + partition + " was already sent");
     }
     return seal(builder);
   }

@@ -83,7 +83,8 @@ final class ProduceResponses {
         }
       }
     }
-    NetworkException unanswered = new NetworkException("The response left the partition out.");
+    NetworkException unanswered =
+        new NetworkException("The response did not include the partition.");
     waiting.values().forEach(batch -> retry(batch, unanswered, nowMs));
   }
 

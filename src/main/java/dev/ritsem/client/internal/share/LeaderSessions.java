@@ -218,7 +218,9 @@ final class LeaderSessions {
         .forEach(
             unknown ->
                 LeaderSession.settle(
-                    unknown, exception(ErrorCode.INVALID_RECORD_STATE, null, "no answer"), nowMs));
+                    unknown,
+                    exception(ErrorCode.INVALID_RECORD_STATE, null, "no response"),
+                    nowMs));
     return acquired;
   }
 

@@ -73,13 +73,13 @@ public final class TransactionalStage<K, V>
   public TransactionalStage(ProducerConfig<K, V> config, TransactionalSourceSettings transactions) {
     if (!config.idempotent()) {
       throw new IllegalArgumentException(
-          "a transactional stream needs an idempotent producer: acks=all, retries, and"
-              + " enable.idempotence");
+          "a transactional stream requires an idempotent producer: acks=all, retries,"
+              + " and enable.idempotence");
     }
     long timeoutMs = config.client().get(ProducerKeys.TRANSACTION_TIMEOUT_MS);
     if (transactions.maxInterval().toMillis() >= timeoutMs) {
       throw new IllegalArgumentException(
-          "a transaction is open for %d ms, and its coordinator aborts it after transaction.timeout.ms = %d"
+          "a transaction stays open for %d ms, but the coordinator aborts it after transaction.timeout.ms = %d"
               .formatted(transactions.maxInterval().toMillis(), timeoutMs));
     }
     this.config = config;

@@ -222,7 +222,7 @@ abstract class ConsumingLogic<K, V> extends GraphStageLogic implements OutHandle
       seek.answer()
           .completeExceptionally(
               new IllegalStateException(
-                  "the source does not read %s now".formatted(seek.partition())));
+                  "%s is not currently assigned to the source".formatted(seek.partition())));
     }
   }
 

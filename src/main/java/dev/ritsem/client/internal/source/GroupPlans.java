@@ -25,24 +25,23 @@ final class GroupPlans {
    */
   static void check(Subscription subscription, ClientConfig settings) {
     if (settings.get(ConsumerKeys.GROUP_ID).isBlank()) {
-      throw new IllegalArgumentException("a committable source needs a group.id");
+      throw new IllegalArgumentException("a committable source requires a group.id");
     }
     if (!subscription.partitions().isEmpty() && !subscription.topics().isEmpty()) {
       throw new IllegalArgumentException(
-          "a source reads topics as a member of the group, or partitions of its own choice, and not"
-              + " both");
+          "a source cannot combine a group subscription with manually assigned partitions");
     }
     subscription.partitions().values().stream()
         .filter(start -> !(start instanceof StartAt.Reset))
         .forEach(start -> ReadPlans.start(start, settings));
     if (!(subscription.start() instanceof StartAt.Reset)) {
       throw new IllegalArgumentException(
-          "a group goes on at its committed offsets; auto.offset.reset says where it begins when"
-              + " there are none");
+          "a group resumes from its committed offsets; use auto.offset.reset to choose"
+              + " where it starts when there are none");
     }
     if (!(subscription.stop() instanceof StopAt.Never)) {
       throw new IllegalArgumentException(
-          "a member of a group has no end of its own: partitions come and go");
+          "a group member cannot have an end position, because its assignment can change");
     }
   }
 

@@ -71,7 +71,8 @@ final class PartitionSourceStage<E> extends GraphStage<SourceShape<E>> {
     public void preStart() {
       if (!used.compareAndSet(false, true)) {
         failStage(
-            new IllegalStateException("the source of a partition runs once: " + source.assignment));
+            new IllegalStateException(
+                "a partition source can be materialized only once: " + source.assignment));
         return;
       }
       started = true;

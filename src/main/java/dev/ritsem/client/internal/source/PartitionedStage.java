@@ -254,7 +254,7 @@ public final class PartitionedStage<K, V, A, E>
       } else if (mapper instanceof ElementMapper.Plain<K, V, E> plain) {
         return plain.element().of(read);
       }
-      throw new IllegalStateException("not for partitions: " + mapper);
+      throw new IllegalStateException("not supported by partitioned sources: " + mapper);
     }
 
     private void onReport(Report<E> report) {

@@ -67,7 +67,7 @@ final class ReadPlans {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "the subscription does not say where to start, and auto.offset.reset is none"));
+                    "the subscription has no start position, and auto.offset.reset is none"));
   }
 
   private static Optional<Position> stop(StopAt stop) {

@@ -20,17 +20,17 @@ final class SharePlans {
    */
   static ShareConsumerLimits limits(Subscription subscription, ClientConfig settings) {
     if (settings.get(ConsumerKeys.GROUP_ID).isBlank()) {
-      throw new IllegalArgumentException("a share source needs a group.id");
+      throw new IllegalArgumentException("a share source requires a group.id");
     }
     if (subscription.pattern().isPresent() || !subscription.partitions().isEmpty()) {
       throw new IllegalArgumentException(
-          "a share group subscribes to named topics; its coordinator assigns the partitions");
+          "a share group must subscribe to topics by name; its coordinator assigns the partitions");
     }
     if (!(subscription.start() instanceof StartAt.Reset)
         || !(subscription.stop() instanceof StopAt.Never)) {
       throw new IllegalArgumentException(
-          "a share group continues with its unfinished records and has no end;"
-              + " share.auto.offset.reset of the group says where it begins");
+          "a share group resumes from its unacknowledged records and has no end"
+              + " position; use the group's share.auto.offset.reset to choose where it starts");
     }
     String rack = settings.get(ConsumerKeys.CLIENT_RACK);
     return new ShareConsumerLimits(

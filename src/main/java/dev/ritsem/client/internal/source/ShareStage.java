@@ -200,7 +200,7 @@ public final class ShareStage<K, V>
     private static void refuse(CompletableFuture<?> answer) {
       answer.completeExceptionally(
           new UnsupportedOperationException(
-              "the members of a share group have no partitions and positions of their own"));
+              "share group members do not own partitions or positions"));
     }
 
     private void end(SourceControl.Command command) {
@@ -236,7 +236,7 @@ public final class ShareStage<K, V>
       calls.end(
           failure != null
               ? failure
-              : new IllegalStateException("the source has ended and released its records"));
+              : new IllegalStateException("the source has terminated and released its records"));
       if (pump == null) {
         // The settings could not be used, for example a missing file with keys.
         control.onShutdown();

@@ -28,7 +28,7 @@ sealed interface TransactionCall {
   record AskVersions() implements TransactionCall {
     @Override
     public String what() {
-      return "asking for versions";
+      return "fetching API versions";
     }
   }
 

@@ -29,7 +29,7 @@ final class TransactionResponses {
     } else if (response instanceof EndTxnResponseData ended) {
       return ErrorCode.of(ended.errorCode());
     }
-    throw new IllegalArgumentException("not a response to a transaction's request: " + response);
+    throw new IllegalArgumentException("not a response to a transactional request: " + response);
   }
 
   private static ErrorCode worst(AddPartitionsToTxnResponseData response) {

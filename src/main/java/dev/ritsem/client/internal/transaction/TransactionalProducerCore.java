@@ -136,7 +136,7 @@ public final class TransactionalProducerCore implements ClientCore {
   /** Commits the records and these offsets; only while {@link #isReady}. */
   public void commit(List<TransactionOffsets> given, long nowMs) {
     if (state != State.READY) {
-      throw new IllegalStateException("nothing can be committed while " + state);
+      throw new IllegalStateException("cannot commit in state " + state);
     }
     given.forEach(offsets::add);
     producer.flush(true);
@@ -230,7 +230,8 @@ public final class TransactionalProducerCore implements ClientCore {
       case INITIALIZING -> fatal(new TimeoutException(what));
       case COMMITTING -> {
         if (commitSent) {
-          fatal(new TimeoutException(what + "; whether it is committed is not known"));
+          fatal(
+              new TimeoutException(what + "; the transaction may or may not have been committed"));
         } else {
           abort(new TimeoutException(what), nowMs);
         }

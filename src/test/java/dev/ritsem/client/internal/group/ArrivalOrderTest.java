@@ -94,7 +94,7 @@ class ArrivalOrderTest {
 
     assertThatThrownBy(() -> let(List.of(places.get(1))))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("come twice");
+        .hasMessageContaining("arrived twice");
   }
 
   @Test

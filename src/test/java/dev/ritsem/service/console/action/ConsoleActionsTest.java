@@ -338,7 +338,7 @@ class ConsoleActionsTest {
             call("ada", "POST", "/api/topics/ada.x/records", value.formatted("true"), 400)
                 .path("error")
                 .asText())
-        .endsWith("the value must be int, and is true.");
+        .endsWith("the value must be int, but is true.");
     call("ada", "DELETE", "/api/schemas/ada.x-value", "", 200);
     assertThat(changes("ada.x-value"))
         .containsExactly("deleted, versions: 1", "version 1 registered");

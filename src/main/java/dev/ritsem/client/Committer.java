@@ -14,9 +14,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Sinks and flows that commit the offsets of processed records, many with each request. When a
- * partition is revoked they commit at once. {@link CommitFailurePolicy} decides whether a failed
- * commit fails the stream.
+ * Sinks and flows that commit the offsets of processed records in batches. When a partition is
+ * revoked they commit immediately. {@link CommitFailurePolicy} decides whether a failed commit
+ * fails the stream.
  */
 public final class Committer {
   private Committer() {}

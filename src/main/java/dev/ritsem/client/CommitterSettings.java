@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * The settings of {@link Committer}. Immutable: every {@code with} method returns a changed copy. A
- * commit is sent when enough records or bytes are collected, when the first of them has waited long
- * enough, when a partition is revoked, and at the end of the stream.
+ * The settings of {@link Committer}. Immutable: every {@code with} method returns a modified copy.
+ * A commit is sent when enough records or bytes are collected, when the first of them has waited
+ * long enough, when a partition is revoked, and at the end of the stream.
  *
- * @param maxBatch records after which a commit is sent, at least 1
- * @param maxBatchBytes bytes of keys and values after which a commit is sent, at least 1
- * @param maxInterval longest wait of a record for its commit
- * @param parallelism most commits without a response, at least 1
+ * @param maxBatch number of records that triggers a commit, at least 1
+ * @param maxBatchBytes size of keys and values, in bytes, that triggers a commit, at least 1
+ * @param maxInterval maximum time that a record waits to be committed
+ * @param parallelism maximum number of in-flight commits, at least 1
  * @param order what a commit means for earlier records
  * @param failurePolicy whether a failed commit fails the stream
  * @param failureListener notified of every failed commit, on the stream's thread
@@ -55,22 +55,22 @@ public record CommitterSettings(
         failure -> {});
   }
 
-  /** The records after which a commit is sent, at least 1. */
+  /** The number of records that triggers a commit, at least 1. */
   public CommitterSettings withMaxBatch(int records) {
     return copy(records, maxBatchBytes, maxInterval, parallelism);
   }
 
-  /** The bytes of keys and values after which a commit is sent, at least 1. */
+  /** The size of keys and values, in bytes, that triggers a commit, at least 1. */
   public CommitterSettings withMaxBatchBytes(long bytes) {
     return copy(maxBatch, bytes, maxInterval, parallelism);
   }
 
-  /** The longest wait of a record for its commit. */
+  /** The maximum time that a record waits to be committed. */
   public CommitterSettings withMaxInterval(Duration interval) {
     return copy(maxBatch, maxBatchBytes, interval, parallelism);
   }
 
-  /** The most commits without a response, at least 1. */
+  /** The maximum number of in-flight commits, at least 1. */
   public CommitterSettings withParallelism(int commits) {
     return copy(maxBatch, maxBatchBytes, maxInterval, commits);
   }

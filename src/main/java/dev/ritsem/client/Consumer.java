@@ -25,12 +25,12 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Sources that read topics. A source fetches up to {@code ritsem.client.prefetch.bytes} ahead of
- * the demand, and no further until records are taken.
+ * the demand, then waits until downstream consumes records.
  *
  * <p>Every source fails if no broker can be reached for {@code
  * ritsem.client.broker.unavailable.max.ms} ({@link BrokersUnavailableException}), if topics or
  * start offsets are not found within {@code default.api.timeout.ms}, and if a record cannot be
- * deserialised ({@link org.apache.kafka.common.errors.RecordDeserializationException}, which names
+ * deserialized ({@link org.apache.kafka.common.errors.RecordDeserializationException}, which names
  * the record).
  */
 public final class Consumer {
@@ -38,8 +38,8 @@ public final class Consumer {
 
   /**
    * A source of the records of the subscribed partitions, in order within each partition. It
-   * commits no offsets: the application stores them, or needs none. It is live, unless {@link
-   * Subscription#stoppingAt} gives it an end.
+   * commits no offsets: the application stores them, or needs none. It runs indefinitely unless
+   * {@link Subscription#stoppingAt} sets an end position.
    */
   public static <K, V> Source<ConsumerRecord<K, V>, Control> plainSource(
       ConsumerSettings<K, V> settings, Subscription subscription) {
@@ -51,8 +51,8 @@ public final class Consumer {
 
   /**
    * A {@link #plainSource} that also emits the lag with each record, and an element whenever all
-   * records of a partition are emitted. With {@code isolation.level=read_committed} the end is that
-   * of the committed records.
+   * records of a partition are emitted. With {@code isolation.level=read_committed} the end is the
+   * last stable offset.
    */
   public static <K, V> Source<Progress<K, V>, Control> progressSource(
       ConsumerSettings<K, V> settings, Subscription subscription) {
@@ -64,24 +64,24 @@ public final class Consumer {
 
   /**
    * A source that is a member of a consumer group. It emits the records of its assigned partitions,
-   * from the committed offset on, each with an offset to be committed by {@link Committer} after
-   * processing: at least once.
+   * starting at the committed offset, each with an offset to commit with {@link Committer} after
+   * processing (at-least-once delivery).
    *
-   * <p>When the group revokes a partition, the source emits nothing more of it and waits until the
-   * emitted records are committed, at most {@code ritsem.client.drain.timeout.ms}. While all
-   * members do so, no record is processed twice. A member that the group has fenced loses its
-   * partitions at once and joins again.
+   * <p>When the group revokes a partition, the source stops emitting its records and waits until
+   * the emitted records are committed, for at most {@code ritsem.client.drain.timeout.ms}. As long
+   * as all members drain in time, no record is processed twice. A member that the group has fenced
+   * loses its partitions immediately and joins again.
    *
-   * <p>With a subscription to partitions instead of topics, the source reads exactly these and is
-   * no member; the group only stores the offsets. Each partition starts where the subscription
-   * says, or else at the committed offset.
+   * <p>With a subscription to partitions instead of topics, the source reads only those partitions
+   * and does not join the group, which only stores the offsets. Each partition starts at the
+   * position given in the subscription, or else at the committed offset.
    *
-   * <p>Besides the failures of all sources, it fails if the group rejects the member for good (not
-   * authorized, group full, instance id in use), if there is no committed offset and {@code
-   * auto.offset.reset} is {@code none}, and if an emitted record is never committed ({@link
-   * UncommittedRecordException}).
+   * <p>In addition to the failures common to all sources, it fails if the group permanently rejects
+   * the member (not authorized, group full, instance id in use), if there is no committed offset
+   * and {@code auto.offset.reset} is {@code none}, and if an emitted record is never committed
+   * ({@link UncommittedRecordException}).
    *
-   * @param subscription topics or a pattern, without start and end; or partitions
+   * @param subscription topics or a pattern, without start or end positions; or partitions
    * @throws IllegalArgumentException if {@code group.id} is missing, or the subscription has a
    *     start or an end for topics
    */
@@ -106,8 +106,8 @@ public final class Consumer {
   }
 
   /**
-   * A {@link #committableSource} that commits each record before it emits it: at most once. A crash
-   * loses at most one record. Each record costs a request.
+   * A {@link #committableSource} that commits each record before it emits it (at-most-once
+   * delivery). A crash loses at most one record. Each record costs a request.
    */
   public static <K, V> Source<ConsumerRecord<K, V>, Control> atMostOnceSource(
       ConsumerSettings<K, V> settings, Subscription subscription) {
@@ -120,21 +120,22 @@ public final class Consumer {
   /**
    * A source that is a member of a share group (KIP-932): the members share the records of all
    * partitions, and each record goes to one of them at a time. Every element has to be accepted,
-   * released or rejected; {@link Acknowledger} sends that to the group. One that is not before its
-   * lock runs out is delivered again, to any member, and a late acknowledgement of it fails.
+   * released or rejected; {@link Acknowledger} sends that to the group. A record that is not
+   * acknowledged before its lock expires is redelivered to any member, and a late acknowledgement
+   * fails.
    *
-   * <p>The source acquires records when the stream demands one and has taken all others, from a
-   * single record up to {@code max.poll.records}, depending on how quickly the stream takes them.
-   * What the stream has not taken after half of the lock time is released.
+   * <p>The source acquires records when there is demand and its buffer is empty. It acquires
+   * between one record and {@code max.poll.records}, depending on how quickly the stream takes
+   * them. Records that are still buffered after half of the lock duration are released.
    *
    * <p>When the source completes, it releases the records that it has not emitted. {@link
-   * Control#stop} waits for the acknowledgements of the others, and {@link Control#shutdown}
+   * Control#stop} waits for the acknowledgements of emitted records, and {@link Control#shutdown}
    * releases them too. The control has no positions, and cannot pause or seek.
    *
-   * <p>It fails like the other sources, and if the group rejects the member for good. Where a new
-   * group begins is a setting of the group ({@code share.auto.offset.reset}).
+   * <p>It fails like the other sources, and if the group permanently rejects the member. The start
+   * position of a new group is a group config ({@code share.auto.offset.reset}).
    *
-   * @param subscription topics, without start and end
+   * @param subscription topics, without start or end positions
    * @throws IllegalArgumentException if {@code group.id} is missing, or the subscription has a
    *     pattern, partitions, a start or an end
    */
@@ -145,11 +146,11 @@ public final class Consumer {
   }
 
   /**
-   * A source that emits each partition as a source of its own, without committing offsets. With a
+   * A source that emits a separate source for each partition, without committing offsets. With a
    * {@code group.id} it is a member of the group, and partitions are assigned and revoked; without
    * one it reads all partitions of the subscription and can have an end.
    *
-   * @see AssignedSource on how long the source of a partition runs
+   * @see AssignedSource for the lifecycle of a partition source
    */
   public static <K, V>
       Source<Pair<TopicPartition, Source<ConsumerRecord<K, V>, NotUsed>>, Control>
@@ -168,7 +169,7 @@ public final class Consumer {
   /**
    * A {@link #plainPartitionedSource(ConsumerSettings, Subscription) plainPartitionedSource} with a
    * handler that returns the start offset of each assigned partition and is notified before it is
-   * revoked: for offsets that the application stores beside its results.
+   * revoked. Use it when the application stores offsets together with its results.
    */
   public static <K, V, A>
       Source<AssignedSource<A, ConsumerRecord<K, V>>, Control> plainPartitionedSource(
@@ -183,10 +184,10 @@ public final class Consumer {
   }
 
   /**
-   * A {@link #committableSource} that emits each assigned partition as a source of its own. When a
-   * partition is revoked, only records that its stream has taken are waited for.
+   * A {@link #committableSource} that emits a separate source for each assigned partition. When a
+   * partition is revoked, the source waits only for records that were already emitted.
    *
-   * @see AssignedSource on how long the source of a partition runs
+   * @see AssignedSource for the lifecycle of a partition source
    */
   public static <K, V>
       Source<Pair<TopicPartition, Source<CommittableMessage<K, V>, NotUsed>>, Control>
@@ -217,13 +218,13 @@ public final class Consumer {
   }
 
   /**
-   * A source that is created again when it fails, after a growing pause. Its control stays the
-   * same: it controls the running source, or the next one during a pause, and paused partitions
-   * stay paused. The source is not created again after it completes or is stopped by its control.
+   * A source that restarts with exponential backoff when it fails. Its control stays the same: it
+   * controls the running source, or the next one during a backoff, and paused partitions stay
+   * paused. The source is not restarted after it completes or is stopped by its control.
    *
-   * @param settings the pauses, and the most restarts within a time
+   * @param settings the backoff, and the maximum number of restarts within a period
    * @param sources creates a source, for example {@code () -> Consumer.committableSource(…)}, with
-   *     the stages that are to start again with it
+   *     the stages that should restart with it
    */
   public static <E> Source<E, Control> restartingSource(
       RestartSettings settings, Creator<Source<E, Control>> sources) {

@@ -14,8 +14,8 @@ import org.apache.kafka.common.serialization.Deserializer;
 
 /**
  * The settings of a consuming stream, with the names and defaults of Kafka's consumer ({@link
- * ConsumerKeys}). Immutable: every {@code with} method returns a changed copy, or throws a {@link
- * SettingsException} if the value is not allowed or contradicts another one.
+ * ConsumerKeys}). Immutable: every {@code with} method returns a modified copy, or throws a {@link
+ * SettingsException} if the value is invalid or conflicts with another setting.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
@@ -47,8 +47,7 @@ public final class ConsumerSettings<K, V> {
   /**
    * Settings from the properties of Kafka's consumer.
    *
-   * @throws SettingsException if a name is unknown, a value not allowed, or values contradict each
-   *     other
+   * @throws SettingsException if a name is unknown, a value is invalid, or settings conflict
    */
   public static <K, V> ConsumerSettings<K, V> create(
       Map<String, String> properties,
@@ -59,7 +58,7 @@ public final class ConsumerSettings<K, V> {
             ClientConfig.of(ConsumerKeys.ALL, properties), keyDeserializer, valueDeserializer));
   }
 
-  /** The brokers to connect to first: {@code host:port}, with commas between them. */
+  /** The bootstrap servers, as a comma-separated list of {@code host:port} pairs. */
   public ConsumerSettings<K, V> withBootstrapServers(String servers) {
     return with(ConnectionKeys.BOOTSTRAP_SERVERS, servers);
   }
@@ -79,37 +78,37 @@ public final class ConsumerSettings<K, V> {
     return with(ConsumerKeys.GROUP_INSTANCE_ID, instanceId);
   }
 
-  /** The longest wait for the commits of delivered records when a partition is revoked. */
+  /** The maximum time to wait for the commits of delivered records when a partition is revoked. */
   public ConsumerSettings<K, V> withDrainTimeout(Duration timeout) {
     return with(ConsumerKeys.DRAIN_TIMEOUT_MS, timeout.toMillis());
   }
 
-  /** The longest wait for an {@link AssignmentHandler} to return start positions. */
+  /** The maximum time to wait for an {@link AssignmentHandler} to return start positions. */
   public ConsumerSettings<K, V> withAssignmentTimeout(Duration timeout) {
     return with(ConsumerKeys.ASSIGNMENT_TIMEOUT_MS, timeout.toMillis());
   }
 
-  /** The start where no offset is given or committed: "earliest", "latest" or "none". */
+  /** Where to start if no offset is given or committed: "earliest", "latest" or "none". */
   public ConsumerSettings<K, V> withAutoOffsetReset(String reset) {
     return with(ConsumerKeys.AUTO_OFFSET_RESET, reset);
   }
 
-  /** The bytes that are fetched ahead of the stream's demand. */
+  /** The maximum number of bytes to prefetch ahead of the stream's demand. */
   public ConsumerSettings<K, V> withPrefetchBytes(long bytes) {
     return with(ConsumerKeys.PREFETCH_BYTES, bytes);
   }
 
-  /** The value of one setting. */
+  /** Sets a typed setting. */
   public <T> ConsumerSettings<K, V> with(Setting<T> setting, T value) {
     return copy(config.client().with(setting, value));
   }
 
-  /** The value of one of Kafka's consumer properties. */
+  /** Sets one of Kafka's consumer properties. */
   public ConsumerSettings<K, V> withProperty(String name, String value) {
     return copy(config.client().with(name, value));
   }
 
-  /** The way to the brokers, instead of TCP to {@code bootstrap.servers}. */
+  /** A custom transport to the brokers, instead of TCP to {@code bootstrap.servers}. */
   public ConsumerSettings<K, V> withConnector(Connector connector) {
     return copy(config.client().withConnector(connector));
   }
@@ -122,12 +121,12 @@ public final class ConsumerSettings<K, V> {
     return copy(config.client().withConnectionListener(listener));
   }
 
-  /** The clock of timeouts and retries: for tests. */
+  /** The clock used for timeouts and retries. Intended for tests. */
   public ConsumerSettings<K, V> withClock(Clock clock) {
     return copy(config.client().withClock(clock));
   }
 
-  /** The value of a setting: the given one, or its default. */
+  /** Returns the configured value of a setting, or its default. */
   public <T> T get(Setting<T> setting) {
     return config.client().get(setting);
   }

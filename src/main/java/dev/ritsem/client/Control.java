@@ -13,19 +13,19 @@ import org.apache.kafka.common.TopicPartition;
  */
 public interface Control {
   /**
-   * Completes the source: it emits nothing more, and drops what it fetched ahead. Emitted records
-   * continue downstream. A member of a group stays one until these are committed, at most {@code
-   * ritsem.client.drain.timeout.ms}.
+   * Completes the source: it stops emitting and discards prefetched records. Emitted records
+   * continue downstream. A group member stays in its group until they are committed, for at most
+   * {@code ritsem.client.drain.timeout.ms}.
    *
-   * @return completes when the source has ended and its connections are closed
+   * @return completes when the source has terminated and its connections are closed
    */
   CompletionStage<Done> stop();
 
   /**
-   * Ends the source without waiting for emitted records; commits that were sent are completed. The
-   * same as {@link #stop} for a source that commits no offsets.
+   * Terminates the source without waiting for emitted records; commits that were sent are
+   * completed. The same as {@link #stop} for a source that commits no offsets.
    *
-   * @return completes when the source has ended and its connections are closed
+   * @return completes when the source has terminated and its connections are closed
    */
   CompletionStage<Done> shutdown();
 
@@ -38,7 +38,7 @@ public interface Control {
    */
   <T> CompletionStage<T> drainAndShutdown(CompletionStage<T> streamCompletion, Executor executor);
 
-  /** Completes when the source has ended for any reason and its connections are closed. */
+  /** Completes when the source has terminated for any reason and its connections are closed. */
   CompletionStage<Done> isShutdown();
 
   /**
@@ -49,25 +49,25 @@ public interface Control {
   CompletionStage<Map<TopicPartition, Long>> positions();
 
   /**
-   * Pauses partitions: the source emits and fetches nothing more of them, and keeps what it has
-   * fetched as far as the credit allows. They stay paused when they are revoked and assigned again.
-   * Partitions that are not assigned can be paused too.
+   * Pauses partitions: the source stops fetching and emitting their records, and keeps prefetched
+   * records within the prefetch limit. The partitions stay paused when they are revoked and
+   * assigned again. Partitions that are not assigned can be paused too.
    *
-   * @return completes when they are paused; records emitted before continue downstream
+   * @return completes when they are paused; records already emitted continue downstream
    */
   CompletionStage<Done> pause(Set<TopicPartition> partitions);
 
   /**
-   * Resumes paused partitions, with the records that were fetched before.
+   * Resumes paused partitions, starting with their prefetched records.
    *
    * @return completes when they are resumed
    */
   CompletionStage<Done> resume(Set<TopicPartition> partitions);
 
   /**
-   * Moves a partition to another position and drops what was fetched of it. Records emitted before
-   * continue downstream but are no longer committed. In a partitioned source the running source of
-   * the partition completes, and a new one is emitted.
+   * Seeks to a new position in a partition and discards its prefetched records. Records already
+   * emitted continue downstream but are no longer committed. In a partitioned source the running
+   * source of the partition completes, and a new one is emitted.
    *
    * @param start the new position; {@link StartAt#reset} stands for {@code auto.offset.reset}
    * @return completes when the next record is the one at the new position; fails if the partition
@@ -76,7 +76,8 @@ public interface Control {
   CompletionStage<Done> seek(TopicPartition partition, StartAt start);
 
   /**
-   * The records between the position and the end of each partition, as of the last fetch response.
+   * The number of records between the position and the end of each partition, as of the last fetch
+   * response.
    */
   default CompletionStage<Map<TopicPartition, Long>> lag() {
     return metrics().thenApply(ConsumerMetrics::lag);

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Sinks and flows that write records. Each running stream is a producer with connections of its
- * own. By default it is idempotent: every record is stored once, and in order within its partition,
- * whatever is retried.
+ * Sinks and flows that write records. Each running stream is a producer with its own connections.
+ * By default it is idempotent: every record is stored once, and in order within its partition, even
+ * after retries.
  *
  * <p>A record that can never be stored fails the stream, unless {@link
  * ProducerSettings#withRejectionPolicy} decides otherwise. A stream also fails if a record is not
@@ -29,7 +29,7 @@ public final class Producer {
   private Producer() {}
 
   /**
-   * A sink that sends records. It exerts back-pressure while {@code buffer.memory} is full of
+   * A sink that sends records. It applies backpressure while {@code buffer.memory} is full of
    * unacknowledged records.
    *
    * @return the materialized value completes when all records are acknowledged and the connections
@@ -86,7 +86,7 @@ public final class Producer {
 
   /**
    * A sink that sends records and commits the offset of each envelope when its records are
-   * acknowledged, or skipped by the rejection policy: at least once.
+   * acknowledged, or skipped by the rejection policy (at-least-once delivery).
    *
    * @return the materialized value completes when everything is sent and committed
    */

@@ -13,8 +13,8 @@ import org.apache.kafka.common.serialization.Serializer;
 
 /**
  * The settings of a producing stream, with the names and defaults of Kafka's producer ({@link
- * ProducerKeys}). Immutable: every {@code with} method returns a changed copy, or throws a {@link
- * SettingsException} if the value is not allowed or contradicts another one.
+ * ProducerKeys}). Immutable: every {@code with} method returns a modified copy, or throws a {@link
+ * SettingsException} if the value is invalid or conflicts with another setting.
  *
  * @param <K> type of the keys
  * @param <V> type of the values
@@ -35,8 +35,7 @@ public final class ProducerSettings<K, V> {
   /**
    * Settings from the properties of Kafka's producer.
    *
-   * @throws SettingsException if a name is unknown, a value not allowed, or values contradict each
-   *     other
+   * @throws SettingsException if a name is unknown, a value is invalid, or settings conflict
    */
   public static <K, V> ProducerSettings<K, V> create(
       Map<String, String> properties, Serializer<K> keySerializer, Serializer<V> valueSerializer) {
@@ -49,7 +48,7 @@ public final class ProducerSettings<K, V> {
             null));
   }
 
-  /** The brokers to connect to first: {@code host:port}, with commas between them. */
+  /** The bootstrap servers, as a comma-separated list of {@code host:port} pairs. */
   public ProducerSettings<K, V> withBootstrapServers(String servers) {
     return with(ConnectionKeys.BOOTSTRAP_SERVERS, servers);
   }
@@ -64,42 +63,42 @@ public final class ProducerSettings<K, V> {
     return with(ProducerKeys.ACKS, acks);
   }
 
-  /** The milliseconds that a batch which is not full waits for more records. */
+  /** How long an incomplete batch waits for more records, in milliseconds. */
   public ProducerSettings<K, V> withLingerMs(long lingerMs) {
     return with(ProducerKeys.LINGER_MS, lingerMs);
   }
 
-  /** The bytes up to which records of a partition are sent as one batch. */
+  /** The maximum size of a batch for one partition, in bytes. */
   public ProducerSettings<K, V> withBatchSize(int bytes) {
     return with(ProducerKeys.BATCH_SIZE, bytes);
   }
 
-  /** The bytes of unacknowledged records from which on the stream exerts back-pressure. */
+  /** The maximum bytes of unacknowledged records before the stream applies backpressure. */
   public ProducerSettings<K, V> withBufferMemory(long bytes) {
     return with(ProducerKeys.BUFFER_MEMORY, bytes);
   }
 
-  /** The compression of batches: "none", "gzip", "snappy", "lz4" or "zstd". */
+  /** The compression codec: "none", "gzip", "snappy", "lz4" or "zstd". */
   public ProducerSettings<K, V> withCompressionType(String compressionType) {
     return with(ProducerKeys.COMPRESSION_TYPE, compressionType);
   }
 
-  /** The value of one setting. */
+  /** Sets a typed setting. */
   public <T> ProducerSettings<K, V> with(Setting<T> setting, T value) {
     return copy(config.client().with(setting, value));
   }
 
-  /** The value of one of Kafka's producer properties. */
+  /** Sets one of Kafka's producer properties. */
   public ProducerSettings<K, V> withProperty(String name, String value) {
     return copy(config.client().with(name, value));
   }
 
-  /** The way to the brokers, instead of TCP to {@code bootstrap.servers}. */
+  /** A custom transport to the brokers, instead of TCP to {@code bootstrap.servers}. */
   public ProducerSettings<K, V> withConnector(Connector connector) {
     return copy(config.client().withConnector(connector));
   }
 
-  /** The partitioner of records that name no partition, instead of the built-in one. */
+  /** The partitioner for records without an explicit partition, instead of the built-in one. */
   public ProducerSettings<K, V> withPartitioner(Partitioner partitioner) {
     return new ProducerSettings<>(config.with(partitioner));
   }
@@ -112,7 +111,7 @@ public final class ProducerSettings<K, V> {
     return copy(config.client().withConnectionListener(listener));
   }
 
-  /** The clock of timeouts and retries: for tests. */
+  /** The clock used for timeouts and retries. Intended for tests. */
   public ProducerSettings<K, V> withClock(Clock clock) {
     return copy(config.client().withClock(clock));
   }
@@ -122,7 +121,7 @@ public final class ProducerSettings<K, V> {
     return new ProducerSettings<>(config.with(policy));
   }
 
-  /** The value of a setting: the given one, or its default. */
+  /** Returns the configured value of a setting, or its default. */
   public <T> T get(Setting<T> setting) {
     return config.client().get(setting);
   }

@@ -9,9 +9,9 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Factories of {@link Subscription}s. They start at {@code auto.offset.reset} (a group: at the
- * committed offset) and have no end, unless {@link Subscription#startingAt} and {@link
- * Subscription#stoppingAt} change that.
+ * Factory methods for {@link Subscription}s. They start at {@code auto.offset.reset} (or, in a
+ * group, at the committed offset) and have no end, unless {@link Subscription#startingAt} and
+ * {@link Subscription#stoppingAt} change that.
  */
 public final class Subscriptions {
   private Subscriptions() {}
@@ -55,12 +55,12 @@ public final class Subscriptions {
     return new Subscription(Optional.empty(), Set.of(), starts, StartAt.reset(), StopAt.never());
   }
 
-  /** One partition from an offset on. */
+  /** One partition starting at the given offset. */
   public static Subscription assignmentWithOffset(TopicPartition partition, long offset) {
     return assignmentWithOffset(Map.of(partition, offset));
   }
 
-  /** Partitions, each from an offset on. */
+  /** Partitions, each starting at the given offset. */
   public static Subscription assignmentWithOffset(Map<TopicPartition, Long> offsets) {
     Map<TopicPartition, StartAt> starts = new HashMap<>();
     offsets.forEach((partition, offset) -> starts.put(partition, StartAt.offset(offset)));
@@ -68,16 +68,16 @@ public final class Subscriptions {
   }
 
   /**
-   * One partition from the first record on whose timestamp is this or later; in milliseconds since
-   * 1970.
+   * One partition starting at the first record at or after the given timestamp, in milliseconds
+   * since the epoch.
    */
   public static Subscription assignmentOffsetsForTimes(TopicPartition partition, long timestampMs) {
     return assignmentOffsetsForTimes(Map.of(partition, timestampMs));
   }
 
   /**
-   * Partitions, each from the first record on whose timestamp is this or later; in milliseconds
-   * since 1970.
+   * Partitions, each starting at the first record at or after the given timestamp, in milliseconds
+   * since the epoch.
    */
   public static Subscription assignmentOffsetsForTimes(Map<TopicPartition, Long> timestampsMs) {
     Map<TopicPartition, StartAt> starts = new HashMap<>();

@@ -19,17 +19,17 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Streams that read, transform and write exactly once: the written records and the offsets of the
- * read ones are committed in the same transaction.
+ * Streams that read, transform and write exactly once: the produced records and the consumed
+ * offsets are committed in the same transaction.
  *
  * <p>Elements may overtake each other between source and sink ({@code mapAsyncUnordered}); the sink
  * restores their order. When the group revokes a partition, the transaction with its records is
- * committed at once, within {@code ritsem.client.drain.timeout.ms} and at most ten seconds more;
- * later records are dropped, since the new owner reads them. The group rejects the offsets of a
- * member that it has fenced (KIP-447).
+ * committed immediately, within {@code ritsem.client.drain.timeout.ms} and at most ten seconds
+ * more; later records are dropped, since the new owner reads them. The group rejects the offsets of
+ * a member that it has fenced (KIP-447).
  *
- * <p>Any other failure aborts the open transaction and fails the stream. Restarted, for example by
- * {@link akka.stream.javadsl.RestartSource}, it continues from the committed offsets.
+ * <p>Any other failure aborts the open transaction and fails the stream. When restarted, for
+ * example by {@link akka.stream.javadsl.RestartSource}, it continues from the committed offsets.
  */
 public final class Transactional {
   private Transactional() {}
@@ -54,7 +54,7 @@ public final class Transactional {
   /**
    * A {@link Consumer#committablePartitionedSource(ConsumerSettings, Subscription)
    * committablePartitionedSource} that reads only committed records. The partitions can share a
-   * transactional sink, or have one each, with a transactional id of its own.
+   * transactional sink, or each use a separate sink with its own transactional id.
    */
   public static <K, V>
       Source<Pair<TopicPartition, Source<CommittableMessage<K, V>, NotUsed>>, Control>
@@ -65,8 +65,8 @@ public final class Transactional {
   /**
    * A sink that sends the records of envelopes and commits them with the offsets of the envelopes.
    *
-   * @param transactionalId the name of the stream's producer, the same after a restart; each
-   *     running stream needs its own
+   * @param transactionalId identifies the stream's producer and must be stable across restarts;
+   *     each running stream needs its own
    * @return the materialized value completes when everything is committed
    */
   public static <K, V> Sink<ProducerEnvelope<K, V, CommittableOffset>, CompletionStage<Done>> sink(
@@ -74,7 +74,7 @@ public final class Transactional {
     return sink(settings, TransactionalSourceSettings.create(transactionalId));
   }
 
-  /** A {@link #sink(ProducerSettings, String) sink} with other settings of its transactions. */
+  /** A {@link #sink(ProducerSettings, String) sink} with custom transaction settings. */
   public static <K, V> Sink<ProducerEnvelope<K, V, CommittableOffset>, CompletionStage<Done>> sink(
       ProducerSettings<K, V> settings, TransactionalSourceSettings transactions) {
     return flow(settings, transactions).toMat(Sink.ignore(), Keep.right());
@@ -104,7 +104,7 @@ public final class Transactional {
     return flow(settings, TransactionalSourceSettings.create(transactionalId));
   }
 
-  /** A {@link #flow(ProducerSettings, String) flow} with other settings of its transactions. */
+  /** A {@link #flow(ProducerSettings, String) flow} with custom transaction settings. */
   public static <K, V>
       Flow<
               ProducerEnvelope<K, V, CommittableOffset>,

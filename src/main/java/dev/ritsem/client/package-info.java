@@ -1,9 +1,9 @@
 /**
  * Akka Streams for Kafka topics: sources that read, sinks and flows that write, and an admin
- * client. They work with Ritsem and with Apache Kafka, and use the names that Alpakka Kafka has.
+ * client. They work with Ritsem and with Apache Kafka, and follow Alpakka Kafka's naming.
  *
  * <p>A first example: read a topic as a member of a consumer group, write each value to another
- * topic, and commit the offsets. Stop in order at the end.
+ * topic, and commit the offsets. Then shut down gracefully.
  *
  * <pre>{@code
  * ActorSystem system = ActorSystem.create("billing");
@@ -50,7 +50,7 @@
  *
  * <p>Clients connect over TCP, with the TLS and SASL properties of Kafka's clients, or without a
  * socket to a node in the same JVM ({@code withConnector} of the settings). Failures are the
- * exceptions of {@code org.apache.kafka.common.errors}, and the few of this package. Everything
+ * exceptions of {@code org.apache.kafka.common.errors}, and a few from this package. Everything
  * below {@code client.internal} can change in any version.
  */
 @NullMarked

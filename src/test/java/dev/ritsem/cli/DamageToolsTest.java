@@ -123,8 +123,7 @@ class DamageToolsTest {
     ToolRun run = run("verify tiered --repair-wait 0");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(run.out())
-        .startsWith("tiered-0 in the remote storage: damaged offset 1, NOT repaired");
+    assertThat(run.out()).startsWith("tiered-0 in remote storage: damaged offset 1, NOT repaired");
     assertThat(run("health").out()).startsWith("FAILING").contains("tiered-0: offset 1");
 
     flip(objects(), "tiered", 1);

@@ -15,11 +15,11 @@ RUN useradd --uid 1000 --home-dir /opt/ritsem --shell /bin/bash appuser \
     && chown appuser /var/lib/kafka/data \
     && chmod 700 /var/lib/kafka/data \
     && ln -s /opt/ritsem/conf/docker/run /etc/kafka/docker/run \
-    # Writes the class archives, which shorten every start.
+    # Writes the class archives, which speed up startup.
     && /opt/ritsem/bin/ritsem warm-up
 
 ENV PATH=/opt/ritsem/bin:/usr/local/bin:/usr/bin:/bin
-# A number, so that Kubernetes can verify runAsNonRoot.
+# A numeric user ID, so that Kubernetes can verify runAsNonRoot.
 USER 1000
 EXPOSE 9092
 VOLUME ["/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"]

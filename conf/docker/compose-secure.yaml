@@ -13,7 +13,7 @@ x-node: &node
     KAFKA_DEFAULT_REPLICATION_FACTOR: 3
     KAFKA_MIN_INSYNC_REPLICAS: 2
 
-# With keys in /etc/kafka/secrets a PLAINTEXT listener speaks SASL_SSL.
+# If /etc/kafka/secrets contains keys, PLAINTEXT listeners use SASL_SSL instead.
 services:
   node1:
     <<: *node

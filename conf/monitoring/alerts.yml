@@ -1,4 +1,4 @@
-# Alerts for a Ritsem cluster; prometheus.yml loads them. Each says what clients notice, and what to do first.
+# Alerting rules for a Ritsem cluster, loaded by prometheus.yml. Each rule states the impact and the first action to take.
 groups:
   - name: ritsem
     rules:
@@ -7,16 +7,16 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} partitions have no leader: nobody can write to them or read from them"
-          action: Start the nodes that hold their last in-sync replicas
+          summary: "{{ $value }} partitions have no leader and are unavailable for reads and writes"
+          action: Start the nodes that host their last in-sync replicas
 
       - alert: RitsemPartitionsUnderMinIsr
         expr: sum(kafka_server_replicamanager_underminisrpartitioncount) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} partitions reject writes with acks=all, because too few replicas are in sync"
-          action: Start the missing nodes, or look for one that is too slow
+          summary: "{{ $value }} partitions are rejecting writes with acks=all because too few replicas are in sync"
+          action: Start the nodes that are down, or look for a slow node
 
       - alert: RitsemNoController
         expr: sum(kafka_controller_kafkacontroller_activecontrollercount) != 1
@@ -24,96 +24,96 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value }} active controllers: topics and leaders cannot change"
-          action: Check that a majority of the voters runs and that they reach each other
+          action: Check that a majority of the voters are running and can reach each other
 
       - alert: RitsemNodeDown
         expr: up{job="ritsem"} == 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not respond"
-          action: Read the end of its log, then start it
+          summary: "{{ $labels.instance }} is not responding"
+          action: Check the end of the node's log, then restart the node
 
       - alert: RitsemUnderReplicated
         expr: sum by (instance) (kafka_server_replicamanager_underreplicatedpartitions) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} partitions led by {{ $labels.instance }} lack a replica"
-          action: Look for a node that is down or behind
+          summary: "{{ $value }} partitions led by {{ $labels.instance }} are under-replicated"
+          action: Look for a node that is down or lagging
 
       - alert: RitsemNextRestartStopsWrites
         expr: sum by (topic) (kafka_topic_partitions_stopped_by_restarts) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.topic }} has no more replicas than min.insync.replicas: the next restart of a node stops writes with acks=all"
-          action: Give its partitions another replica with 'ritsem move', or lower min.insync.replicas of the topic
+          summary: "{{ $labels.topic }} has no more replicas than min.insync.replicas: the next node restart will block writes with acks=all"
+          action: Add a replica to its partitions with 'ritsem move', or lower the topic's min.insync.replicas
 
       - alert: RitsemDiskNearlyFull
         expr: ritsem_log_logmanager_usablebytes / ritsem_log_logmanager_totalbytes < 0.1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the disk below {{ $labels.logDirectory }} of {{ $labels.instance }} is free: a full one takes no records"
+          summary: "{{ $value | humanizePercentage }} of the disk for {{ $labels.logDirectory }} on {{ $labels.instance }} is free: writes will fail when it is full"
           action: Lower retention.bytes or retention.ms of the largest topics, or move partitions to other nodes
 
       - alert: RitsemLogDirectoryFailed
         expr: kafka_log_logmanager_offlinelogdirectorycount > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} log directories of {{ $labels.instance }} have failed"
-          action: Replace the disk and start the node again
+          summary: "{{ $value }} log directories on {{ $labels.instance }} have failed"
+          action: Replace the disk and restart the node
 
       - alert: RitsemDamageFound
         expr: increase(ritsem_log_integrity_damagedranges_total[1h]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has found damaged records on its disks, and repairs them from other replicas if it can"
-          action: Check its disks, and run 'ritsem verify' to look for more damage
+          summary: "{{ $labels.instance }} found corrupt records on its disks and will repair them from other replicas if possible"
+          action: Check its disks, and run 'ritsem verify' to look for further corruption
 
       - alert: RitsemDamageNotRepaired
         expr: ritsem_log_integrity_suspectreplicas > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} replicas on {{ $labels.instance }} are still damaged, short or diverged: consumers may not get some records"
-          action: "'ritsem health' names the offsets. Start the nodes that are down, because they may have an intact copy"
+          summary: "{{ $value }} replicas on {{ $labels.instance }} are still corrupt, truncated or diverged: consumers may be unable to read some records"
+          action: "'ritsem health' shows the affected offsets. Start the nodes that are down, because they may have an intact copy"
 
       - alert: RitsemRecordsLost
         expr: sum(ritsem_log_integrity_partitionswithlostrecords) > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} partitions have lost acknowledged records, at the end of the log or in the remote storage"
-          action: "'ritsem health' names the offsets and the next step"
+          summary: "{{ $value }} partitions have lost acknowledged records, at the end of the log or in remote storage"
+          action: "'ritsem health' shows the affected offsets and the next step"
 
       - alert: RitsemTierFails
         expr: increase(kafka_server_brokertopicmetrics_remotecopyerrors_total{topic=""}[15m]) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} cannot copy segments to the remote storage: they fill its disks"
-          action: "'ritsem health' has the reason, and what to do"
+          summary: "{{ $labels.instance }} cannot upload segments to remote storage, so they are accumulating on its disks"
+          action: "'ritsem health' shows the cause and the next step"
 
       - alert: RitsemCertificateExpires
         expr: ritsem_network_socketserver_certificateexpiryseconds - time() < 14 * 86400
         labels: { severity: critical }
         annotations:
-          summary: "The certificate of listener {{ $labels.listener }} of {{ $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}; clients then cannot connect{{ else }}has expired: clients cannot connect{{ end }}"
-          action: Replace its key store, for example with 'ritsem secure renew'; the node reads it again by itself
+          summary: "The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}, after which clients cannot connect{{ else }}has expired: clients cannot connect{{ end }}"
+          action: Replace its key store, for example with 'ritsem secure renew'; the node reloads it automatically
 
       - alert: RitsemCompactionStopped
         expr: kafka_log_logcleanermanager_uncleanable_partitions_count > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} logs of {{ $labels.instance }} have damaged records: they are not compacted any more, and grow"
-          action: Find "compaction failed" in its log, let another replica lead, and move this one to another node
+          summary: "{{ $value }} logs on {{ $labels.instance }} are no longer compacted because of corrupt records and will keep growing"
+          action: Search the node's log for "compaction failed", move leadership to another replica, and reassign the corrupt replica to another node
 
       - alert: RitsemUncleanElection
         expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: A replica that was not in sync became leader, so acknowledged records may be lost
+          summary: An out-of-sync replica became leader, so acknowledged records may be lost
           action: Check unclean.leader.election.enable and compare the topic with its source
 
       - alert: RitsemEventLoopsBusy
@@ -121,7 +121,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The threads of {{ $labels.instance }} that serve clients are idle for less than 20 % of the time"
+          summary: "The network threads of {{ $labels.instance }} are idle less than 20% of the time"
           action: Move leaders to other nodes, or raise num.network.threads if there are free cores
 
       - alert: RitsemHotPartition
@@ -129,31 +129,31 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} partitions have more traffic than moves can even out: their leaders are the first nodes to be too slow"
-          action: "'ritsem health' names them, with the cause and what to do"
+          summary: "{{ $value }} partitions have too much traffic to balance by reassignment: their leaders will be overloaded first"
+          action: "'ritsem health' shows the partitions, the cause and the next step"
 
       - alert: RitsemFewFilesLeft
         expr: process_open_fds / process_max_fds > 0.8
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} uses more than 80 % of the files that it may open"
+          summary: "{{ $labels.instance }} is using more than 80% of its open file limit"
           action: Raise the limit (ulimit -n, LimitNOFILE)
 
       - alert: RitsemPartitionsHeld
         expr: kafka_server_replicamanager_partitionswithlatetransactionscount > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} partitions of {{ $labels.instance }} have a transaction that should have ended: consumers of committed records stand still"
-          action: Find it with 'ritsem transactions find-hanging --broker-id ID', and end it with 'ritsem transactions abort'
+          summary: "{{ $value }} partitions on {{ $labels.instance }} have a hanging transaction that blocks read_committed consumers"
+          action: Find it with 'ritsem transactions find-hanging --broker-id ID', and abort it with 'ritsem transactions abort'
 
       - alert: RitsemGroupHeld
         expr: max by (consumergroup) (kafka_consumergroup_held_seconds) > 300
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.consumergroup }} gets no more records: a transaction has been open for {{ $value | humanizeDuration }}"
-          action: "'ritsem health {{ $labels.consumergroup }}' names the transaction, and how to end it if its producer is gone"
+          summary: "{{ $labels.consumergroup }} is blocked by a transaction that has been open for {{ $value | humanizeDuration }}"
+          action: "'ritsem health {{ $labels.consumergroup }}' shows the transaction and how to abort it if its producer is gone"
 
       - alert: RitsemGroupBehind
         expr: |
@@ -162,8 +162,8 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.consumergroup }} reads {{ $labels.topic }} {{ $value | humanizeDuration }} late"
-          action: Check that its members run, and whether the lag grows
+          summary: "{{ $labels.consumergroup }} is lagging by {{ $value | humanizeDuration }} on {{ $labels.topic }}"
+          action: Check that its consumers are running and whether the lag is growing
 
       - alert: RitsemGroupStandsStill
         expr: |
@@ -173,5 +173,5 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.consumergroup }} has records to read in {{ $labels.topic }} and commits nothing"
-          action: Look for a record that its members cannot process
+          summary: "{{ $labels.consumergroup }} has lag on {{ $labels.topic }} but is not committing offsets"
+          action: Look for a poison record that its consumers cannot process

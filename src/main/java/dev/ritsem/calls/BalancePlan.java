@@ -30,11 +30,11 @@ public record BalancePlan(
 
   /** The reason of a move. */
   public enum Cause {
-    LEAVING("its node leaves"),
+    LEAVING("its node is leaving"),
     LOST("its node is lost"),
-    RACK("two replicas are in one rack"),
+    RACK("two replicas are in the same rack"),
     DISK("a disk is too full"),
-    LEADERSHIP("leaderships are uneven"),
+    LEADERSHIP("leadership is uneven"),
     SHARE("a new node gets its share"),
     TOPIC("its topic is spread unevenly"),
     LOAD("load is uneven");

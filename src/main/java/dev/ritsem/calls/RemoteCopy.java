@@ -35,7 +35,7 @@ public record RemoteCopy(
         0,
         WITHOUT_STORAGE,
         "node %d has no remote storage".formatted(node.value()),
-        "Restart it with the settings of the other nodes for tiered storage, such as ritsem.tier",
+        "Restart it with the same tiered storage settings as the other nodes, such as ritsem.tier",
         List.of());
   }
 

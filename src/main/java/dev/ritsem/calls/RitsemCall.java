@@ -73,7 +73,7 @@ public record RitsemCall<Q, R>(
     String text = data == null ? "" : StandardCharsets.UTF_8.decode(data.duplicate()).toString();
     if (data == null && response.errorCode() == ErrorCode.INVALID_REQUEST.code()) {
       throw new UnsupportedVersionException(
-          "The node's version of Ritsem does not have the call " + name);
+          "The node's Ritsem version does not support the call " + name);
     }
     if (response.errorCode() != ErrorCode.NONE.code()) {
       throw Errors.forCode(response.errorCode()).exception(text.isEmpty() ? null : text);
@@ -107,7 +107,7 @@ public record RitsemCall<Q, R>(
   public Q arguments(Received request) {
     if (request.json().remaining() > requestBytesMax) {
       throw WireException.invalidRequest(
-          "A call has at most %,d bytes.".formatted(requestBytesMax));
+          "A call must not exceed %,d bytes.".formatted(requestBytesMax));
     }
     Q arguments;
     try {
@@ -118,7 +118,7 @@ public record RitsemCall<Q, R>(
       arguments = null;
     }
     if (arguments == null) {
-      throw WireException.invalidRequest("The request of %s is malformed.".formatted(name));
+      throw WireException.invalidRequest("The %s request is malformed.".formatted(name));
     }
     return arguments;
   }

@@ -29,7 +29,7 @@ public final class WireJson {
     try {
       return MAPPER.readValue(json, type);
     } catch (JsonProcessingException e) {
-      throw new UncheckedIOException("A node has sent an unreadable " + type.getSimpleName(), e);
+      throw new UncheckedIOException("A node sent an unreadable " + type.getSimpleName(), e);
     }
   }
 }

@@ -42,7 +42,7 @@ public final class KafkaOnlyKeys {
       List.of(PROVIDERS + ".", "rsm.config.", "rlmm.config.");
 
   private static final Handling OF_LISTENER =
-      new Handling(Effect.REFUSED, "this setting cannot differ between listeners");
+      new Handling(Effect.REFUSED, "this setting cannot be configured per listener");
 
   private static final Set<String> CLUSTER_KEYS =
       Set.of("controller.quorum.voters", "controller.quorum.bootstrap.servers", "process.roles");
@@ -51,7 +51,7 @@ public final class KafkaOnlyKeys {
 
   static {
     ignore(
-        "membership and failure detection follow ritsem.cluster.profile",
+        "membership and failure detection are configured by ritsem.cluster.profile",
         """
         broker.heartbeat.interval.ms broker.session.timeout.ms controller.socket.timeout.ms
         controller.quorum.append.linger.ms controller.quorum.election.backoff.max.ms
@@ -62,13 +62,13 @@ public final class KafkaOnlyKeys {
         socket.connection.setup.timeout.max.ms socket.connection.setup.timeout.ms
         """);
     ignore(
-        "requests run on event loops (num.network.threads), and waiting ones are woken directly",
+        "requests run on event loops (num.network.threads), and there is no request purgatory",
         """
         num.io.threads queued.max.requests delete.records.purgatory.purge.interval.requests
         fetch.purgatory.purge.interval.requests producer.purgatory.purge.interval.requests
         """);
     ignore(
-        "the cluster's metadata are kept in a journal of their own",
+        "cluster metadata is stored in a separate journal",
         """
         controller.performance.always.log.threshold.ms controller.performance.sample.period.ms
         internal.metadata.delete.delay.millis internal.metadata.log.segment.bytes
@@ -77,13 +77,13 @@ public final class KafkaOnlyKeys {
         metadata.max.idle.interval.ms metadata.max.retention.bytes metadata.max.retention.ms
         """);
     ignore(
-        "metrics are shown through JMX and Micrometer",
+        "metrics are exposed through JMX and Micrometer",
         """
         auto.include.jmx.reporter kafka.metrics.polling.interval.secs kafka.metrics.reporters
         metrics.num.samples metrics.recording.level metrics.sample.window.ms
         """);
     ignore(
-        "the share coordinator is part of each broker, and deletes old records by their size",
+        "the share coordinator is built into each broker and prunes old records by size",
         """
         group.share.initialize.retry.interval.ms group.share.persister.class.name
         share.coordinator.cached.buffer.max.bytes
@@ -92,26 +92,26 @@ public final class KafkaOnlyKeys {
         share.fetch.purgatory.purge.interval.requests
         """);
     ignore(
-        "coordinators assign at once and have no threads or buffers of their own",
+        "coordinators compute assignments inline and have no dedicated threads or buffers",
         """
         group.consumer.assignor.offload.enable group.coordinator.background.threads
         group.coordinator.cached.buffer.max.bytes group.share.assignor.offload.enable
         group.streams.assignor.offload.enable
         """);
     ignore(
-        "replicas move between directories one after the other, throttled by"
+        "replicas move between log directories one at a time, throttled by"
             + " replica.alter.log.dirs.io.max.bytes.per.second",
         """
         alter.log.dirs.replication.quota.window.num num.replica.alter.log.dirs.threads
         alter.log.dirs.replication.quota.window.size.seconds
         """);
 
-    ignore("streams groups have one assignor", "group.streams.assignors");
+    ignore("streams groups have only one assignor", "group.streams.assignors");
     ignore(
-        "nodes show each other certificates where listeners for controllers have TLS",
+        "nodes authenticate each other with certificates if the controller listener uses TLS",
         "sasl.mechanism.controller.protocol");
     ignore(
-        "this version does without it",
+        "not used by this version",
         """
         early.start.listeners group.share.dlq.manager.class.name
         group.streams.topology.description.plugin.class log.dir.failure.timeout.ms
@@ -120,10 +120,10 @@ public final class KafkaOnlyKeys {
         unstable.feature.versions.enable
         """);
     ignore(
-        "quotas are set while the cluster runs, with kafka-configs or scripts/ritsem quotas",
+        "quotas are set at runtime with kafka-configs or 'ritsem quotas'",
         "quota.consumer.default quota.producer.default");
     ignore(
-        "Kafka 4 does not know it any more",
+        "no longer exists in Kafka 4",
         """
         control.plane.listener.name controlled.shutdown.max.retries
         controlled.shutdown.retry.backoff.ms inter.broker.protocol.version
@@ -134,29 +134,31 @@ public final class KafkaOnlyKeys {
         """);
 
     ignore(
-        "nodes read and write the topic __remote_log_metadata themselves",
+        "nodes read and write the topic __remote_log_metadata directly",
         "remote.log.metadata.manager.class.path remote.log.metadata.manager.listener.name");
     add(new Rule(SATISFIED, (value, given) -> true), PROVIDERS);
     refuseUnless(
         "org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager"
             ::equals,
-        "plugins for the metadata of tiered storage are not supported. Remove the setting to keep the metadata in the topic __remote_log_metadata; segments that only the plugin knows are then unreadable",
+        "remote log metadata plugins are not supported. Remove the setting to store the metadata"
+            + " in the topic __remote_log_metadata; segments known only to the plugin will be"
+            + " unreadable",
         "remote.log.metadata.manager.class.name");
     refuseUnless(
         String::isBlank,
-        "Kafka does not know it any more, and neither does this node; use listeners or"
+        "this setting was removed from Kafka and is not supported; use listeners or"
             + " advertised.listeners",
         "advertised.host.name advertised.port host.name port");
     refuse(
         (value, given) -> value.isBlank() || given.stream().anyMatch(CLUSTER_KEYS::contains),
-        "there is no ZooKeeper through which nodes would find each other: give each node of a"
-            + " cluster controller.quorum.voters, and a node that stands alone neither. To take over a"
-            + " Kafka cluster, migrate it to KRaft with Kafka 3.9 first",
+        "ZooKeeper is not supported: remove this setting and, unless the node is standalone, set"
+            + " controller.quorum.voters on each node. To take over a Kafka cluster, migrate it"
+            + " to KRaft with Kafka 3.9 first",
         "zookeeper.connect");
     refuse(
         (value, given) ->
             !value.equals("true") || given.contains("node.id") || given.contains("broker.id"),
-        "a node does not choose its own number: set node.id",
+        "node ids are not generated automatically: set node.id",
         "broker.id.generation.enable");
   }
 

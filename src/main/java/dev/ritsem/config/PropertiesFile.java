@@ -44,7 +44,7 @@ final class PropertiesFile {
       entry.load(new StringReader(text));
     } catch (IOException | IllegalArgumentException e) {
       throw new SettingsException(
-          "A backslash and u need four hexadecimal digits after them, in '%s' (%s)"
+          "Malformed Unicode escape in '%s' (%s): expected four hexadecimal digits"
               .formatted(text, source),
           e);
     }

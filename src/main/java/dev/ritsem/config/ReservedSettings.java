@@ -8,8 +8,8 @@ import java.util.List;
  */
 public final class ReservedSettings {
   private static final String FETCHES =
-      "followers fetch over connections of their own and get new records at once";
-  private static final String NO_WINDOWS = "replication throttles do not work with windows";
+      "followers fetch over dedicated connections and receive new records immediately";
+  private static final String NO_WINDOWS = "replication throttles do not use sample windows";
 
   private ReservedSettings() {}
 
@@ -43,11 +43,11 @@ public final class ReservedSettings {
                 .build(),
             flag("controlled.shutdown.enable", true)
                 .documentation("Whether a stopping node hands over its leaderships first.")
-                .withoutEffect("a node that stops always hands over")
+                .withoutEffect("a node always performs a controlled shutdown")
                 .build(),
             number("request.timeout.ms", 30_000, 1, "ms")
                 .documentation("How long this node waits for a response from another node.")
-                .withoutEffect("requests between nodes have limits of their own")
+                .withoutEffect("inter-node requests have their own timeouts")
                 .build(),
             number("replication.quota.window.num", 11, 1, "")
                 .documentation("Samples kept for replication throttles.")

@@ -308,7 +308,7 @@ public final class Setting<T> {
     /**
      * Marks a setting of Kafka that has no effect here; the node logs the reason if it is set.
      *
-     * @param reason completes "without effect: "
+     * @param reason completes "No effect: "
      */
     public Builder<T> withoutEffect(String reason) {
       this.withoutEffect = reason;
@@ -350,7 +350,7 @@ public final class Setting<T> {
               value instanceof List<?> members
                   ? names.containsAll(members)
                   : names.contains(String.valueOf(value));
-      rules.add(new Rule<>((type == Type.LIST ? "made of " : "one of ") + names, test, names));
+      rules.add(new Rule<>((type == Type.LIST ? "a subset of " : "one of ") + names, test, names));
       return this;
     }
 

@@ -92,7 +92,7 @@ public final class Settings {
     T value = find(setting);
     if (value == null) {
       throw new SettingsException(
-          "Setting %s is needed and has no default; allowed: %s"
+          "Setting %s is required and has no default; allowed: %s"
               .formatted(setting.name(), setting.range()));
     }
     return value;

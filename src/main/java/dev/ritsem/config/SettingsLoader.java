@@ -95,7 +95,7 @@ public final class SettingsLoader {
    */
   public SettingsLoader file(Path file) {
     if (Files.isDirectory(file)) {
-      throw new SettingsException(file + " is a directory, and not a settings file");
+      throw new SettingsException(file + " is a directory, not a settings file");
     }
     // The HOCON reader's message lacks the reason.
     try (InputStream readable = Files.newInputStream(file)) {
@@ -129,7 +129,7 @@ public final class SettingsLoader {
   public SettingsLoader assignment(String text) {
     int equals = text.indexOf('=');
     if (equals < 1) {
-      throw new SettingsException("--set takes key=value, and '%s' is not".formatted(text));
+      throw new SettingsException("--set expects key=value, but got '%s'".formatted(text));
     }
     return value(text.substring(0, equals).trim(), text.substring(equals + 1), COMMAND_LINE);
   }
@@ -157,8 +157,8 @@ public final class SettingsLoader {
               && !value.text().isBlank()
               && SECRET.matcher(key).find()) {
             findings.warnings.add(
-                ("All users of this machine can see the value of %s in the list of processes: write"
-                        + " it into the settings file instead of the command line")
+                ("The value of %s is visible to all users of this machine in the process list:"
+                        + " set it in the settings file instead of on the command line")
                     .formatted(key));
           }
           Optional<Setting<?>> setting = catalogue.find(key);
@@ -215,7 +215,7 @@ public final class SettingsLoader {
       return ignored.isEmpty()
           ? List.of()
           : List.of(
-              "Settings without effect: "
+              "Ignored settings: "
                   + ignored.entrySet().stream()
                       .map(
                           group ->
@@ -234,7 +234,7 @@ public final class SettingsLoader {
     switch (handling.get().effect()) {
       case REFUSED ->
           findings.problems.add(
-              "Refused setting %s = '%s' (%s): %s"
+              "Unsupported setting %s = '%s' (%s): %s"
                   .formatted(
                       key, shown(key, value.text()), value.source(), handling.get().reason()));
       case IGNORED -> findings.ignored(key, handling.get().reason());
@@ -301,7 +301,7 @@ public final class SettingsLoader {
       return ConfigFactory.parseString(key + " = " + value.text());
     } catch (ConfigException e) {
       throw new SettingsException(
-          "Invalid value '%s' for %s (%s): not HOCON; %s"
+          "Invalid value '%s' for %s (%s): not valid HOCON; %s"
               .formatted(value.text(), key, value.source(), e.getMessage()),
           e);
     }

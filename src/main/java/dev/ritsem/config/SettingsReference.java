@@ -45,9 +45,7 @@ public final class SettingsReference {
   }
 
   private static String effect(Setting<?> setting) {
-    return setting.withoutEffect().isEmpty()
-        ? ""
-        : " Without effect: " + setting.withoutEffect() + ".";
+    return setting.withoutEffect().isEmpty() ? "" : " No effect: " + setting.withoutEffect() + ".";
   }
 
   private static String describe(Setting<?> setting) {

@@ -185,12 +185,13 @@ public final class LibraryResolver {
       String names = String.join(", ", coordinates);
       if (isUnknown(e)) {
         throw LibraryException.unknown(
-            "%s does not have %s, or not what it needs: check the name and the version"
+            "%s does not contain %s or a dependency: check the name and the version"
                 .formatted(repository.getUrl(), names),
             e);
       }
       throw LibraryException.unavailable(
-          "Cannot get %s from %s: %s".formatted(names, repository.getUrl(), e.getMessage()), e);
+          "Cannot download %s from %s: %s".formatted(names, repository.getUrl(), e.getMessage()),
+          e);
     }
   }
 

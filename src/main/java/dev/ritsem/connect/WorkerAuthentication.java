@@ -30,11 +30,11 @@ public final class WorkerAuthentication implements ConnectRestExtension, Contain
   private static final Pattern ADDRESS = Pattern.compile("localhost|[\\d.]+|\\[.*]");
 
   private static final String REFUSAL =
-      "{\"error_code\":401,\"message\":\"This worker needs the user "
+      "{\"error_code\":401,\"message\":\"Authenticate as user "
           + WorkerCredentials.USER
-          + " and the password in "
+          + " with the password from "
           + WorkerCredentials.FILE
-          + " of its directory\"}";
+          + " in the worker's directory\"}";
 
   private @Nullable WorkerSecret secret;
   private String address = "";

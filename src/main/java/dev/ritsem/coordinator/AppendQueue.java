@@ -294,7 +294,7 @@ final class AppendQueue {
   void retry(Batch batch) {
     InFlight newest = inFlight.removeLast();
     if (newest.batch.number() != batch.number()) {
-      throw new IllegalStateException("a batch was appended after one that is not stored");
+      throw new IllegalStateException("a batch was appended after a rejected batch");
     }
     for (int i = batch.items().size() - 1; i >= 0; i--) {
       Item item = batch.items().get(i);

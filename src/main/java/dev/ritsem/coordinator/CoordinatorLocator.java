@@ -113,13 +113,13 @@ public final class CoordinatorLocator {
       @Nullable List<TopicResult> results, @Nullable Throwable failure) {
     notBeforeNanos = clock.nanoTime() + CREATION_PAUSE.toNanos();
     if (results == null) {
-      logger.warn("Creating topic {} failed; the next request tries again", topic.name(), failure);
+      logger.warn("Failed to create topic {}; retrying on the next request", topic.name(), failure);
       return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     }
     TopicResult result = results.get(0);
     if (!result.succeeded() && result.error() != ErrorCode.TOPIC_ALREADY_EXISTS) {
       logger.warn(
-          "Creating topic {} failed: {}: {}; the next request tries again",
+          "Failed to create topic {}: {}: {}; retrying on the next request",
           topic.name(),
           result.error(),
           result.message());

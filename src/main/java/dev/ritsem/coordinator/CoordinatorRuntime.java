@@ -149,7 +149,7 @@ public final class CoordinatorRuntime<
     } else if (found.enter()) {
       send(found, actor, new PartitionCoordinator.Request(request, found));
     } else {
-      request.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many waiting requests");
+      request.refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many pending requests");
     }
   }
 

@@ -15,7 +15,7 @@ public record CoordinatorSettings(
   public CoordinatorSettings {
     if (loadBufferBytes < 1 || appendTimeoutMs < 1) {
       throw new IllegalArgumentException(
-          "a load buffer of %d bytes, appends of at most %d ms"
+          "invalid load buffer size (%d bytes) or append timeout (%d ms)"
               .formatted(loadBufferBytes, appendTimeoutMs));
     }
   }

@@ -278,7 +278,7 @@ final class PartitionCoordinator<
     if (appends.waitingBytes() > WAITING_BYTES_MAX) {
       message
           .request()
-          .refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many bytes wait to be appended");
+          .refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE, "Too many bytes are waiting to be appended");
       return;
     }
     if (machines.weight() >= shared.entitiesMax()
@@ -287,7 +287,8 @@ final class PartitionCoordinator<
           .request()
           .refuse(
               ErrorCode.COORDINATOR_NOT_AVAILABLE,
-              "%s has %d entities and takes no new one: delete some, or give the node more heap"
+              ("%s already has %d entities and cannot accept more: delete some, or increase the"
+                      + " node's heap size")
                   .formatted(leadership.id().topicPartition(), machines.size()));
       return;
     }
@@ -335,7 +336,7 @@ final class PartitionCoordinator<
     Failure failure = machines.failure();
     if (failure != null) {
       logger.error(
-          "{}: the state machine of {} failed; loading the partition again",
+          "{}: the state machine of {} failed; reloading the partition",
           leadership.id().topicPartition(),
           failure.entityId(),
           failure.fault());
@@ -432,7 +433,7 @@ final class PartitionCoordinator<
     }
     if (outcome != AppendOutcome.COMMITTED) {
       logger.warn(
-          "{}: append of the coordinator failed: {}, {}",
+          "{}: coordinator append failed: {}, {}",
           leadership.id().topicPartition(),
           result.error(),
           result.message());
@@ -471,7 +472,7 @@ final class PartitionCoordinator<
 
   private Behavior<Command> loadAgain() {
     logger.info(
-        "{}: clients have written records; loading the partition again",
+        "{}: clients wrote records directly; reloading the partition",
         leadership.id().topicPartition());
     return end();
   }

@@ -111,7 +111,8 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
     long next = fromOffset;
     for (RecordBatch batch : BatchIterator.over(batches)) {
       if (!batch.hasValidCrc()) {
-        throw new IllegalStateException("the batch at " + batch.baseOffset() + " is damaged");
+        throw new IllegalStateException(
+            "the batch at offset " + batch.baseOffset() + " is corrupt");
       }
       try (RecordIterator records = RecordIterator.outlines(batch, format.valueBytesMax())) {
         while (records.hasNext()) {
@@ -124,7 +125,7 @@ final class PartitionLoader<E, M extends CoordinatorStateMachine<E, ?>> {
       next = batch.nextOffset();
     }
     if (next == fromOffset) {
-      throw new IllegalStateException("no whole batch at offset " + fromOffset);
+      throw new IllegalStateException("no complete batch at offset " + fromOffset);
     }
     return next;
   }

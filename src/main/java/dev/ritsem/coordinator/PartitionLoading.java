@@ -153,7 +153,7 @@ final class PartitionLoading<
     Loaded<M> loaded = (Loaded<M>) end.loaded();
     if (loaded == null) {
       logger.error(
-          "{}: loading the coordinator failed; trying again after a pause",
+          "{}: failed to load the coordinator; retrying after a backoff",
           leadership.id().topicPartition(),
           CompletionCause.ofNullable(end.fault()));
       return Behaviors.stopped();

@@ -33,7 +33,7 @@ record PendingWrite(
   PendingWrite {
     entries = List.copyOf(entries);
     if (entries.isEmpty()) {
-      throw new IllegalArgumentException("a write without entries");
+      throw new IllegalArgumentException("a write must have at least one entry");
     }
   }
 

@@ -228,7 +228,7 @@ final class StateMachineCore<
     }
     if (first.number() < number) {
       throw new IllegalStateException(
-          "write %d of %s is settled before write %d".formatted(number, entityId, first.number()));
+          "write %d of %s completed before write %d".formatted(number, entityId, first.number()));
     }
     return open.remove();
   }
@@ -244,7 +244,8 @@ final class StateMachineCore<
     }
     if (first.number() < number) {
       throw new IllegalStateException(
-          "write %d of %s is refused before write %d".formatted(number, entityId, first.number()));
+          "write %d of %s was rejected before write %d completed"
+              .formatted(number, entityId, first.number()));
     }
     List<Open> lost = List.copyOf(open);
     open.clear();
@@ -321,7 +322,7 @@ final class StateMachineCore<
     try {
       answer.run();
     } catch (RuntimeException | Error e) {
-      logger.error("Sending a response failed", e);
+      logger.error("Failed to send a response", e);
     }
   }
 
@@ -353,13 +354,13 @@ final class StateMachineCore<
         producerEpoch = epoch;
         guard = verified;
       } else if (producerId != ofProducer || producerEpoch != epoch) {
-        throw new IllegalStateException("one decision appends to two transactions");
+        throw new IllegalStateException("a single decision cannot append to two transactions");
       }
       Entry entry = new Entry(format.key(event), format.value(event));
       bytes += entry.sizeInBytes();
       if (bytes > DECISION_BYTES_MAX) {
         throw new IllegalStateException(
-            "one decision appends more than %,d bytes".formatted(DECISION_BYTES_MAX));
+            "a single decision cannot append more than %,d bytes".formatted(DECISION_BYTES_MAX));
       }
       entries.add(entry);
       machine.replay(event, ofProducer);

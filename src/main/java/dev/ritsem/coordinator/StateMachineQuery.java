@@ -51,7 +51,7 @@ final class StateMachineQuery<M, T> {
       }
     } catch (RuntimeException | Error e) {
       // The query is code of another component: its exception must not stop the state machine.
-      logger.error("The query of a state machine failed", e);
+      logger.error("A state machine query failed", e);
     }
   }
 

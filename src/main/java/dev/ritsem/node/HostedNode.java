@@ -71,7 +71,8 @@ public final class HostedNode implements AutoCloseable {
   public static HostedNode prepare(Settings settings) {
     if (ClusterSettings.clustered(settings, NodeIdentity.nodeId(settings))) {
       throw new SettingsException(
-          "%s makes this node one of a cluster: such a node needs an actor system of its own (RitsemNode.start)"
+          ("%s makes this node a cluster member, which requires its own actor system: use"
+                  + " RitsemNode.start")
               .formatted(ClusterSettings.VOTERS));
     }
     return new HostedNode(settings);
@@ -102,7 +103,7 @@ public final class HostedNode implements AutoCloseable {
   @SuppressWarnings("IllegalCatch")
   public CompletionStage<RitsemNode> start(ActorSystem<?> system) {
     if (!started.compareAndSet(false, true)) {
-      throw new IllegalStateException("the node was started before, or closed");
+      throw new IllegalStateException("the node has already been started or closed");
     }
     CompletableFuture<RitsemNode> node = new CompletableFuture<>();
     new Thread(

@@ -53,7 +53,8 @@ public final class NodeIdentity {
     Optional<Integer> brokerId = settings.optional(BROKER_ID).filter(id -> id >= 0);
     if (nodeId.isPresent() && brokerId.isPresent() && !nodeId.equals(brokerId)) {
       throw new SettingsException(
-          "node.id is %d (%s) and broker.id is %d (%s): give only one, or the same number to both"
+          ("node.id is %d (%s) but broker.id is %d (%s): set only one, or set both to the"
+                  + " same value")
               .formatted(
                   nodeId.get(),
                   settings.source(NODE_ID).orElse(""),

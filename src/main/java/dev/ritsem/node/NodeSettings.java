@@ -81,7 +81,7 @@ public final class NodeSettings {
       return new AbstractConfig(new ConfigDef(), values, /* doLog= */ false).originalsStrings();
     } catch (KafkaException e) {
       throw new SettingsException(
-          "config.providers cannot give the values of settings: " + e.getMessage(), e);
+          "Cannot resolve settings with config.providers: " + e.getMessage(), e);
     }
   }
 

@@ -37,13 +37,13 @@ public record BrokerLogin(String mechanism, JaasContext context, Map<String, Obj
         if (PASSWORD_MODULES.contains(entry.getLoginModuleName())
             && Stream.of("username", "password")
                 .anyMatch(key -> !entry.getOptions().containsKey(key))) {
-          throw new KafkaException("its login module needs username=\"…\" and password=\"…\"");
+          throw new KafkaException("its login module requires username=\"…\" and password=\"…\"");
         }
       }
       return new BrokerLogin(mechanism, context, configs);
     } catch (KafkaException | IllegalArgumentException e) {
       throw new SettingsException(
-          "Brokers cannot log in at each other's listener %s by %s (%s): %s"
+          "Brokers cannot authenticate to each other on listener %s with %s (%s): %s"
               .formatted(
                   listener, mechanism, SaslSettings.INTER_BROKER_MECHANISM, Causes.explain(e)),
           e);

@@ -38,7 +38,7 @@ final class KeyStoreCheck {
   static void run(@Nullable KeyStore keys, char @Nullable [] password) {
     if (keys == null) {
       throw new ConfigException(
-          "there is no key store; set %s, or %s and %s"
+          "no key store is configured; set %s, or %s and %s"
               .formatted(
                   SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG,
                   SslConfigs.SSL_KEYSTORE_KEY_CONFIG,
@@ -78,7 +78,8 @@ final class KeyStoreCheck {
     }
     if (!fits) {
       throw new ConfigException(
-          "the private key does not belong to the certificate%s; the certificate of the server comes first"
+          ("the private key does not match the certificate%s; the server certificate must be"
+                  + " first in the chain")
               .formatted(
                   certificate instanceof X509Certificate x509
                       ? " of " + x509.getSubjectX500Principal().getName()

@@ -167,7 +167,7 @@ public final class ListenerSecurity implements AutoCloseable {
   /** The TLS engine for one connection. */
   public SSLEngine newEngine(InetAddress client, int clientPort) {
     if (keys == null) {
-      throw new IllegalStateException(listener + " does not speak TLS");
+      throw new IllegalStateException(listener + " does not use TLS");
     }
     return keys.engine(client.getHostAddress(), clientPort);
   }

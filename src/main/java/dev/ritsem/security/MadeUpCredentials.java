@@ -29,7 +29,7 @@ final class MadeUpCredentials {
       mac = Mac.getInstance(HMAC);
       mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), HMAC));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has " + HMAC, e);
+      throw new IllegalStateException("this JVM does not support " + HMAC, e);
     }
   }
 

@@ -64,7 +64,7 @@ final class PlainCallbacks extends PlainServerCallbackHandler {
           formatter.storedKey(formatter.clientKey(salted)), credential.storedKey());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(
-          "every JVM has the algorithms of " + mechanism.mechanismName(), e);
+          "this JVM does not support the algorithms of " + mechanism.mechanismName(), e);
     }
   }
 }

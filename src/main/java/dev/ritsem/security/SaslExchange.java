@@ -187,7 +187,7 @@ public final class SaslExchange {
       return failed(ErrorCode.SASL_AUTHENTICATION_FAILED, e.getMessage());
     } catch (SaslException | RuntimeException e) {
       // What failed may tell an unauthenticated client too much.
-      log.debug("Authentication of {} by {} failed", client, chosen.name(), e);
+      log.debug("Authentication of {} with {} failed", client, chosen.name(), e);
       KerberosError kerberos = KerberosError.fromException(e);
       return kerberos != null && kerberos.retriable()
           ? new Checked(null, null, null)

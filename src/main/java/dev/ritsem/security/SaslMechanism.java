@@ -78,7 +78,8 @@ final class SaslMechanism implements AutoCloseable {
       this.kerberos = name.equals(GSSAPI) ? kerberosLogin(listenerName) : null;
     } catch (KafkaException | IllegalArgumentException e) {
       throw new SettingsException(
-          "Listener %s cannot authenticate by %s: %s".formatted(listener, name, Causes.explain(e)),
+          "Listener %s cannot use SASL mechanism %s: %s"
+              .formatted(listener, name, Causes.explain(e)),
           e);
     }
   }
@@ -111,7 +112,7 @@ final class SaslMechanism implements AutoCloseable {
       return new SaslServerCallbackHandler();
     }
     throw new ConfigException(
-        "this version does not support it; %s takes %s"
+        "it is not supported; %s accepts %s"
             .formatted(
                 BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG,
                 "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER and GSSAPI"));
@@ -141,7 +142,7 @@ final class SaslMechanism implements AutoCloseable {
           : List.of();
     }
     if (hasListedUsers() && !hasUser(logins)) {
-      throw new ConfigException("no option user_<name>=\"<password>\" names a user");
+      throw new ConfigException("no users are defined; add an option user_<name>=\"<password>\"");
     }
     return logins;
   }

@@ -154,9 +154,9 @@ public final class TlsKeys implements AutoCloseable {
             SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG)
         .allMatch(name -> configs.get(name) == null)) {
       throw new SettingsException(
-          ("The nodes of a cluster know each other by certificates, unless listener %s is"
-                  + " PLAINTEXT: set %s to the authority that signed them; 'ritsem secure init' makes"
-                  + " both")
+          ("Nodes authenticate each other with certificates unless listener %s is PLAINTEXT: set"
+                  + " %s to a trust store with the CA that signed them; 'ritsem secure init'"
+                  + " creates the CA and the certificates")
               .formatted(listener, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG));
     }
     return new TlsKeys(
@@ -185,8 +185,8 @@ public final class TlsKeys implements AutoCloseable {
             end -> {
               nextWarningMs = nowMs + BETWEEN_WARNINGS_MS;
               log.warn(
-                  "Listener {} has a certificate that {} on {}; clients then cannot connect."
-                      + " Replace its key store, for example with 'ritsem secure renew'",
+                  "The certificate of listener {} {} on {}; clients cannot connect after that"
+                      + " time. Replace its key store, for example with 'ritsem secure renew'",
                   listener,
                   now.isBefore(end) ? "expires" : "expired",
                   end);
@@ -222,7 +222,7 @@ public final class TlsKeys implements AutoCloseable {
     try {
       return current.sslEngineFactory().keystore();
     } catch (RuntimeException e) {
-      log.debug("The engine factory of listener {} shows no key store", listener, e);
+      log.debug("The SSL engine factory of listener {} does not expose a key store", listener, e);
       return null;
     }
   }
@@ -235,7 +235,7 @@ public final class TlsKeys implements AutoCloseable {
       if (current.sslEngineFactory().shouldBeRebuilt(configs)) {
         current.validateReconfiguration(configs);
         current = load();
-        log.info("Listener {} uses its changed TLS keys for new connections", listener);
+        log.info("Listener {} reloaded its TLS keys for new connections", listener);
       }
       failure = "";
       warned = false;
@@ -246,7 +246,10 @@ public final class TlsKeys implements AutoCloseable {
         warned = false;
       } else if (!warned) {
         warned = true;
-        log.warn("Listener {} keeps its former TLS keys: {}", listener, reason);
+        log.warn(
+            "Listener {} failed to reload its TLS keys and keeps the previous keys: {}",
+            listener,
+            reason);
       }
     }
   }

@@ -99,7 +99,7 @@ public final class TokenLoginSettings {
 
   public static Section section() {
     return new Section(
-        "Logins of brokers",
+        "Inter-broker authentication",
         "These settings apply to inter-broker SASL authentication; see"
             + " sasl.mechanism.inter.broker.protocol.",
         DOCUMENTED.stream()

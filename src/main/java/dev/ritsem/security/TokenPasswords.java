@@ -77,7 +77,7 @@ public final class TokenPasswords {
       mac.init(secret);
       return mac.doFinal(tokenId.getBytes(StandardCharsets.UTF_8));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has " + HMAC, e);
+      throw new IllegalStateException("this JVM does not support " + HMAC, e);
     }
   }
 
@@ -89,7 +89,8 @@ public final class TokenPasswords {
           .generateCredential(
               Base64.getEncoder().encodeToString(of(tokenId)), known.minIterations());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has the algorithms of " + mechanism, e);
+      throw new IllegalStateException(
+          "this JVM does not support the algorithms of " + mechanism, e);
     }
   }
 
@@ -99,7 +100,7 @@ public final class TokenPasswords {
       return Base64.getEncoder()
           .encodeToString(MessageDigest.getInstance("SHA-256").digest(password));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
+      throw new IllegalStateException("this JVM does not support SHA-256", e);
     }
   }
 }

@@ -54,13 +54,13 @@ final class ClientAuthentication {
    */
   @Nullable String refusal(ByteBuf holder, int start, int length) {
     if (sasl == null) {
-      return principal == null ? "it sends requests before it is known who it is" : null;
+      return principal == null ? "it sent a request before its principal was established" : null;
     }
     if (length >= Short.BYTES && sasl.admits(holder.getShort(start))) {
       return null;
     }
     return sasl.isAuthenticated()
-        ? "its session has ended, and it did not authenticate again"
-        : "it sends requests without authentication; it needs SASL";
+        ? "its session expired and it did not reauthenticate"
+        : "it sent a request without authenticating; SASL is required";
   }
 }

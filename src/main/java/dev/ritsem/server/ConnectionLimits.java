@@ -51,7 +51,7 @@ public record ConnectionLimits(
             Integer.parseInt(text.substring(colon + 1)));
       } catch (UnknownHostException e) {
         logger.warn(
-            "{} has no effect in {}: the host is not known",
+            "Ignoring {} in {}: cannot resolve the host",
             text,
             SocketServerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES.name());
       }

@@ -135,7 +135,7 @@ public final class ControllerPort {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      log.debug("The connection of {} has failed", channel.remoteAddress(), cause);
+      log.debug("The connection from {} failed", channel.remoteAddress(), cause);
       close();
     }
   }

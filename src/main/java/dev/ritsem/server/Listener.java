@@ -79,7 +79,7 @@ public record Listener(
       Named named = require("advertised.listeners", text);
       if (advertisedAddresses.put(named.name(), named.address()) != null) {
         throw new SettingsException(
-            "Listener %s comes twice in advertised.listeners".formatted(named.name()));
+            "Listener %s appears twice in advertised.listeners".formatted(named.name()));
       }
     }
     List<Listener> result = new ArrayList<>();
@@ -90,7 +90,7 @@ public record Listener(
     for (String name : advertisedAddresses.keySet()) {
       if (result.stream().noneMatch(listener -> listener.name().equals(name))) {
         throw new SettingsException(
-            "advertised.listeners names %s, which is not among the listeners".formatted(name));
+            "advertised.listeners contains %s, which is not defined in listeners".formatted(name));
       }
     }
     return List.copyOf(result);
@@ -160,7 +160,8 @@ public record Listener(
         Listener one = listeners.get(i);
         Listener other = listeners.get(j);
         if (one.name().equals(other.name())) {
-          throw new SettingsException("Listener %s comes twice in listeners".formatted(one.name()));
+          throw new SettingsException(
+              "Listener %s appears twice in listeners".formatted(one.name()));
         }
         if (one.port() != 0 && one.port() == other.port() && one.host().equals(other.host())) {
           throw new SettingsException(

@@ -71,9 +71,7 @@ public final class MetricsReporters implements MetricsObserver {
         reporters.add(new ReporterThread(Utils.newInstance(name, MetricsReporter.class)));
       } catch (ClassNotFoundException e) {
         throw new SettingsException(
-            "%s: there is no class %s; CLASSPATH has to name its jar"
-                .formatted(CLASSES.name(), name),
-            e);
+            "%s: class %s not found; add its jar to CLASSPATH".formatted(CLASSES.name(), name), e);
       } catch (RuntimeException | LinkageError e) {
         throw new SettingsException(
             "%s: %s cannot be used: %s".formatted(CLASSES.name(), name, e), e);

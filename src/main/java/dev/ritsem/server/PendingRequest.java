@@ -101,7 +101,7 @@ final class PendingRequest implements Reply, Runnable {
   public void send(ApiMessage message) {
     if (!replied.compareAndSet(false, true)) {
       WireRecords.releaseAll(message);
-      throw new IllegalStateException("a second reply to " + api.name);
+      throw new IllegalStateException("duplicate reply to " + api.name);
     }
     response = message;
     deliver();
@@ -110,7 +110,7 @@ final class PendingRequest implements Reply, Runnable {
   @Override
   public void sendLazily(Supplier<ApiMessage> message) {
     if (!replied.compareAndSet(false, true)) {
-      throw new IllegalStateException("a second reply to " + api.name);
+      throw new IllegalStateException("duplicate reply to " + api.name);
     }
     lazyResponse = message;
     deliver();
@@ -119,7 +119,7 @@ final class PendingRequest implements Reply, Runnable {
   @Override
   public void sendNothing() {
     if (!replied.compareAndSet(false, true)) {
-      throw new IllegalStateException("a second reply to " + api.name);
+      throw new IllegalStateException("duplicate reply to " + api.name);
     }
     deliver();
   }

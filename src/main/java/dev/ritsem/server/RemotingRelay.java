@@ -71,7 +71,7 @@ final class RemotingRelay extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    log.debug("The connection with {} has failed", context.channel().remoteAddress(), cause);
+    log.debug("The connection with {} failed", context.channel().remoteAddress(), cause);
     ChannelFuture unused = context.close();
   }
 

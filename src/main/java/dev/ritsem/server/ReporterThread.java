@@ -108,7 +108,7 @@ final class ReporterThread {
       step.run();
     } catch (RuntimeException | Error e) {
       ended = true;
-      log.error("The metrics reporter {} has failed and gets no metrics until a restart", name, e);
+      log.error("The metrics reporter {} failed and is disabled until the node restarts", name, e);
     }
   }
 
@@ -119,7 +119,10 @@ final class ReporterThread {
     } catch (RuntimeException | Error e) {
       if (!hasFailed) {
         hasFailed = true;
-        log.warn("The metrics reporter {} has failed with a metric; it gets the others", name, e);
+        log.warn(
+            "The metrics reporter {} failed to process a metric; it still receives other metrics",
+            name,
+            e);
       }
     }
   }

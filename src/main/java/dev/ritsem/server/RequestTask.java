@@ -39,7 +39,7 @@ public final class RequestTask {
           "%s failed: %s%s".formatted(api.name, fault, trace.length == 0 ? "" : " at " + trace[0]));
       HeapExhaustion.report(fault);
     } else if (fault instanceof MalformedRequestException) {
-      reply.closeConnection("%s is refused: %s".formatted(api.name, fault.getMessage()));
+      reply.closeConnection("%s request rejected: %s".formatted(api.name, fault.getMessage()));
     } else {
       log.error("{} failed", api.name, fault);
       reply.closeConnection("%s failed: %s".formatted(api.name, fault));

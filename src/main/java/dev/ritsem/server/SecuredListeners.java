@@ -92,7 +92,8 @@ final class SecuredListeners implements AutoCloseable {
       if (setting.name().startsWith(SettingsCatalogue.LISTENER_PREFIX)
           && prefixes.stream().noneMatch(setting.name()::startsWith)) {
         throw new SettingsException(
-            "%s (%s) is for a listener that does not exist; settings of listeners begin with %s"
+            ("%s (%s) refers to a listener that does not exist; listener settings must"
+                    + " start with %s")
                 .formatted(
                     setting, settings.source(setting).orElse(""), String.join(" or ", prefixes)));
       }

@@ -157,7 +157,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
         claim(
             parts.unauthenticated(),
             network,
-            "too many connections have not authenticated, and most of them are this client's"));
+            "there are too many unauthenticated connections, and this client has the most"));
   }
 
   /**
@@ -217,8 +217,8 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
         claim(
             parts.known(),
             owner,
-            "the connections and unread responses of all clients need too much memory, and most"
-                + " of it is this client's"));
+            "connections and unread responses exceed the memory limit, and this client"
+                + " uses the most"));
     if (!listener.isPlaintext()) {
       events().count(Event.AUTHENTICATED);
     }
@@ -435,11 +435,12 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
 
   private void changeProtocol(ConnectionUpgrade to, ByteBuffer request) {
     if (!pending.isEmpty()) {
-      connection.close("it requests another protocol while requests are pending");
+      connection.close("it requested a protocol upgrade while requests were pending");
       return;
     }
     if (!mayActAsBroker()) {
-      connection.close("it may not act as a broker: " + principal() + " lacks ClusterAction");
+      connection.close(
+          "it is not authorized to act as a broker: " + principal() + " lacks ClusterAction");
       return;
     }
     FrameConnection.Receiver next = to.upgrade(request, connection);
@@ -530,7 +531,7 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
     parts
         .log()
         .info(
-            "Closing the connection of %s%s on %s: %s"
+            "Closing the connection from %s%s on %s: %s"
                 .formatted(
                     principal().equals(KafkaPrincipal.ANONYMOUS) ? "" : principal() + " at ",
                     channel.remoteAddress(),
@@ -560,11 +561,11 @@ final class SocketConnection implements Connection, FrameConnection.Receiver {
   void checkTimeouts(long nowNanos) {
     if (memory.isUnauthenticated()
         && TimeUnit.NANOSECONDS.toMillis(nowNanos - openedNanos) > LOGIN_MS_MAX) {
-      connection.close("it has not authenticated in %d s".formatted(LOGIN_MS_MAX / 1_000));
+      connection.close("it did not authenticate within %d s".formatted(LOGIN_MS_MAX / 1_000));
       return;
     }
     if (connection.isStalled(nowNanos, settings.frameStallMsMax())) {
-      connection.close("a request has begun and does not arrive");
+      connection.close("timed out waiting for the rest of a request");
     } else if (settings.idleMsMax() >= 0
         && !upgraded
         && pending.isEmpty()

@@ -167,7 +167,7 @@ public final class SocketServer {
   public void bind() throws IOException {
     for (Listener listener : settings.listeners()) {
       if (secured == null && !listener.isPlaintext()) {
-        throw new IllegalStateException("listener " + listener.name() + " has no keys");
+        throw new IllegalStateException("listener " + listener.name() + " has no TLS keys");
       }
       ChannelFuture bound = bootstrap(listener).bind(address(listener)).awaitUninterruptibly();
       if (!bound.isSuccess()) {
@@ -194,7 +194,7 @@ public final class SocketServer {
   private void rejectUnlessServing() {
     if (!stopping && enter(Phase.STARTING_SLOWLY)) {
       log.info(
-          "Not ready {} s after binding: closing client connections until the node serves",
+          "Not ready {} s after binding: closing client connections until the node is ready",
           START_MS_MAX / 1_000);
       takeUp();
     }
@@ -232,7 +232,7 @@ public final class SocketServer {
         return ((InetSocketAddress) acceptors.get(i).localAddress()).getPort();
       }
     }
-    throw new IllegalArgumentException("no listener is named " + listenerName);
+    throw new IllegalArgumentException("unknown listener " + listenerName);
   }
 
   /**
@@ -243,7 +243,7 @@ public final class SocketServer {
    */
   public void offer(String listenerName, ConnectionUpgrade upgrade) {
     if (settings.listeners().stream().noneMatch(known -> known.name().equals(listenerName))) {
-      throw new IllegalArgumentException("no listener is named " + listenerName);
+      throw new IllegalArgumentException("unknown listener " + listenerName);
     }
     upgrades.computeIfAbsent(listenerName, name -> new CopyOnWriteArrayList<>()).add(upgrade);
   }
@@ -425,7 +425,7 @@ public final class SocketServer {
     }
     InetAddress client = channel.remoteAddress().getAddress();
     if (!connectionCount.enter(client, listener.name(), isOfBrokers(listener))) {
-      parts.log().info("Refusing a connection of %s: too many connections".formatted(client));
+      parts.log().info("Rejecting a connection from %s: too many connections".formatted(client));
       close(channel);
       return;
     }

@@ -319,7 +319,7 @@ public record SocketServerSettings(
         parse(settings).stream().filter(listener -> !listener.isNamedIn(controllers)).toList();
     if (listeners.isEmpty()) {
       throw new SettingsException(
-          "%s names no listener for clients: all of them are in %s"
+          "%s contains no client listener: all listeners are in %s"
               .formatted(LISTENERS, CONTROLLER_LISTENER_NAMES));
     }
     return listeners;

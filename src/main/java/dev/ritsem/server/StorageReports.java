@@ -72,7 +72,7 @@ public record StorageReports(
           .map(one -> new Stray(one.name(), one.sizeInBytes()))
           .toList();
     } catch (IOException e) {
-      log.warn("Log directory {} cannot be listed", directory, e);
+      log.warn("Cannot list log directory {}", directory, e);
       return List.of();
     }
   }

@@ -53,7 +53,8 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
     if (bytes.getByte(bytes.readerIndex()) != HANDSHAKE_RECORD) {
       bytes.release();
       connection.closeFaulty(
-          "the client does not use TLS; it needs security.protocol=" + listener.securityProtocol());
+          "the client is not using TLS; it must set security.protocol="
+              + listener.securityProtocol());
       return;
     }
     begun = true;
@@ -91,7 +92,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
               context.pipeline().get(SslHandler.class).engine().getSession(), client.getAddress()));
       context.pipeline().remove(this);
     } catch (RuntimeException e) {
-      connection.closeFaulty("its certificate gives no principal: " + e.getMessage());
+      connection.closeFaulty("cannot derive a principal from its certificate: " + e.getMessage());
     }
   }
 

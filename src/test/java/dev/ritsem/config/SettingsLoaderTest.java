@@ -181,7 +181,7 @@ class SettingsLoaderTest {
     assertThat(loaded.notes())
         .singleElement()
         .asString()
-        .startsWith("Settings without effect: broker.heartbeat.interval.ms, controller.quorum.elec")
+        .startsWith("Ignored settings: broker.heartbeat.interval.ms, controller.quorum.elec")
         .contains("; num.io.threads (");
   }
 
@@ -243,7 +243,7 @@ class SettingsLoaderTest {
     assertThatThrownBy(
             () -> new SettingsLoader(NodeSettings.catalogue()).assignment(assignment).load())
         .isInstanceOf(SettingsException.class)
-        .hasMessageStartingWith("Refused setting ");
+        .hasMessageStartingWith("Unsupported setting ");
   }
 
   @Test
@@ -261,7 +261,7 @@ class SettingsLoaderTest {
   void anUnsupportedSettingThatIsRequestedPreventsTheStart() {
     assertThatThrownBy(
             () -> new SettingsLoader(CATALOGUE).assignment("advertised.host.name=kafka1").load())
-        .hasMessageContaining("Refused setting advertised.host.name");
+        .hasMessageContaining("Unsupported setting advertised.host.name");
     assertThat(new SettingsLoader(CATALOGUE).assignment("advertised.host.name=").load().notes())
         .isEmpty();
   }
@@ -296,8 +296,8 @@ class SettingsLoaderTest {
   void secretsStayOutOfMessages() {
     assertThat(new SettingsLoader(CATALOGUE).assignment("my.password=hunter2").load().warnings())
         .containsExactly(
-            "All users of this machine can see the value of my.password in the list of processes:"
-                + " write it into the settings file instead of the command line",
+            "The value of my.password is visible to all users of this machine in the process list:"
+                + " set it in the settings file instead of on the command line",
             "Ignoring unknown setting my.password = '(hidden)' (command line)");
   }
 
@@ -333,7 +333,7 @@ class SettingsLoaderTest {
   void anAssignmentNeedsAKeyAndAnEqualsSign() {
     SettingsLoader loader = new SettingsLoader(CATALOGUE);
     assertThatThrownBy(() -> loader.assignment("max.connections"))
-        .hasMessageContaining("'max.connections' is not");
+        .hasMessageContaining("but got 'max.connections'");
     assertThatThrownBy(() -> loader.assignment("=1")).isInstanceOf(SettingsException.class);
   }
 

@@ -104,7 +104,7 @@ class ConfFilesTest {
     SettingsLoader.Loaded loaded = new SettingsLoader(catalogue).file(file).load();
 
     assertThat(NodeIdentity.nodeId(loaded.settings()).value()).isEqualTo(1);
-    assertThat(loaded.notes()).singleElement().asString().startsWith("Settings without effect: ");
+    assertThat(loaded.notes()).singleElement().asString().startsWith("Ignored settings: ");
     assertThat(loaded.warnings()).isEmpty();
   }
 }

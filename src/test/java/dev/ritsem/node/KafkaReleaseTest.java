@@ -44,7 +44,7 @@ class KafkaReleaseTest {
 
     release();
     assertThat(metadata).hasBinaryContent(released);
-    assertThatThrownBy(this::start).hasMessageContaining("given to Apache Kafka");
+    assertThatThrownBy(this::start).hasMessageContaining("released to Apache Kafka");
     assertThat(metadata).hasBinaryContent(released);
     // Kafka does not start beside directories that are no partitions.
     assertThat(data.resolve("a")).isDirectoryNotContaining("glob:**/{ritsem,kafka}-*/");
@@ -117,9 +117,9 @@ class KafkaReleaseTest {
     byte[] whole = Files.readAllBytes(file);
 
     Files.write(file, Arrays.copyOf(whole, whole.length - 1));
-    assertThatThrownBy(() -> release(data, file)).hasMessageContaining("is damaged");
+    assertThatThrownBy(() -> release(data, file)).hasMessageContaining("is corrupt");
     Files.writeString(file, "something else");
-    assertThatThrownBy(() -> release(data, file)).hasMessageContaining("is not the file");
+    assertThatThrownBy(() -> release(data, file)).hasMessageContaining("file of a released node");
 
     // Only the test's own file says that this node has a second voter.
     Files.delete(data.resolve("a/quorum-voters"));
@@ -130,7 +130,7 @@ class KafkaReleaseTest {
   void aDirectoryWithoutANodeIsNotReleased() {
     assertThatThrownBy(this::release)
         .isInstanceOf(LogDirectoryException.class)
-        .hasMessageContaining("no node of Ritsem has its data there");
+        .hasMessageContaining("it contains no Ritsem data");
     assertThat(data).isEmptyDirectory();
   }
 

@@ -94,7 +94,7 @@ class KafkaTakeoverTest {
         .satisfies(
             finding -> {
               assertThat(finding.prevents()).isTrue();
-              assertThat(finding.text()).contains("16,777,216 at once", "MirrorMaker 2");
+              assertThat(finding.text()).contains("limit of 16,777,216 bytes", "MirrorMaker 2");
             });
   }
 
@@ -104,10 +104,10 @@ class KafkaTakeoverTest {
       delimiter = '|',
       textBlock =
           """
-          | add remote.log.storage.system.enable=true, and on brokers
+          | add remote.log.storage.system.enable=true and, on brokers
           remote.log.storage.system.enable=true | which cannot be used
           remote.log.storage.system.enable=true;remote.log.storage.manager.class.name=a.B | class a.B not found
-          ritsem.tier=/tier | remove ritsem.tier, and keep Kafka's
+          ritsem.tier=/tier | remove ritsem.tier and keep Kafka's
           process.roles=controller;remote.log.storage.system.enable=true |
           """)
   void tieredTopicsNeedKafkasStorage(@Nullable String more, @Nullable String refused)

@@ -36,12 +36,12 @@ class MissingMetadataTest {
     startAndStop("a", "b");
 
     assertThatThrownBy(() -> startAndStop("b", "a"))
-        .hasMessageContaining("Name " + data.resolve("a") + " first");
+        .hasMessageContaining("List " + data.resolve("a") + " first");
 
     Files.move(data.resolve("a"), data.resolve("not-mounted"));
-    assertThatThrownBy(() -> startAndStop("a", "b")).hasMessageContaining("Is its disk mounted");
+    assertThatThrownBy(() -> startAndStop("a", "b")).hasMessageContaining("its disk is mounted");
     assertThat(data.resolve("a/meta.properties")).doesNotExist();
-    assertThatThrownBy(() -> startAndStop("a", "b")).hasMessageContaining("Is its disk mounted");
+    assertThatThrownBy(() -> startAndStop("a", "b")).hasMessageContaining("its disk is mounted");
 
     startAndStop("not-mounted", "b", "new");
   }

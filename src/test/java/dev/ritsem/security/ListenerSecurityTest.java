@@ -44,7 +44,7 @@ class ListenerSecurityTest {
   void aListenerWithoutAKeyHasAnErrorWithTheSettings() {
     assertRefused(Map.of())
         .hasMessage(
-            "Listener INSIDE cannot use its TLS keys: there is no key store; set"
+            "Listener INSIDE cannot use its TLS keys: no key store is configured; set"
                 + " ssl.keystore.location, or ssl.keystore.key and"
                 + " ssl.keystore.certificate.chain");
   }
@@ -107,7 +107,7 @@ class ListenerSecurityTest {
                 + other.substring(other.indexOf(CERTIFICATE)));
 
     assertRefused(Map.of("ssl.keystore.type", "PEM", "ssl.keystore.location", mixed.toString()))
-        .hasMessageContaining("the private key does not belong to the certificate of CN=server");
+        .hasMessageContaining("the private key does not match the certificate of CN=server");
   }
 
   @Test
@@ -133,7 +133,7 @@ class ListenerSecurityTest {
       assertThat(log.lines())
           .singleElement()
           .asString()
-          .startsWith("Listener INSIDE keeps its former TLS keys: ")
+          .startsWith("Listener INSIDE failed to reload its TLS keys and keeps the previous keys: ")
           .contains("DistinguishedName");
       assertThat(security.newEngine(InetAddress.getLoopbackAddress(), 1)).isNotNull();
     }
@@ -152,7 +152,7 @@ class ListenerSecurityTest {
       security.reloadKeys();
 
       assertThat(log.lines())
-          .containsExactly("Listener INSIDE uses its changed TLS keys for new connections");
+          .containsExactly("Listener INSIDE reloaded its TLS keys for new connections");
     }
   }
 
@@ -180,7 +180,7 @@ class ListenerSecurityTest {
           .hasSize(2)
           .first()
           .asString()
-          .startsWith("Listener INSIDE has a certificate that expires on ");
+          .startsWith("The certificate of listener INSIDE expires on ");
     }
   }
 

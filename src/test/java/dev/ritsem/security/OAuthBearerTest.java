@@ -205,7 +205,7 @@ class OAuthBearerTest {
 
     assertThatThrownBy(() -> security(settings).close())
         .isInstanceOf(SettingsException.class)
-        .hasMessageStartingWith("Listener INSIDE cannot authenticate by OAUTHBEARER: ")
+        .hasMessageStartingWith("Listener INSIDE cannot use SASL mechanism OAUTHBEARER: ")
         .hasMessageContaining("sasl.oauthbearer." + missing);
   }
 

@@ -143,7 +143,7 @@ class SaslExchangeTest {
   void aListenerWithoutAUsableMechanismPreventsTheStart() {
     assertThatThrownBy(() -> security("PLAIN", USERS.replace("user_", "name_"), 0).close())
         .isInstanceOf(SettingsException.class)
-        .hasMessageContaining("names a user")
+        .hasMessageContaining("no users are defined")
         .hasMessageNotContaining("secret");
     assertThatThrownBy(() -> security("SCRAM-SHA256", USERS, 0).close())
         .isInstanceOf(SettingsException.class)

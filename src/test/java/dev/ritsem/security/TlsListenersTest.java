@@ -119,7 +119,8 @@ class TlsListenersTest {
   void theCertificateNamesTheClient() throws Exception {
     assertLogged(
         () -> sendGarbage(client),
-        line -> assertThat(line).startsWith("Closing the connection of User:BILLING at /127.0.0."));
+        line ->
+            assertThat(line).startsWith("Closing the connection from User:BILLING at /127.0.0."));
   }
 
   @Test
@@ -130,7 +131,7 @@ class TlsListenersTest {
                 .hasCauseInstanceOf(SslAuthenticationException.class),
         line ->
             assertThat(line)
-                .startsWith("Closing the connection of /127.0.0.1:")
+                .startsWith("Closing the connection from /127.0.0.1:")
                 .containsPattern(
                     " on MUTUAL: the TLS handshake failed: (Empty client certificate chain|peer did"
                         + " not return a certificate)"));
@@ -142,7 +143,7 @@ class TlsListenersTest {
         () -> sendGarbage(nameless),
         line ->
             assertThat(line)
-                .contains("its certificate gives no principal")
+                .contains("cannot derive a principal from its certificate")
                 .contains("CN=nameless"));
   }
 
@@ -179,7 +180,8 @@ class TlsListenersTest {
         },
         line ->
             assertThat(line)
-                .contains("on JKS: the client does not use TLS; it needs security.protocol=SSL"));
+                .contains(
+                    "on JKS: the client is not using TLS; it must set security.protocol=SSL"));
   }
 
   @Test

@@ -102,7 +102,7 @@ public final class GroupMetrics implements MetricsSource {
         .whenComplete(
             (groups, failure) -> {
               if (groups == null) {
-                log.debug("Sampling groups failed", failure);
+                log.debug("Failed to sample group metrics", failure);
               } else {
                 Map<String, GroupRow> rows = new LinkedHashMap<>();
                 groups.stream()

@@ -43,7 +43,7 @@ public record GroupSettings(
       Setting.ofList(
               "group.coordinator.rebalance.protocols", List.of("classic", "consumer", "streams"))
           .oneOf("classic", "consumer", "share", "streams")
-          .rule("with classic among them", names -> names.contains("classic"))
+          .rule("a list that includes classic", names -> names.contains("classic"))
           .documentation(
               "The enabled group protocols. Share groups are controlled by the share.version"
                   + " feature instead.")
@@ -53,15 +53,14 @@ public record GroupSettings(
       Setting.ofInt("group.coordinator.threads", 4)
           .atLeast(1)
           .documentation("Threads of the group coordinator.")
-          .withoutEffect("coordinators have no threads of their own")
+          .withoutEffect("coordinators have no dedicated threads")
           .build();
 
   public static final Setting<Integer> APPEND_LINGER_MS =
       Setting.ofInt("group.coordinator.append.linger.ms", -1)
           .atLeast(-1)
           .documentation("How long a coordinator collects records before it appends them.")
-          .withoutEffect(
-              "records that arrive during an append are written together by the next one")
+          .withoutEffect("records that arrive during an append are batched into the next append")
           .build();
 
   public GroupSettings {

@@ -163,7 +163,7 @@ public final class GroupStateMachine implements CoordinatorStateMachine<GroupEve
         || request instanceof LeaveGroup) {
       handleClassic(request, nowMs, output);
     } else {
-      throw new IllegalArgumentException("not a request to a group: " + request);
+      throw new IllegalArgumentException("not a group request: " + request);
     }
   }
 

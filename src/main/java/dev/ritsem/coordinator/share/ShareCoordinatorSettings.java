@@ -52,15 +52,14 @@ public final class ShareCoordinatorSettings {
       Setting.ofInt(PREFIX + "threads", 1)
           .atLeast(1)
           .documentation("Threads of the share coordinator.")
-          .withoutEffect("coordinators have no threads of their own")
+          .withoutEffect("coordinators have no dedicated threads")
           .addTo(DECLARED);
 
   public static final Setting<Integer> APPEND_LINGER_MS =
       Setting.ofInt(PREFIX + "append.linger.ms", -1)
           .atLeast(-1)
           .documentation("How long a coordinator collects records before it appends them.")
-          .withoutEffect(
-              "records that arrive during an append are written together by the next one")
+          .withoutEffect("records that arrive during an append are batched into the next append")
           .addTo(DECLARED);
 
   private ShareCoordinatorSettings() {}

@@ -44,7 +44,7 @@ public record SharePartitionKey(String groupId, TopicId topicId, int partition) 
 
   private static WireException invalid(String text) {
     return new WireException(
-        ErrorCode.INVALID_REQUEST, "Not a key of a share partition: %s".formatted(text));
+        ErrorCode.INVALID_REQUEST, "Invalid share partition key: %s".formatted(text));
   }
 
   @Override

@@ -85,7 +85,7 @@ public final class ShareStateFormat implements CoordinatorEventFormat<ShareState
     }
     int version = value.getShort();
     if (version != VERSION) {
-      throw new IllegalArgumentException("version " + version + " of share state is not known");
+      throw new IllegalArgumentException("unknown share state version " + version);
     }
     FieldReader body = new FieldReader(value, true);
     return type == SNAPSHOT ? snapshot(partition, body) : update(partition, body);

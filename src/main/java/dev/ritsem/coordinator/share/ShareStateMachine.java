@@ -79,7 +79,7 @@ public final class ShareStateMachine
     if (before != null && request.stateEpoch() < before.state().stateEpoch()) {
       throw new WireException(
           ErrorCode.FENCED_STATE_EPOCH,
-          "The state epoch is %d.".formatted(before.state().stateEpoch()));
+          "The current state epoch is %d.".formatted(before.state().stateEpoch()));
     }
     // A repeated request must not undo what a leader has written since.
     boolean repeated =
@@ -122,7 +122,8 @@ public final class ShareStateMachine
     checkLeader(request.leaderEpoch(), state);
     if (request.stateEpoch() < state.stateEpoch()) {
       throw new WireException(
-          ErrorCode.FENCED_STATE_EPOCH, "The state epoch is %d.".formatted(state.stateEpoch()));
+          ErrorCode.FENCED_STATE_EPOCH,
+          "The current state epoch is %d.".formatted(state.stateEpoch()));
     }
     change(
         request.leaderEpoch(),
@@ -143,7 +144,8 @@ public final class ShareStateMachine
   private static void checkLeader(int epoch, ShareState state) {
     if (epoch < state.leaderEpoch()) {
       throw new WireException(
-          ErrorCode.FENCED_LEADER_EPOCH, "The leader epoch is %d.".formatted(state.leaderEpoch()));
+          ErrorCode.FENCED_LEADER_EPOCH,
+          "The current leader epoch is %d.".formatted(state.leaderEpoch()));
     }
   }
 

@@ -69,7 +69,7 @@ public final class ShareStatePruning implements Runnable {
                   (done, fault) -> {
                     isRunning.set(false);
                     if (fault != null) {
-                      logger.warn("Deleting old share state failed; trying again later", fault);
+                      logger.warn("Failed to prune old share state; retrying later", fault);
                     }
                   });
     }

@@ -103,7 +103,7 @@ final class EndRules {
   private static WireException invalid(EndTransaction request, TransactionMetadata current) {
     return new WireException(
         ErrorCode.INVALID_TXN_STATE,
-        "The transaction of %s cannot %s: it is %s"
+        "The transaction of %s cannot %s in state %s"
             .formatted(
                 request.transactionalId(),
                 request.committed() ? "commit" : "abort",

@@ -27,19 +27,19 @@ final class ProducerFencing {
   static WireException unknownProducer(String transactionalId) {
     return new WireException(
         ErrorCode.INVALID_PRODUCER_ID_MAPPING,
-        "The producer id is not the one that belongs to the transactional id " + transactionalId);
+        "The producer id is not currently assigned to the transactional id " + transactionalId);
   }
 
   static WireException fenced(String transactionalId, ProducerIdAndEpoch producer) {
     return new WireException(
         ErrorCode.PRODUCER_FENCED,
-        "Epoch %d of the producer of %s is not the newest"
+        "Producer epoch %d of transactional id %s is not the current epoch"
             .formatted(producer.producerEpoch(), transactionalId));
   }
 
   static WireException concurrent(String transactionalId) {
     return new WireException(
         ErrorCode.CONCURRENT_TRANSACTIONS,
-        "A transaction of %s is being ended".formatted(transactionalId));
+        "A transaction of %s is still completing".formatted(transactionalId));
   }
 }

@@ -77,7 +77,7 @@ public record TransactionSettings(
       Setting.ofInt("add.partitions.to.txn.retry.backoff.ms", 20)
           .atLeast(1)
           .documentation("Backoff before retrying to add a partition to a transaction.")
-          .withoutEffect("adding a partition waits for the end of the previous transaction")
+          .withoutEffect("adding a partition waits for the previous transaction to complete")
           .build();
 
   public static final Setting<Integer> ADD_RETRY_BACKOFF_MAX_MS =

@@ -229,7 +229,7 @@ public final class TransactionStateMachine
     if (current == null) {
       throw new WireException(
           ErrorCode.TRANSACTIONAL_ID_NOT_FOUND,
-          "The transactional id %s is not known".formatted(transactionalId));
+          "Unknown transactional id %s".formatted(transactionalId));
     }
     output.answer(request.reply(), TransactionDescription.of(transactionalId, current));
   }

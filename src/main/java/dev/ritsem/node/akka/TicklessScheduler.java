@@ -56,7 +56,8 @@ public class TicklessScheduler extends AbstractScheduler implements Closeable {
       }
       return new Timer(due);
     } catch (RejectedExecutionException e) {
-      throw new IllegalStateException("the actor system has ended: it has no timers", e);
+      throw new IllegalStateException(
+          "cannot schedule a timer: the actor system has terminated", e);
     }
   }
 

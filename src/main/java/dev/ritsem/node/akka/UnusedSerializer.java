@@ -17,7 +17,8 @@ public final class UnusedSerializer extends JSerializer {
 
   @Override
   public byte[] toBinary(Object message) {
-    throw new UnsupportedOperationException("a node does not send this: " + message.getClass());
+    throw new UnsupportedOperationException(
+        "this serializer is disabled; cannot serialize " + message.getClass());
   }
 
   @Override
@@ -27,7 +28,8 @@ public final class UnusedSerializer extends JSerializer {
 
   @Override
   public Object fromBinaryJava(byte[] bytes, @Nullable Class<?> manifest) {
-    throw new UnsupportedOperationException("a node does not receive this");
+    throw new UnsupportedOperationException(
+        "this serializer is disabled; cannot deserialize the message");
   }
 
   @Override

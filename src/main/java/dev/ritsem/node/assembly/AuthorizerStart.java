@@ -55,7 +55,7 @@ record AuthorizerStart(
           if (!stage.isDone()) {
             LoggerFactory.getLogger(AuthorizerStart.class)
                 .info(
-                    "Listener {} waits until the authorizer {} is ready",
+                    "Listener {} is waiting for the authorizer {} to be ready",
                     listener,
                     authorizer.getClass().getName());
           }

@@ -71,8 +71,7 @@ public final class DiscoveringStart implements RestartingNode.NodeStart {
       }
       return begin(starts.apply(voters.settings())).run();
     } catch (IOException e) {
-      throw new NodeStartException(
-          "Cannot use the file with the voters: " + FileFaults.explain(e), e);
+      throw new NodeStartException("Cannot use the voters file: " + FileFaults.explain(e), e);
     }
   }
 

@@ -142,7 +142,8 @@ final class HostedShutdown implements NodeShutdown {
         .thenCompose(unused -> loops.close(LOOPS_LIMIT))
         .exceptionally(
             failure -> {
-              logger.error("Event loops are still in use; they end with the actor system");
+              logger.error(
+                  "Event loops are still in use; they will stop when the actor system terminates");
               return null;
             });
   }
@@ -165,7 +166,7 @@ final class HostedShutdown implements NodeShutdown {
         .get()
         .exceptionally(
             failure -> {
-              logger.error("Stopping {} failed", step.what(), failure);
+              logger.error("Failed to stop {}", step.what(), failure);
               return Done.getInstance();
             })
         .toCompletableFuture();

@@ -356,7 +356,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
           if (!work.close(FILE_WORK_LIMIT)) {
             LoggerFactory.getLogger("Node")
                 .warn(
-                    "Work on the logs has not ended within {} s; check the disks",
+                    "Log I/O did not finish within {} s; check the disks",
                     FILE_WORK_LIMIT.toSeconds());
           }
         });

@@ -106,7 +106,7 @@ final class NodeBrokerClient implements BrokerClient {
     for (Open one : open) {
       if (one.interval() < ended) {
         one.response()
-            .completeExceptionally(new TimeoutException("This broker does not respond in time"));
+            .completeExceptionally(new TimeoutException("This broker did not respond in time"));
       }
     }
     isTimerSet.set(false);

@@ -5,6 +5,6 @@ public final class NodeEndedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   NodeEndedException() {
-    super("the node was stopped while it started");
+    super("the node was stopped during startup");
   }
 }

@@ -72,7 +72,7 @@ public final class NodeLocalBroker implements LocalBroker {
     // There is no socket to close: the client's timeout ends the call.
     @Override
     public void closeConnection(String reason) {
-      logger.warn("No response to a {} request of a client in this JVM: {}", api.name, reason);
+      logger.warn("No response to a {} request from an in-process client: {}", api.name, reason);
     }
   }
 }

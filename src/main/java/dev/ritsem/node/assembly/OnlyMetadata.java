@@ -55,20 +55,22 @@ final class OnlyMetadata {
       for (Path other : locked.paths()) {
         if (NodeActorSystem.hasMetadata(disk, other)) {
           throw new NodeStartException(
-              "The metadata of node %s are in %s, but the first directory of log.dirs is %s. Name %s first"
+              ("The metadata of node %s is in %s, but the first directory of log.dirs is %s."
+                      + " List %s first")
                   .formatted(self, other, first, other));
         }
       }
     } catch (IOException e) {
       throw new NodeStartException(
-          "Cannot look for the node's metadata: " + FileFaults.explain(e), e);
+          "Cannot search for the node's metadata: " + FileFaults.explain(e), e);
     }
     if (locked.lacksFirst()) {
       throw new NodeStartException(
-          ("The first directory of log.dirs, %s, has no data, but the others belong to cluster %s,"
-                  + " whose metadata were in the first one. Is its disk mounted, and the path right?"
-                  + " If the disk is lost, so are the topics' names and settings: set log.dirs to new"
-                  + " directories. 'ritsem log dump' shows the records in the old ones")
+          ("The first directory of log.dirs, %s, has no data, but the other directories belong"
+                  + " to cluster %s, whose metadata was stored in the first. Check that its disk is"
+                  + " mounted and the path is correct. If the disk is lost, so are the topic names"
+                  + " and configs: set log.dirs to new directories. 'ritsem log dump' shows the"
+                  + " records in the old directories")
               .formatted(first, locked.clusterId().orElse("")));
     }
   }

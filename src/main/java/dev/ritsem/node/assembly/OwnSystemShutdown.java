@@ -119,7 +119,7 @@ final class OwnSystemShutdown implements NodeShutdown {
                 .whenComplete(
                     (done, failure) -> {
                       if (failure != null) {
-                        logger.error("Stopping {} failed", what, failure);
+                        logger.error("Failed to stop {}", what, failure);
                       }
                     }));
   }

@@ -159,7 +159,7 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
         current = run;
       }
       if (!first.complete(run)) {
-        logger.info("Node restarted: it serves again as a new incarnation");
+        logger.info("Node restarted as a new incarnation");
       }
       return run;
     } catch (NodeEndedException e) {
@@ -167,7 +167,7 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
       return null;
     } catch (RuntimeException | Error failure) {
       if (!first.completeExceptionally(failure)) {
-        logger.error("Restart of the node failed; trying again", failure);
+        logger.error("Failed to restart the node; retrying", failure);
       }
       return null;
     } finally {
@@ -184,7 +184,7 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
     try {
       run.end().finished().toCompletableFuture().join();
     } catch (CompletionException e) {
-      logger.error("Stopping the node failed", e);
+      logger.error("Failed to stop the node", e);
     }
     current = null;
     if (!stopRequested.isDone()) {
@@ -196,7 +196,7 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
     try {
       stopRequested.get(pause.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      logger.debug("Restarting after a pause of {} ms", pause.toMillis());
+      logger.debug("Restarting in {} ms", pause.toMillis());
     } catch (InterruptedException | ExecutionException e) {
       throw new IllegalStateException("unexpected interrupt", e);
     }
@@ -213,7 +213,7 @@ public final class RestartingNode implements LocalBroker, NodeRunEnd {
       ApiKeys api, short version, String clientId, ApiMessage request, Consumer<ApiMessage> reply) {
     NodeRun run = current;
     if (run == null) {
-      logger.debug("{} request dropped: the node restarts", api.name);
+      logger.debug("{} request dropped: the node is restarting", api.name);
     } else {
       run.localBroker().dispatch(api, version, clientId, request, reply);
     }

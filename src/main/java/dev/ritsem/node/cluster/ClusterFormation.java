@@ -93,7 +93,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     /** The refusal for this node's operator. */
     ClusterRefusedException refused() {
       return new ClusterRefusedException(
-          "the cluster rejects this node: %s (reported by node %s at %s)"
+          "the cluster rejected this node: %s (reported by node %s at %s)"
               .formatted(refusal, from.id(), from.address()));
     }
   }
@@ -202,7 +202,7 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
         core.onGreeting(nowMs(), view, clusterId(), greeting.from(), greeting.requestsVote());
     if (verdict.refusal() != null) {
       logger.warn(
-          "The node at {} may not join the cluster: {}",
+          "The node at {} is not allowed to join the cluster: {}",
           greeting.from().address(),
           verdict.refusal());
     }
@@ -222,7 +222,8 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
     if (answer.refusal() != null && joined.isDone()) {
       // A member keeps running: starting nodes need its responses.
       logger.warn(
-          "The node at {} rejects this member: {}. Check the settings and data directories of both",
+          "The node at {} rejected this node: {}. Check the settings and data directories of"
+              + " both nodes",
           answer.from().address(),
           answer.refusal());
       return this;
@@ -269,7 +270,8 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
       return this;
     }
     logger.warn(
-        "No response for {} s from {}, a majority of the voters, which has probably removed this node; restarting to join again",
+        "No response for {} s from {}, a majority of the voters. This node has probably been"
+            + " removed; restarting to rejoin",
         VoterProbes.FAILURES_MAX * TICK_AS_MEMBER.toSeconds(),
         MissingNodes.named(probes.silent()));
     return leave();
@@ -327,12 +329,14 @@ public final class ClusterFormation extends AbstractBehavior<ClusterFormation.Co
       logger.debug("Joining the cluster of node {} at {}", join.id(), join.member());
       cluster.manager().tell(Join.create(akkaAddress(join.member())));
     } else if (decision instanceof FormationCore.Found) {
-      logger.info("Forming a new cluster: a majority of its voters agrees: {}", voters());
+      logger.info(
+          "Forming a new cluster with the agreement of a majority of the voters: {}", voters());
       parts.founded().run();
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
     } else if (decision instanceof FormationCore.Restart restart) {
       logger.warn(
-          "Leaving a cluster with {} of {} voters: node {} at {} is in one with {}",
+          "Leaving a cluster with {} of {} voters: node {} at {} is in another cluster"
+              + " with {} voters",
           restart.voters(),
           parts.voters().get().size(),
           restart.seen().id(),

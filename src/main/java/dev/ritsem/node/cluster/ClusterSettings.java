@@ -135,7 +135,7 @@ public record ClusterSettings(
     List<VoterAddress> voters = QuorumRoles.voters(settings, self);
     if (voters.isEmpty() && settings.optional(ADDRESS).isPresent()) {
       throw new SettingsException(
-          "%s is given (%s), but not %s, which says who keeps the cluster's metadata"
+          "%s is set (%s), but %s is not: set it to the voters of the metadata quorum"
               .formatted(ADDRESS, settings.source(ADDRESS).orElse(""), VOTERS));
     }
     return voters.stream().anyMatch(voter -> !voter.id().equals(self))
@@ -211,8 +211,8 @@ public record ClusterSettings(
     Optional<NodeAddress> given = settings.optional(ADDRESS).flatMap(NodeAddress::read);
     if (listed.isPresent() && given.isPresent() && !listed.equals(given)) {
       throw new SettingsException(
-          ("%s is %s (%s), but %s says that node %s is at %s: if this is node %s, give it that"
-                  + " address; if not, give it a node.id of its own")
+          ("%s is %s (%s), but %s lists node %s at %s: if this is node %s, use that address;"
+                  + " otherwise set a unique node.id")
               .formatted(
                   ADDRESS,
                   given.get(),
@@ -235,7 +235,7 @@ public record ClusterSettings(
         .ifPresent(
             other -> {
               throw new SettingsException(
-                  "%s is %s, but %s says that node %s is there, and this is node %s"
+                  "%s is %s, but %s assigns that address to node %s, and this is node %s"
                       .formatted(ADDRESS, address, VOTERS, other.id(), self));
             });
     return new ClusterSettings(
@@ -301,7 +301,7 @@ public record ClusterSettings(
         .orElseThrow(
             () ->
                 new SettingsException(
-                    "%s is %s, which is not among the listeners for clients and brokers"
+                    "%s is %s, which is not a client or inter-broker listener"
                         .formatted(setting, name)));
   }
 

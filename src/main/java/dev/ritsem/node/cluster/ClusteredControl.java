@@ -244,8 +244,8 @@ public final class ClusteredControl implements NodeControl {
   /** Fails the start: as the oldest member this node would run a controller that cannot recover. */
   private static Done unusableJournal(Throwable failure) {
     throw new NodeStartException(
-        ("The metadata journal cannot be opened: %s. Check the disk. If this node is the only voter"
-                + " and its files are damaged, restore the data directory from a backup")
+        ("Cannot open the metadata journal: %s. Check the disk. If this node is the only voter"
+                + " and its files are corrupt, restore the data directory from a backup")
             .formatted(CompletionCause.of(failure).getMessage()),
         failure);
   }
@@ -325,8 +325,8 @@ public final class ClusteredControl implements NodeControl {
       return Optional.of(events);
     }
     logger.warn(
-        "Leaving the cluster: its founder has ended before it took over Kafka's metadata, and this"
-            + " node's may be older");
+        "Leaving the cluster: the founding node stopped before it imported Kafka's metadata, and"
+            + " this node's copy may be stale");
     Cluster membership = Cluster.get(system);
     membership.manager().tell(new Down(membership.selfMember().address()));
     return Optional.empty();
@@ -363,7 +363,8 @@ public final class ClusteredControl implements NodeControl {
 
   /** Stops the node, because another broker has registered with its id. */
   private void onSessionLost(WireException reason) {
-    logger.error("Stopping: the controller has ended this node's session: {}", reason.getMessage());
+    logger.error(
+        "Stopping: the controller terminated this node's session: {}", reason.getMessage());
     system.terminate();
   }
 
@@ -485,7 +486,7 @@ public final class ClusteredControl implements NodeControl {
           logger.info("Stopping without handing over leaderships: the other voters have stopped");
       case MAJORITY_IS_UNREACHABLE ->
           logger.warn(
-              "Stopping without handing over leaderships: no majority of the voters is reachable");
+              "Stopping without handing over leaderships: cannot reach a majority of the voters");
     }
     left.complete(Done.getInstance());
   }

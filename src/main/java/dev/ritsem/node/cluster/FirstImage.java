@@ -78,7 +78,7 @@ final class FirstImage {
           "Waiting for {}: {}",
           MissingNodes.named(missing),
           directories.clusterId().isEmpty()
-              ? "the very first start of a cluster needs all its voters"
+              ? "the first start of a cluster requires all voters"
               : "the controller needs a majority of the voters");
       observer.waitingFor(missing);
     }

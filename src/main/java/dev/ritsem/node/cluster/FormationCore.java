@@ -270,7 +270,7 @@ final class FormationCore {
   private @Nullable String refusal(
       MembershipView view, NodeAnnouncement self, NodeAnnouncement from) {
     if (!from.mayShareCluster(self)) {
-      return "its data directories belong to cluster %s, and this is cluster %s"
+      return "its data directories belong to cluster %s, but this is cluster %s"
           .formatted(from.clusterId(), self.clusterId());
     }
     Optional<NodeAddress> holder =
@@ -284,7 +284,7 @@ final class FormationCore {
         .filter(address -> !address.equals(from.address()))
         .map(
             address ->
-                "node.id %s is already in use, by the node at %s".formatted(from.id(), address))
+                "node.id %s is already in use by the node at %s".formatted(from.id(), address))
         .orElse(null);
   }
 

@@ -139,8 +139,8 @@ public final class KnownVoters {
                 .formatted(ClusterSettings.ADDRESS.name(), basis.substring(onlyVoter.length()))
             : "";
     throw new SettingsException(
-        ("node %s belongs to a cluster with the voters %s (%s), but has the settings of a standalone"
-                + " node. Start it with its earlier settings, including: %s--set %s")
+        ("node %s belongs to a cluster with the voters %s (%s), but is configured as a"
+                + " standalone node. Start it with its previous settings, including: %s--set %s")
             .formatted(self, content.voters(), file, address, basis));
   }
 

@@ -62,8 +62,8 @@ final class NamedVoters implements AutoCloseable {
         written = next;
       } catch (IOException e) {
         logger.warn(
-            "The voters {} were not written to a file, so the next start of this node looks for"
-                + " them where its settings say: {}",
+            "Failed to save the voters {}; the next start of this node will use the configured"
+                + " addresses: {}",
             next,
             FileFaults.explain(e));
       }

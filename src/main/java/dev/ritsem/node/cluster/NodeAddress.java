@@ -14,7 +14,7 @@ public record NodeAddress(String host, int port) {
 
   public NodeAddress {
     if (host.isEmpty() || port < 1 || port > PORT_MAX) {
-      throw new IllegalArgumentException(host + ":" + port + " is not an address");
+      throw new IllegalArgumentException(host + ":" + port + " is not a valid address");
     }
   }
 

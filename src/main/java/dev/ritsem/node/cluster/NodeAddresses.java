@@ -44,7 +44,7 @@ public final class NodeAddresses {
     String host = host(listener, oneMachine);
     if (listener.port() == 0 || (LOOPBACK.contains(host) && !oneMachine)) {
       throw new SettingsException(
-          ("%s must be given: %s does not list node %s, and the other nodes cannot reach it at its"
+          ("%s must be set: %s does not list node %s, and the other nodes cannot reach it at its"
                   + " listener %s://%s:%d")
               .formatted(
                   ClusterSettings.ADDRESS,

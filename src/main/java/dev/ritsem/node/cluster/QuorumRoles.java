@@ -88,7 +88,7 @@ final class QuorumRoles {
                   String.join(",", roles),
                   at(settings, PROCESS_ROLES),
                   self,
-                  votes ? "listed in" : "missing in",
+                  votes ? "listed in" : "missing from",
                   VOTERS,
                   at(settings, VOTERS)));
     }
@@ -104,8 +104,8 @@ final class QuorumRoles {
     }
     if (!servers.isEmpty()) {
       throw new SettingsException(
-          ("%s%s has addresses of voters, and this node does not know their numbers yet. Start it"
-                  + " once, or set %s to the number and address of each, for example %s")
+          ("%s%s lists voter addresses, but this node has not discovered their node ids yet."
+                  + " Start it once, or set %s to the id and address of each voter, for example %s")
               .formatted(
                   BOOTSTRAP_SERVERS, at(settings, BOOTSTRAP_SERVERS), VOTERS, example(servers)));
     }
@@ -113,7 +113,7 @@ final class QuorumRoles {
     boolean brokerOnly = roles.equals(List.of(BROKER));
     if (brokerOnly || listener.isPresent()) {
       throw new SettingsException(
-          "%s%s makes this node one of a cluster: set %s to the nodes that keep its metadata"
+          "%s%s makes this node a cluster member: set %s to the voters of the metadata quorum"
               .formatted(
                   brokerOnly ? PROCESS_ROLES + "=broker" : "the listener " + listener.get().name(),
                   brokerOnly ? at(settings, PROCESS_ROLES) : "",
@@ -200,7 +200,7 @@ final class QuorumRoles {
     for (VoterAddress voter : voters) {
       if (!ids.add(voter.id()) || !addresses.add(voter.address())) {
         throw new SettingsException(
-            "%s names node %s or address %s twice".formatted(VOTERS, voter.id(), voter.address()));
+            "%s lists node %s or address %s twice".formatted(VOTERS, voter.id(), voter.address()));
       }
     }
   }

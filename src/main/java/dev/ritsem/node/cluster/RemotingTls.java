@@ -214,7 +214,8 @@ public final class RemotingTls implements SSLEngineProvider {
           ? Option.empty()
           : Option.apply(
               new SSLPeerUnverifiedException(
-                  "%s is no node of this cluster: it has neither this node's name nor is it among"
+                  ("%s is not a node of this cluster: the name is neither this node's"
+                              + " nor listed in")
                           .formatted(name)
                       + " super.users"));
     } catch (SSLPeerUnverifiedException e) {

@@ -169,7 +169,7 @@ public final class StandaloneControl implements NodeControl {
   public BrokerClient otherBrokers() {
     return (broker, api, request, highestVersion) ->
         CompletableFuture.failedFuture(
-            new NetworkException("this is a single node; there is no broker " + broker));
+            new NetworkException("this is a standalone node; there is no broker " + broker));
   }
 
   @Override

@@ -56,7 +56,7 @@ final class UnfinishedHandshakes {
             .scheduler()
             .scheduleOnce(
                 HANDSHAKE_LIMIT,
-                () -> close(engine, connection, "it takes too long"),
+                () -> close(engine, connection, "the handshake timed out"),
                 system.dispatcher());
     byEngine.put(
         engine,
@@ -64,7 +64,7 @@ final class UnfinishedHandshakes {
             places.claim(
                 "unauthenticated",
                 1,
-                () -> close(engine, connection, "there are too many like it")),
+                () -> close(engine, connection, "too many handshakes are pending")),
             limit));
   }
 
@@ -75,7 +75,8 @@ final class UnfinishedHandshakes {
       handshake.end();
     }
     if (isUnfinished(engine)) {
-      log.info("Closing a connection to the port between nodes: no certificate yet, and " + reason);
+      log.info(
+          "Closing a connection to the inter-node port: no certificate received, and " + reason);
       connection.tell(PoisonPill.getInstance(), ActorRef.noSender());
     }
   }

@@ -101,7 +101,7 @@ public final class VoterDiscovery extends AbstractBehavior<Command> {
           }
         }
       } catch (UnknownHostException e) {
-        logger.warn("The host of {} is unknown", server);
+        logger.warn("Cannot resolve the host of {}", server);
       }
     }
     return all;
@@ -138,7 +138,7 @@ public final class VoterDiscovery extends AbstractBehavior<Command> {
     }
     if (++ticks % REPORT_EVERY == FIRST_REPORT) {
       logger.info(
-          "Waiting for the nodes at {}: they know the voters, or are voters of a new cluster",
+          "Waiting for the nodes at {} to discover the voters or form a new cluster",
           core.missing());
     }
     Greeting greeting = new Greeting(self, false, 0, getContext().getSelf().narrow());

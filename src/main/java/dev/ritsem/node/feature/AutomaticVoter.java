@@ -31,7 +31,7 @@ final class AutomaticVoter {
         .whenComplete(
             (status, failure) -> {
               if (failure == null) {
-                log.info("This node keeps the cluster's metadata from now on");
+                log.info("This node is now a voter in the metadata quorum");
               } else if (!isVoter(failure)) {
                 log.info("Not a voter yet: {}", CompletionCause.of(failure).getMessage());
                 node.system()

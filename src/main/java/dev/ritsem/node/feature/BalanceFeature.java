@@ -179,7 +179,7 @@ public final class BalanceFeature implements Feature {
               .exceptionally(
                   failure -> {
                     log.info(
-                        "Hot partitions are looked for again in a minute: {}",
+                        "Hot partition detection failed; retrying in a minute: {}",
                         CompletionCause.of(failure).getMessage());
                     return null;
                   });
@@ -198,7 +198,7 @@ public final class BalanceFeature implements Feature {
                       }
                       if (failure != null) {
                         log.info(
-                            "The balancer tries again in {} s: {}",
+                            "The balancer will retry in {} s: {}",
                             INTERVAL.toSeconds(),
                             CompletionCause.of(failure).getMessage());
                       }

@@ -38,6 +38,6 @@ final class BalanceReports {
                 CompletableFuture.failedStage(
                     new WireException(
                         ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-                        "Too many plans are being made; try again in a few seconds.")));
+                        "Too many plans are being computed; try again in a few seconds.")));
   }
 }

@@ -62,7 +62,7 @@ final class FirstUser {
     try {
       users.addAll(FormattedUsers.in(LogSettings.directories(node.settings())));
     } catch (IOException e) {
-      log.error("Cannot read the users of kafka-storage: {}", e.getMessage(), e);
+      log.error("Cannot read the users created by kafka-storage: {}", e.getMessage(), e);
     }
     if (users.isEmpty()) {
       return;
@@ -76,10 +76,10 @@ final class FirstUser {
             .whenComplete(
                 (created, failure) -> {
                   if (failure == null && !created.isEmpty()) {
-                    log.info("Added the first users of the cluster: {}", names);
+                    log.info("Created the initial users of the cluster: {}", names);
                   } else if (failure != null) {
                     log.error(
-                        "Cannot add the first users {}, restart the node: {}",
+                        "Cannot create the initial users {}; restart the node to retry: {}",
                         names,
                         failure.getMessage());
                   }

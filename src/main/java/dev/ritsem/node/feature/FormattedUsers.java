@@ -45,7 +45,7 @@ final class FormattedUsers {
         try {
           return read(ByteBuffer.wrap(Files.readAllBytes(file)));
         } catch (RuntimeException damaged) {
-          throw new IOException(file + " is damaged", damaged);
+          throw new IOException(file + " is corrupt", damaged);
         }
       }
     }
@@ -57,7 +57,7 @@ final class FormattedUsers {
     for (int at = 0; at < log.limit(); ) {
       RecordBatch batch = RecordBatch.at(log, at);
       if (!batch.hasValidCrc()) {
-        throw new IllegalArgumentException("the checksum at byte " + at + " is wrong");
+        throw new IllegalArgumentException("checksum mismatch at byte " + at);
       }
       if (!batch.isControl()) {
         try (RecordIterator records = RecordIterator.over(batch)) {

@@ -62,7 +62,7 @@ public final class GroupFeature implements Feature {
       DeleteGroupsHandler deletion) {}
 
   Started started() {
-    return Objects.requireNonNull(started, "groups are not started");
+    return Objects.requireNonNull(started, "the group coordinator has not started");
   }
 
   /** Matches the patterns of clients. */

@@ -91,7 +91,7 @@ public final class HealthFeature implements Feature {
   static CompletableFuture<List<String>> isStopped(Executor executor, int loop, long msMax) {
     return CompletableFuture.supplyAsync(List::<String>of, executor)
         .completeOnTimeout(
-            List.of("event loop %d has run nothing for %d ms".formatted(loop, msMax)),
+            List.of("event loop %d has been unresponsive for %d ms".formatted(loop, msMax)),
             msMax,
             TimeUnit.MILLISECONDS);
   }
@@ -118,13 +118,13 @@ public final class HealthFeature implements Feature {
     if (state == STARTING) {
       reasons.add("the node is starting");
     } else if (state != RUNNING) {
-      reasons.add("the node is stopping, and its leaderships move to other brokers");
+      reasons.add("the node is stopping and handing over its leaderships to other brokers");
     }
     if (!hasLease) {
-      reasons.add("the broker has no lease: it does not reach a majority of the voters");
+      reasons.add("the broker has no lease: it cannot reach a majority of the voters");
     }
     if (isFenced) {
-      reasons.add("the controller has fenced the broker, so no partition is led here");
+      reasons.add("the controller has fenced the broker, so it leads no partitions");
     }
     reasons.addAll(failedDirectories(directories, isOffline));
     return reasons;

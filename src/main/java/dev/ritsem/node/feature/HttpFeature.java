@@ -130,7 +130,7 @@ public final class HttpFeature implements Feature {
     HttpAddress.of(node.settings())
         .ifPresentOrElse(
             address -> node.blockingIo().execute(() -> tryToServe(node, address)),
-            () -> observer.console("none, by the settings"));
+            () -> observer.console("none (disabled in the settings)"));
     node.shutdown().onUnbind("http", () -> stop().thenApply(ended -> Done.getInstance()));
   }
 
@@ -140,14 +140,14 @@ public final class HttpFeature implements Feature {
       serve(node, address);
     } catch (RuntimeException e) {
       log.error(
-          "The start of HTTP at {}:{} (ritsem.http.address) has failed. Kafka clients are served;"
-              + " fix the cause and restart the node",
+          "Failed to start the HTTP server at {}:{} (ritsem.http.address). Kafka clients are not"
+              + " affected; fix the cause and restart the node",
           address.host(),
           address.port(),
           e);
       // The console may be served although the port of another service is not.
       if (url.isEmpty()) {
-        observer.console("none: its start has failed, see the log");
+        observer.console("none (failed to start, see the log)");
       }
     }
   }

@@ -76,14 +76,18 @@ public final class InternalTopicsFeature implements Feature {
 
   private static void send(
       NodeContext node, InternalTopicGrowth topic, ControllerRequest<?> request) {
-    log.info("Growing internal topic {} to {} replicas", topic.topic(), topic.replicas());
+    log.info(
+        "Increasing the replication factor of internal topic {} to {}",
+        topic.topic(),
+        topic.replicas());
     var unused =
         node.controller()
             .ask(request)
             .exceptionally(
                 failure -> {
                   log.warn(
-                      "Topic {} did not grow; retrying in {} s: {}",
+                      "Failed to increase the replication factor of topic {}; retrying"
+                          + " in {} s: {}",
                       topic.topic(),
                       INTERVAL.toSeconds(),
                       CompletionCause.of(failure).getMessage());

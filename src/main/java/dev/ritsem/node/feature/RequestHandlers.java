@@ -56,7 +56,7 @@ public final class RequestHandlers {
   /** Adds the handler of an API. */
   public RequestHandlers add(ApiKeys api, RequestHandler<?> handler) {
     if (handlers.put(api, handler) != null) {
-      throw new IllegalArgumentException("two handlers for " + api);
+      throw new IllegalArgumentException("duplicate handler for " + api);
     }
     return this;
   }

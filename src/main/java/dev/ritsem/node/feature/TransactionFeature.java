@@ -59,7 +59,7 @@ public final class TransactionFeature implements Feature {
 
   /** Verifies partitions with a transaction's coordinator, on any broker. */
   TransactionVerifier verifier() {
-    return Objects.requireNonNull(verifier, "transactions are not started");
+    return Objects.requireNonNull(verifier, "the transaction coordinator has not started");
   }
 
   /**

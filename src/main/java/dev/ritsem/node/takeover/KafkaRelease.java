@@ -177,10 +177,10 @@ public final class KafkaRelease {
     if (takeover.isApproved()) {
       throw new LogDirectoryException(
           first,
-          "its takeover from Apache Kafka is not finished. If Ritsem has never been started since"
-              + " 'ritsem takeover', delete the file %s, and start Kafka. Otherwise start Ritsem"
-                  .formatted(KafkaTakeover.APPROVAL)
-              + " once more, stop it, and run this again",
+          ("its takeover from Apache Kafka is not finished. If Ritsem has not been started since"
+                  + " 'ritsem takeover', delete the file %s and start Kafka. Otherwise start Ritsem"
+                  + " once more, stop it, and run this again")
+              .formatted(KafkaTakeover.APPROVAL),
           null);
     }
     // A broker without partitions has no other data.
@@ -190,8 +190,8 @@ public final class KafkaRelease {
     if (!isReleased(disk, first) && !hasRun) {
       throw new LogDirectoryException(
           first,
-          "no node of Ritsem has its data there. --config must name the settings of the node, and"
-              + " the first directory of log.dirs is the one with its metadata",
+          "it contains no Ritsem data. Pass the node's settings file with --config, and list the"
+              + " directory with its metadata first in log.dirs",
           null);
     }
   }

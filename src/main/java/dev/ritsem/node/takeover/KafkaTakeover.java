@@ -138,7 +138,8 @@ public final class KafkaTakeover {
             new KraftTakeover.Finding(
                 true,
                 "the metadata",
-                "they take %,d bytes, and a takeover can commit %,d at once. Delete topics that are not used, or copy the topics into a new cluster with MirrorMaker 2"
+                ("its size of %,d bytes exceeds the takeover limit of %,d bytes. Delete unused"
+                        + " topics, or copy the topics to a new cluster with MirrorMaker 2")
                     .formatted(bytes, QuorumJournal.WRITE_BYTES_MAX)));
   }
 
@@ -223,8 +224,9 @@ public final class KafkaTakeover {
   public void checkNotReleased() {
     if (isReleased()) {
       throw new NodeStartException(
-          ("The data in %s were given to Apache Kafka by 'ritsem release-to-kafka'. Start Kafka"
-                  + " there. To come back to Ritsem, stop Kafka afterwards, and run 'ritsem takeover'")
+          ("The data in %s was released to Apache Kafka by 'ritsem release-to-kafka'. Start"
+                  + " Kafka there. To return to Ritsem afterwards, stop Kafka and run"
+                  + " 'ritsem takeover'")
               .formatted(firstDirectory));
     }
   }
@@ -240,7 +242,7 @@ public final class KafkaTakeover {
       if (!isApproved()) {
         if (!metadataDirectory.equals(firstDirectory)) {
           LOG.info(
-              "{} has no effect without a takeover: this node keeps its metadata in {}",
+              "{} has no effect without a takeover: this node stores its metadata in {}",
               NodeSettings.METADATA_LOG_DIR,
               firstDirectory);
         }

@@ -47,11 +47,11 @@ record ReleasedMetadata(String clusterId, KraftSnapshotId id, ByteBuffer snapsho
     KraftSnapshotId id = line.length == 3 ? KraftSnapshotId.ofFile(line[2]) : null;
     if (id == null || !line[0].equals(FILE_NAME)) {
       throw new ReleaseRefusedException(
-          "%s is not the file %s of a released node".formatted(file, FILE_NAME));
+          "%s is not the %s file of a released node".formatted(file, FILE_NAME));
     }
     ByteBuffer snapshot = content.position(Math.min(end + 1, content.limit())).slice();
     if (!KraftRelease.isComplete(snapshot)) {
-      throw new ReleaseRefusedException("%s is damaged; copy it again".formatted(file));
+      throw new ReleaseRefusedException("%s is corrupt; copy it again".formatted(file));
     }
     return new ReleasedMetadata(line[1], id, snapshot);
   }

@@ -71,14 +71,14 @@ final class ReplicaCheck {
             new Finding(
                 true,
                 entry.path().toString(),
-                "Kafka has not finished moving this replica between its disks; start Kafka until"
-                    + " the move has ended"));
+                "Kafka has not finished moving this replica between log directories; run Kafka"
+                    + " until the move completes"));
       } else if (entry.directory() && entry.name().endsWith(STRAY)) {
         findings.add(
             new Finding(
                 false,
                 entry.path().toString(),
-                "Kafka has abandoned this replica; it stays where it is, and is not used"));
+                "Kafka has abandoned this replica; it is left in place and ignored"));
       } else if (entry.directory()) {
         byName.computeIfAbsent(entry.name(), name -> new ArrayList<>()).add(entry.path());
       }
@@ -96,8 +96,8 @@ final class ReplicaCheck {
           new Finding(
               true,
               "partition " + name,
-              "its files are in none of the log directories. If one is missing in log.dirs, add it;"
-                  + " otherwise start Kafka once more, which makes the partition anew"));
+              "its files are not in any log directory. If a directory is missing from log.dirs,"
+                  + " add it; otherwise start Kafka again to recreate the partition"));
     }
   }
 

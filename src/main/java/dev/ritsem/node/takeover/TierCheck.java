@@ -36,17 +36,17 @@ final class TierCheck {
                     new Finding(
                         true,
                         "topic " + topic.name(),
-                        "its old records are in a remote storage, " + problem))
+                        "its old records are in remote storage, " + problem))
             .toList();
   }
 
   private static @Nullable String problem(Settings settings, boolean kafkas, Sources sources) {
     if (!TierSettings.isEnabled(settings)) {
-      return "which these settings lack: add remote.log.storage.system.enable=true, and on brokers"
+      return "which is not configured: add remote.log.storage.system.enable=true and, on brokers,"
           + " Kafka's remote.log.storage.manager.* and rsm.config.*";
     }
     if (kafkas && !settings.get(TierSettings.TIER).isEmpty()) {
-      return "where only Kafka's plugin finds them: remove %s, and keep Kafka's %s"
+      return "where only Kafka's plugin can find them: remove %s and keep Kafka's %s"
           .formatted(TierSettings.TIER, TierSettings.STORAGE_CLASS_NAME);
     }
     return ClusterSettings.isBroker(settings) ? failure(settings, sources) : null;
@@ -56,7 +56,8 @@ final class TierCheck {
   private static @Nullable String failure(Settings settings, Sources sources) {
     try {
       Objects.requireNonNull(
-              TierStorages.open(settings, NodeIdentity.nodeId(settings), sources), "it is enabled")
+              TierStorages.open(settings, NodeIdentity.nodeId(settings), sources),
+              "tiered storage is enabled but has no backend")
           .close();
       return null;
     } catch (SettingsException | IOException e) {

@@ -90,8 +90,9 @@ final class VoterRelease {
     List<Finding> obstacles = findings.stream().filter(Finding::prevents).toList();
     if (!obstacles.isEmpty()) {
       throw new ReleaseRefusedException(
-          ("%s: %s (%d such in total). Kafka would truncate the other replicas. Start Ritsem, follow"
-                  + " 'ritsem health' until the partitions have recovered, stop it, and run this again")
+          ("%s: %s (%d in total). Kafka would truncate the other replicas. Start Ritsem, wait"
+                  + " until 'ritsem health' shows that the partitions have recovered, stop it, and"
+                  + " run this again")
               .formatted(obstacles.get(0).subject(), obstacles.get(0).text(), obstacles.size()));
     }
   }
@@ -105,7 +106,7 @@ final class VoterRelease {
     ReleasedMetadata other = ReleasedMetadata.read(disk, file);
     if (!locked.clusterId().equals(Optional.of(other.clusterId()))) {
       throw new ReleaseRefusedException(
-          "%s is of cluster %s, and this node belongs to cluster %s"
+          "%s is from cluster %s, but this node belongs to cluster %s"
               .formatted(file, other.clusterId(), locked.clusterId().orElse("")));
     }
     if (released && KafkaTakeover.hasKafkaRun(disk, kafkaLog)) {
@@ -115,8 +116,9 @@ final class VoterRelease {
     KraftSnapshotId own = released ? installed() : idOf(stored());
     if (own.compareTo(other.id()) > 0) {
       throw new ReleaseRefusedException(
-          ("this node has newer metadata than %s. Run this here without --metadata, and then on the"
-                  + " other nodes with the file that this node writes, also where it was run before")
+          ("this node has newer metadata than %s. Run the command here without --metadata, then"
+                  + " run it with the resulting file on all other nodes, including those"
+                  + " already released")
               .formatted(file));
     }
     install(other);
@@ -175,8 +177,8 @@ final class VoterRelease {
     StoredMetadata stored = NodeActorSystem.hasMetadata(disk, firstDirectory) ? read() : null;
     if (stored == null || stored.isCatchingUp() || !stored.image().isFormatted()) {
       throw new ReleaseRefusedException(
-          "this node does not have all metadata yet. Start Ritsem on all nodes, wait until"
-              + " 'ritsem health' finds nothing, stop them, and run this again");
+          "this node's metadata is incomplete. Start Ritsem on all nodes, wait until 'ritsem"
+              + " health' reports no problems, stop the nodes, and run this again");
     }
     return stored;
   }

@@ -30,11 +30,11 @@ public final class AccessExplanations {
   public AccessDecision explain(RitsemCalls.AccessRequest request, RequestAccess caller) {
     caller.requireOnCluster(AclOperation.DESCRIBE);
     if (authorizer == null) {
-      return new AccessDecision(true, "access control is off (authorizer.class.name)");
+      return new AccessDecision(true, "authorization is disabled (authorizer.class.name)");
     }
     if (!(authorizer instanceof AclAuthorizer acls)) {
       throw WireException.invalidRequest(
-          "The plugin %s decides about access, and does not give its reasons."
+          "The custom authorizer %s does not explain its decisions."
               .formatted(authorizer.getClass().getName()));
     }
     return acls.explain(

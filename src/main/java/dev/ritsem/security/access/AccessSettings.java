@@ -81,7 +81,7 @@ public final class AccessSettings {
     for (String user : users) {
       if (user.indexOf(':') < 1) {
         throw new SettingsException(
-            "Invalid value '%s' for %s: '%s' has no type; write User:%s"
+            "Invalid value '%s' for %s: '%s' has no principal type; use User:%s"
                 .formatted(text, SUPER_USERS, user, user));
       }
     }
@@ -103,12 +103,12 @@ public final class AccessSettings {
       return authorizer;
     } catch (ClassNotFoundException e) {
       throw new SettingsException(
-          "%s: there is no class %s. For ACLs in the cluster's metadata use %s"
+          "%s: class %s not found. To store ACLs in the cluster metadata, use %s"
               .formatted(AUTHORIZER_CLASS_NAME, name, STANDARD),
           e);
     } catch (LinkageError e) {
       throw new SettingsException(
-          "%s: %s needs a class that is missing or different: %s"
+          "%s: %s depends on a missing or incompatible class: %s"
               .formatted(AUTHORIZER_CLASS_NAME, name, e.getMessage()),
           e);
     } catch (ReflectiveOperationException | RuntimeException e) {

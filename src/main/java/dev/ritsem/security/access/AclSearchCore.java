@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AclSearchCore {
   static final AccessDecision SUPER_USER =
-      new AccessDecision(true, "the principal is among super.users");
+      new AccessDecision(true, "the principal is listed in super.users");
   static final AccessDecision OPEN =
       new AccessDecision(
           true, "the resource has no ACL, and allow.everyone.if.no.acl.found is true");

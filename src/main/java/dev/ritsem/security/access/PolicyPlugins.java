@@ -109,8 +109,7 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
       return policy;
     } catch (ClassNotFoundException e) {
       throw new SettingsException(
-          "%s: there is no class %s; CLASSPATH has to name its jar".formatted(setting.name(), name),
-          e);
+          "%s: class %s not found; add its jar to CLASSPATH".formatted(setting.name(), name), e);
     } catch (RuntimeException e) {
       throw new SettingsException(
           "%s: %s cannot be used: %s".formatted(setting.name(), name, e), e);
@@ -129,7 +128,7 @@ public final class PolicyPlugins implements Policies, AutoCloseable {
         .exceptionally(
             late -> {
               call.cancel(/* mayInterruptIfRunning= */ true);
-              logger.warn("No verdict of the policies within {}: {}", limit, checks);
+              logger.warn("Policy validation timed out after {}: {}", limit, checks);
               return refused(checks, "The policy did not respond in time.");
             });
   }

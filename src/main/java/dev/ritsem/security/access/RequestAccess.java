@@ -111,7 +111,7 @@ public record RequestAccess(AuthorizableRequestContext request, @Nullable Author
         };
     return new WireException(
         error,
-        "Authorization failed: the operation %s on %s is needed.".formatted(operation, type));
+        "Authorization failed: requires the %s permission on %s.".formatted(operation, type));
   }
 
   private Collection<AclOperation> allowed(

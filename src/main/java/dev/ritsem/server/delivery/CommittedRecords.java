@@ -84,8 +84,7 @@ final class CommittedRecords {
   TopicImage topic() {
     TopicImage image = TopicsImage.of(images.current()).find(id.topic());
     if (image == null) {
-      throw new WireException(
-          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic " + id.topic());
+      throw new WireException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "Unknown topic " + id.topic());
     }
     return image;
   }
@@ -197,7 +196,7 @@ final class CommittedRecords {
             }
             if (all.isCut()) {
               log.error(
-                  "Delayed record {} of {} is too large when it is decompressed, and is skipped",
+                  "Skipping delayed record {} of {}: too large after decompression",
                   record.offset(),
                   id);
               return new Fetched(records, record.offset() + 1);
@@ -235,7 +234,7 @@ final class CommittedRecords {
   private static void check(short errorCode) {
     ErrorCode error = ErrorCode.of(errorCode);
     if (error != ErrorCode.NONE) {
-      throw new WireException(error, "Reading a partition failed");
+      throw new WireException(error, "Failed to read a partition");
     }
   }
 }

@@ -92,7 +92,7 @@ public final class DeadLetterTopics {
       return "the group has no dead-letter topic";
     }
     if (topic.startsWith("__") || !topic.startsWith(now.get(PREFIX))) {
-      return "the name of topic %s does not begin with %s".formatted(topic, now.get(PREFIX));
+      return "the name of topic %s does not start with %s".formatted(topic, now.get(PREFIX));
     }
     String ofTarget =
         DelayedDelivery.targetOf(topic)

@@ -143,7 +143,7 @@ final class DelayTopic {
   private static void check(short errorCode) {
     ErrorCode error = ErrorCode.of(errorCode);
     if (error != ErrorCode.NONE) {
-      throw new WireException(error, "A request of delayed delivery failed");
+      throw new WireException(error, "A delayed delivery request failed");
     }
   }
 }

@@ -189,7 +189,7 @@ final class DelayedPartition {
     DeliveredRecords state =
         split < 0 ? DeliveredRecords.NONE : DeliveredRecords.read(text.substring(split + 1));
     if (state == null) {
-      throw new IllegalStateException("the saved state of " + source.source() + " is " + text);
+      throw new IllegalStateException("invalid saved state for " + source.source() + ": " + text);
     }
     if (split >= 0) {
       state = newest(targetLog, Long.parseLong(text.substring(0, split)), state);
@@ -327,7 +327,7 @@ final class DelayedPartition {
         // The records may be in the log, also if the lease has expired: the log decides.
         loadAgain();
       }
-      throw new WireException(result.error(), "Delivering delayed records failed");
+      throw new WireException(result.error(), "Failed to deliver delayed records");
     }
     known.delivered(taken);
     failing = false;
@@ -335,7 +335,7 @@ final class DelayedPartition {
         .handle(
             (saved, failure) -> {
               if (failure != null) {
-                log.debug("Saving the state of {} failed", source.source(), failure);
+                log.debug("Failed to save the state of {}", source.source(), failure);
               }
               return 0L;
             });
@@ -377,7 +377,7 @@ final class DelayedPartition {
             || refused.error() == ErrorCode.OFFSET_NOT_AVAILABLE)) {
       loadAgain(); // the log begins later or ends earlier than before
     } else if (!failing) {
-      log.warn("Delayed delivery to {} failed; it is tried again", target.id(), cause);
+      log.warn("Delayed delivery to {} failed; retrying", target.id(), cause);
       failing = true;
     }
   }

@@ -69,13 +69,13 @@ public final class EnvelopeHandler implements RequestHandler<EnvelopeRequestData
     }
     EnvelopeUser user = EnvelopeUser.in(request, context.access());
     if (user == null) {
-      throw new WireException(ErrorCode.INVALID_REQUEST, "The envelope names no user.");
+      throw new WireException(ErrorCode.INVALID_REQUEST, "The envelope has no principal.");
     }
     RequestFrame frame = decode(data.duplicate());
     boolean fromHere = context.connection() instanceof InProcessConnection;
     if (!fromHere && !PASSED_ON.contains(frame.api())) {
       throw new WireException(
-          ErrorCode.INVALID_REQUEST, frame.api().name + " requests are not passed on.");
+          ErrorCode.INVALID_REQUEST, frame.api().name + " requests cannot be forwarded.");
     }
     dispatcher.dispatch(
         new RequestContext(

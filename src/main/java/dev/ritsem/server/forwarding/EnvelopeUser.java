@@ -47,7 +47,7 @@ public record EnvelopeUser(KafkaPrincipal principal, InetAddress address) {
           PRINCIPALS.deserialize(principal), InetAddress.getByAddress(request.clientHostAddress()));
     } catch (SerializationException | BufferUnderflowException | UnknownHostException e) {
       throw new WireException(
-          ErrorCode.INVALID_REQUEST, "The envelope has no valid user: " + e.getMessage());
+          ErrorCode.INVALID_REQUEST, "The envelope has no valid principal: " + e.getMessage());
     }
   }
 

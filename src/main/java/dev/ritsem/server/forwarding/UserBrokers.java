@@ -43,7 +43,7 @@ public record UserBrokers(BrokerClient brokers, BrokerId self, EnvelopeUser user
     if (response.errorCode() != Errors.NONE.code() || data == null) {
       throw Errors.forCode(response.errorCode())
           .exception(
-              "The node has not answered the %s request; its log has the reason"
+              "The node did not respond to the %s request; see its log for the reason"
                   .formatted(api.name));
     }
     // The response's memory is used again.

@@ -87,7 +87,7 @@ public final class ColdReads {
       read.log().readAhead(read.offset(), read.maxBytes());
     } catch (LogIoException e) {
       // The read that follows fails the same way and responds with the error.
-      log.debug("Reading ahead failed", e);
+      log.debug("Read-ahead failed", e);
     }
   }
 }

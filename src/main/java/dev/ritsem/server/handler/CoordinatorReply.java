@@ -70,7 +70,7 @@ public final class CoordinatorReply<R, T> implements dev.ritsem.coordinator.Resp
     try {
       made = form.apply(value);
     } catch (RuntimeException | Error e) {
-      log.error("Converting a coordinator response failed; closing the connection", e);
+      log.error("Failed to convert a coordinator response; closing the connection", e);
       client.closeConnection("the request failed: " + e);
       return;
     }

@@ -32,7 +32,7 @@ public final class KeyedResults {
         results.stream().mapToInt(Object::hashCode).toArray(), capacity)) {
       throw new MalformedRequestException(
           MalformedRequestException.Reason.MALFORMED,
-          "too many of its names and ids have the same hash");
+          "too many names and ids in the request have the same hash");
     }
     C all = collection.apply(capacity);
     all.addAll(results);

@@ -56,7 +56,7 @@ public final class NamedGroups {
     }
     return seen.add(id)
         ? null
-        : new Refusal(ErrorCode.INVALID_REQUEST, "A group is named more than once.");
+        : new Refusal(ErrorCode.INVALID_REQUEST, "A group is listed more than once.");
   }
 
   /**

@@ -50,7 +50,7 @@ public final class ResponseParts<T> {
   /** Completes a part, once. */
   public void put(int place, T part) {
     if (!parts.compareAndSet(place, null, part)) {
-      throw new IllegalStateException("a second answer for place " + place);
+      throw new IllegalStateException("duplicate result for index " + place);
     }
     if (missing.decrementAndGet() == 0) {
       client.send(response.apply(all()));

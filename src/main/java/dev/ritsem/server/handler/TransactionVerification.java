@@ -61,7 +61,7 @@ public final class TransactionVerification {
       @Nullable Map<TopicPartition, ErrorCode> answers,
       @Nullable Throwable fault) {
     if (answers == null) {
-      log.error("Verifying a transaction failed", fault);
+      log.error("Transaction verification failed", fault);
     }
     guards.forEach(
         (partition, guard) ->

@@ -69,7 +69,7 @@ final class DialledLink implements LinkTransport {
   }
 
   void close() {
-    execute(() -> core.close("this broker stops"));
+    execute(() -> core.close("this broker is stopping"));
   }
 
   // Called by the core.
@@ -168,7 +168,7 @@ final class DialledLink implements LinkTransport {
       if (brokerEpoch < 0) {
         frames.close("this broker is not registered");
       } else if (address == null) {
-        frames.close("its address is not known");
+        frames.close("its address is unknown");
       } else {
         parts.dialler().dial(address, CONNECT_MS_MAX, frames);
       }
@@ -178,7 +178,7 @@ final class DialledLink implements LinkTransport {
       if (parts.brokerEpoch().getAsLong() == brokerEpoch) {
         frames.send(bytes, frame);
       } else {
-        frames.close("this broker was registered again");
+        frames.close("this broker has re-registered");
       }
     }
 
@@ -221,7 +221,7 @@ final class DialledLink implements LinkTransport {
 
     private void onHandshake(PeerHandshake.Response response) {
       if (response.error() != ErrorCode.NONE) {
-        frames.close("it rejects this broker as a follower: " + response.error());
+        frames.close("it rejected this broker as a follower: " + response.error());
         return;
       }
       accepted = true;

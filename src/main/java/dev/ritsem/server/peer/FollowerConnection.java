@@ -71,7 +71,7 @@ final class FollowerConnection implements FrameConnection.Receiver, FollowerConn
       return;
     }
     earlierEnded = earlier.ended;
-    earlier.loop.execute(() -> earlier.close("the follower has connected again"));
+    earlier.loop.execute(() -> earlier.close("the follower has reconnected"));
     CompletableFuture<Void> unused = earlierEnded.thenRun(() -> loop.execute(() -> open(onOpen)));
   }
 
@@ -89,7 +89,7 @@ final class FollowerConnection implements FrameConnection.Receiver, FollowerConn
   @SuppressWarnings("IllegalCatch") // A fault of one session must not go to others of the loop.
   public void onFrame(ByteBuf holder, int start, int length) {
     if (!open) {
-      close("a frame came before the handshake was answered");
+      close("received a frame before the handshake completed");
       return;
     }
     try {
@@ -97,7 +97,7 @@ final class FollowerConnection implements FrameConnection.Receiver, FollowerConn
     } catch (PeerProtocolException e) {
       close(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
-      close("a follower's frame failed: " + e);
+      close("failed to process a frame from the follower: " + e);
     }
   }
 
@@ -187,7 +187,7 @@ final class FollowerConnection implements FrameConnection.Receiver, FollowerConn
     try {
       task.run();
     } catch (RuntimeException e) {
-      close("answering a follower failed: " + e);
+      close("failed to respond to the follower: " + e);
     }
   }
 

@@ -60,7 +60,7 @@ final class HeartbeatClient {
         () -> {
           closed = true;
           if (connection != null) {
-            connection.end("this broker stops");
+            connection.end("this broker is stopping");
           }
         });
   }

@@ -62,7 +62,7 @@ public final class HeartbeatUpgrade implements ConnectionUpgrade {
         return new HeartbeatServerConnection(connection, receiver, liveness, crashes);
       }
       refusal =
-          "a broker of cluster %s looks for voter %s here"
+          "misdirected heartbeat connection: a broker of cluster %s expected voter %s"
               .formatted(greeting.clusterId(), greeting.voter());
     } catch (HeartbeatFrame.MalformedException e) {
       refusal = String.valueOf(e.getMessage());

@@ -90,10 +90,10 @@ public final class InterBrokerClient implements BrokerClient, AutoCloseable {
     BrokerAddress address = addresses.find(broker);
     if (address == null) {
       return CompletableFuture.failedFuture(
-          new NetworkException("the address of broker %s is not known".formatted(broker)));
+          new NetworkException("the address of broker %s is unknown".formatted(broker)));
     }
     if (closed) {
-      return CompletableFuture.failedFuture(new DisconnectException("this broker stops"));
+      return CompletableFuture.failedFuture(new DisconnectException("this broker is stopping"));
     }
     CompletableFuture<ApiMessage> response =
         peers

@@ -81,7 +81,7 @@ public final class PeerUpgrade implements ConnectionUpgrade {
     if (response.error() != ErrorCode.NONE) {
       respond(connection, response);
       connection.close(
-          "broker %s of cluster %s is refused as a follower: %s"
+          "broker %s of cluster %s was rejected as a follower: %s"
               .formatted(request.follower().id(), request.clusterId(), response.error()));
       return null;
     }
@@ -99,7 +99,8 @@ public final class PeerUpgrade implements ConnectionUpgrade {
     next.begin(
         earlier,
         () -> {
-          log.debug("Broker {} fetches from here (connection {})", follower.id(), number);
+          log.debug(
+              "Broker {} is fetching from this broker (connection {})", follower.id(), number);
           respond(connection, response);
         },
         () -> connections.remove(key, next));

@@ -60,7 +60,7 @@ public final class ReconfigurablePlugins {
             .toList();
     if (!fixed.isEmpty()) {
       throw new SettingsException(
-          "%s cannot follow changes of %s, which need a restart"
+          "%s cannot be reconfigured for %s: changing these settings requires a restart"
               .formatted(plugin.getClass().getName(), String.join(", ", fixed)));
     }
     settings.addForPlugins(reconfigurable.reconfigurableConfigs());
@@ -87,7 +87,7 @@ public final class ReconfigurablePlugins {
           plugin.validateReconfiguration(new HashMap<>(next.originals()));
         } catch (RuntimeException e) {
           throw WireException.invalidRequest(
-              "%s refuses the change: %s".formatted(plugin.getClass().getName(), e.getMessage()));
+              "%s rejected the change: %s".formatted(plugin.getClass().getName(), e.getMessage()));
         }
       }
     }
@@ -104,10 +104,10 @@ public final class ReconfigurablePlugins {
         try {
           plugin.validateReconfiguration(new HashMap<>(all));
           plugin.reconfigure(new HashMap<>(all));
-          log.info("{} has the changed settings", plugin.getClass().getName());
+          log.info("Reconfigured {}", plugin.getClass().getName());
         } catch (RuntimeException e) {
           log.error(
-              "{} refuses changed settings and keeps the earlier ones",
+              "{} rejected the new settings and keeps the previous settings",
               plugin.getClass().getName(),
               e);
         }

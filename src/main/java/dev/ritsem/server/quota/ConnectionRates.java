@@ -59,7 +59,7 @@ public final class ConnectionRates {
               try {
                 found.put(InetAddress.getByName(host), limit);
               } catch (UnknownHostException e) {
-                log.warn("The connection quota of {} has no effect: the host is unknown", host);
+                log.warn("Ignoring the connection quota for {}: cannot resolve the host", host);
               }
             });
     limits = new Limits(found, quotas.defaultAddress());

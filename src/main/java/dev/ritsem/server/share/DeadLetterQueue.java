@@ -132,8 +132,7 @@ public final class DeadLetterQueue {
               if (isMissing) {
                 throw new WireException(
                     ErrorCode.KAFKA_STORAGE_ERROR,
-                    "The remote storage has not returned offset %d of %s"
-                        .formatted(offset, source.id()));
+                    "Remote storage did not return offset %d of %s".formatted(offset, source.id()));
               }
               return 0;
             });
@@ -142,7 +141,7 @@ public final class DeadLetterQueue {
   private CompletionStage<Integer> drop(
       SharePartitionKey key, List<GivenUpRecord> letters, String problem) {
     logger.error(
-        "{}: {} records from offset {} on are given up without a dead letter: {}",
+        "{}: discarding {} records starting at offset {} without writing dead letters: {}",
         key,
         letters.size(),
         letters.get(0).offset(),
@@ -234,7 +233,7 @@ public final class DeadLetterQueue {
               if (error.exception() instanceof RetriableException) {
                 throw error.exception();
               }
-              return drop(key, letters, "topic " + target + " refuses them: " + error);
+              return drop(key, letters, "topic " + target + " rejected them: " + error);
             });
   }
 

@@ -82,7 +82,7 @@ final class DeadLetterSender {
       return;
     }
     logger.warn(
-        "{}: writing {} dead letters failed; trying again in {} ms",
+        "{}: failed to write {} dead letters; retrying in {} ms",
         key,
         letters.size(),
         retryMs,

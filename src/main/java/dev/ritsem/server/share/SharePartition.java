@@ -392,7 +392,7 @@ public final class SharePartition {
     }
     if (released > 0) {
       lockTimeouts.add(released);
-      logger.debug("{}: {} records released, because their lock timed out", key, released);
+      logger.debug("{}: released {} records because their acquisition lock expired", key, released);
       write();
       changed();
     }
@@ -484,7 +484,7 @@ public final class SharePartition {
       failure = forClients;
       lost = responses.take(Long.MAX_VALUE);
     }
-    logger.debug("{}: the state is dropped: {}", key, error);
+    logger.debug("{}: discarding the state: {}", key, error);
     forget.accept(this);
     lost.forEach(one -> one.complete(forClients));
     changed();

@@ -102,7 +102,7 @@ public final class ShareSession {
     if (epoch != nextEpoch) {
       throw new WireException(
           ErrorCode.INVALID_SHARE_SESSION_EPOCH,
-          "The share session epoch is %d, the request has %d.".formatted(nextEpoch, epoch));
+          "Expected share session epoch %d, but got %d.".formatted(nextEpoch, epoch));
     }
     nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
   }

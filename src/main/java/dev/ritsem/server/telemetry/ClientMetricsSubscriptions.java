@@ -131,7 +131,7 @@ public final class ClientMetricsSubscriptions {
     Client client = client(instance);
     if (client.terminating) {
       throw WireException.invalidRequest(
-          "Client [%s] sent another push after its last one".formatted(instance));
+          "Client [%s] pushed metrics after its terminating push".formatted(instance));
     }
     Subscription known = client.subscription;
     if (known == null) {

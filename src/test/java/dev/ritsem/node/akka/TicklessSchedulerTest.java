@@ -132,6 +132,6 @@ class TicklessSchedulerTest {
     assertThat(runs).hasValue(1);
     assertThatThrownBy(() -> scheduler.scheduleOnce(SOON, runs::incrementAndGet, HERE))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("has ended");
+        .hasMessageContaining("has terminated");
   }
 }

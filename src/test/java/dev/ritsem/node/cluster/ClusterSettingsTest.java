@@ -150,7 +150,7 @@ class ClusterSettingsTest {
         .containsExactly(new ClusterSettings.VoterAddress(ONE, new NodeAddress("localhost", 9093)));
     assertRefused(
         with(combined, "controller.quorum.bootstrap.servers", "a:9093,b:9093,c:9093"),
-        "this node does not know their numbers yet",
+        "this node has not discovered their node ids yet",
         "1@a:9093,2@b:9093,3@c:9093");
     assertRefused(
         with(combined, "controller.quorum.bootstrap.servers", ""),
@@ -163,14 +163,14 @@ class ClusterSettingsTest {
     assertRefused(Map.of("process.roles", "broker"), "set controller.quorum.voters");
     assertRefused(
         Map.of("process.roles", "broker", "controller.quorum.bootstrap.servers", "localhost:9093"),
-        "does not know their numbers yet",
+        "has not discovered their node ids yet",
         "1@localhost:9093");
     assertRefused(
         Map.of("process.roles", "broker", "controller.quorum.voters", VOTERS),
         "node 1 is listed in controller.quorum.voters");
     assertRefused(
         Map.of("process.roles", "broker,controller", "controller.quorum.voters", "2@10.0.0.2:1"),
-        "node 1 is missing in controller.quorum.voters");
+        "node 1 is missing from controller.quorum.voters");
   }
 
   @Test
@@ -198,7 +198,7 @@ class ClusterSettingsTest {
   void aNodeThatOthersCannotReachNeedsAnAddress() {
     assertThatThrownBy(() -> ClusterSettings.of(voters(VOTERS), FOUR))
         .isInstanceOf(SettingsException.class)
-        .hasMessageContaining("ritsem.cluster.address must be given");
+        .hasMessageContaining("ritsem.cluster.address must be set");
   }
 
   @Test
@@ -208,7 +208,7 @@ class ClusterSettingsTest {
             Map.of("controller.quorum.voters", VOTERS, "ritsem.cluster.address", "10.0.0.9:25521"));
     assertThatThrownBy(() -> ClusterSettings.of(settings, ONE))
         .isInstanceOf(SettingsException.class)
-        .hasMessageContaining("node 1 is at 10.0.0.1:25521");
+        .hasMessageContaining("lists node 1 at 10.0.0.1:25521");
   }
 
   @Test
@@ -218,7 +218,7 @@ class ClusterSettingsTest {
             Map.of("controller.quorum.voters", VOTERS, "ritsem.cluster.address", "10.0.0.2:25521"));
     assertThatThrownBy(() -> ClusterSettings.of(settings, FOUR))
         .isInstanceOf(SettingsException.class)
-        .hasMessageContaining("node 2 is there");
+        .hasMessageContaining("assigns that address to node 2");
   }
 
   @Test

@@ -28,11 +28,11 @@ class HealthReasonsTest {
     assertThat(reasons(HealthFeature.STARTING, true, false, Set.of()))
         .containsExactly("the node is starting");
     assertThat(reasons(HealthFeature.PENDING_CONTROLLED_SHUTDOWN, true, false, Set.of()))
-        .containsExactly("the node is stopping, and its leaderships move to other brokers");
+        .containsExactly("the node is stopping and handing over its leaderships to other brokers");
     assertThat(reasons(HealthFeature.RUNNING, false, false, Set.of()))
-        .containsExactly("the broker has no lease: it does not reach a majority of the voters");
+        .containsExactly("the broker has no lease: it cannot reach a majority of the voters");
     assertThat(reasons(HealthFeature.RUNNING, true, true, Set.of()))
-        .containsExactly("the controller has fenced the broker, so no partition is led here");
+        .containsExactly("the controller has fenced the broker, so it leads no partitions");
     assertThat(reasons(HealthFeature.RUNNING, true, false, Set.of(ONE, OTHER)))
         .containsExactly("all log directories have failed: [/one, /other]");
     assertThat(reasons(HealthFeature.STARTING, false, true, Set.of(ONE, OTHER))).hasSize(4);
@@ -41,7 +41,7 @@ class HealthReasonsTest {
   @Test
   void anEventLoopThatStandsStillMakesTheNodeUnhealthy() {
     assertThat(HealthFeature.isStopped(task -> {}, 2, 1).join())
-        .containsExactly("event loop 2 has run nothing for 1 ms");
+        .containsExactly("event loop 2 has been unresponsive for 1 ms");
     assertThat(HealthFeature.isStopped(Runnable::run, 2, 60_000).join()).isEmpty();
   }
 }

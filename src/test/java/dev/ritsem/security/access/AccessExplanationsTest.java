@@ -35,7 +35,8 @@ class AccessExplanationsTest {
   void theDecisionsOfAPluginAreNotGuessed() {
     Authorizer allowing = plugin(AuthorizationResult.ALLOWED);
 
-    assertThatThrownBy(() -> explain(allowing)).hasMessageContaining("does not give its reasons");
+    assertThatThrownBy(() -> explain(allowing))
+        .hasMessageContaining("does not explain its decisions");
   }
 
   private static AccessDecision explain(Authorizer authorizer) {

@@ -105,7 +105,7 @@ class PolicyPluginsTest {
                         Map.of("create.topic.policy.class.name", "org.example.Policy"))))
         .isInstanceOf(SettingsException.class)
         .hasMessageStartingWith(
-            "create.topic.policy.class.name: there is no class org.example.Policy");
+            "create.topic.policy.class.name: class org.example.Policy not found");
     assertThatThrownBy(
             () ->
                 PolicyPlugins.of(

@@ -34,7 +34,7 @@ class DeadLetterTopicsTest {
   @Test
   void theTargetNeedsThePrefixToo() {
     assertThat(problemOfDelayTopic("dlq", Map.of(DELAYS, "true", DEAD_LETTERS, "true")))
-        .contains("does not begin with dlq.");
+        .contains("does not start with dlq.");
   }
 
   @Test

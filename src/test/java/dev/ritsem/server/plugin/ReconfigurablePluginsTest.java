@@ -113,7 +113,7 @@ class ReconfigurablePluginsTest {
   void aSettingThatNeedsARestartIsRefused() {
     assertThatThrownBy(() -> plugins.add(new Plugin("log.dirs")))
         .isInstanceOf(SettingsException.class)
-        .hasMessageContaining("log.dirs, which need a restart");
+        .hasMessageContaining("log.dirs: changing these settings requires a restart");
   }
 
   private static BrokerConfigAlteration set(String name, String value) {

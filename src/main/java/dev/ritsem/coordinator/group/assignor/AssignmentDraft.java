@@ -53,7 +53,7 @@ final class AssignmentDraft {
 
   void take(String member, TopicId topic, int partition) {
     if (!member.equals(owners(topic)[partition])) {
-      throw new IllegalStateException(member + " does not have " + topic + "-" + partition);
+      throw new IllegalStateException(member + " does not own " + topic + "-" + partition);
     }
     owners(topic)[partition] = null;
     of(member, topic).remove(partition);

@@ -53,7 +53,7 @@ final class ClassicCommitValidator implements CommitValidator {
     if (committer.generationOrEpoch() != group.generation()) {
       throw new WireException(
           ErrorCode.ILLEGAL_GENERATION,
-          "Member %s commits in generation %d, and group %s is in generation %d."
+          "Member %s committed with generation %d, but group %s is in generation %d."
               .formatted(
                   committer.memberId(),
                   committer.generationOrEpoch(),
@@ -92,7 +92,7 @@ final class ClassicCommitValidator implements CommitValidator {
 
   private WireException nonEmpty() {
     return new WireException(
-        ErrorCode.NON_EMPTY_GROUP, "Group %s has members.".formatted(group.groupId()));
+        ErrorCode.NON_EMPTY_GROUP, "Group %s has active members.".formatted(group.groupId()));
   }
 
   @Override

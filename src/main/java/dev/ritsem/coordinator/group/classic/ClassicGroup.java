@@ -112,7 +112,7 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
     } else if (request instanceof DescribeClassicGroup describe) {
       describe(describe, output);
     } else {
-      throw new IllegalArgumentException("not of the classic protocol: " + request);
+      throw new IllegalArgumentException("not a classic protocol request: " + request);
     }
   }
 
@@ -151,7 +151,7 @@ public final class ClassicGroup implements GroupProtocol, ClassicSide {
     } else if (event instanceof ClassicGroupRemoved) {
       group.log(null);
     } else {
-      throw new IllegalArgumentException("not of the classic protocol: " + event);
+      throw new IllegalArgumentException("not a classic protocol event: " + event);
     }
   }
 

@@ -103,7 +103,7 @@ final class ClassicState {
   void enter(ClassicGroupState next, long nowMs) {
     if (!state.next().contains(next)) {
       throw new IllegalStateException(
-          "group %s cannot go from %s to %s".formatted(groupId, state.text(), next.text()));
+          "group %s cannot transition from %s to %s".formatted(groupId, state.text(), next.text()));
     }
     state = next;
     stateSinceMs = nowMs;

@@ -166,7 +166,7 @@ public final class ConsumerProtocol {
   private static int version(ByteBuffer in) {
     int version = in.getShort();
     if (version < 0) {
-      throw new IllegalArgumentException("version " + version);
+      throw new IllegalArgumentException("invalid version " + version);
     }
     return version;
   }
@@ -186,7 +186,7 @@ public final class ConsumerProtocol {
   private static int count(ByteBuffer in) {
     int count = in.getInt();
     if (count < 0 || count > in.remaining()) {
-      throw new IllegalArgumentException("count " + count);
+      throw new IllegalArgumentException("invalid count " + count);
     }
     return count;
   }
@@ -194,7 +194,7 @@ public final class ConsumerProtocol {
   private static String text(ByteBuffer in) {
     String text = nullableText(in);
     if (text == null) {
-      throw new IllegalArgumentException("a name that is null");
+      throw new IllegalArgumentException("a name is null");
     }
     return text;
   }

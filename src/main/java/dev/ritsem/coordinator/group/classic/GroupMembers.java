@@ -121,11 +121,11 @@ final class GroupMembers {
   /** Adds a member; the first one becomes the leader. */
   void add(ClassicMember member) {
     if (members.putIfAbsent(member.memberId(), member) != null) {
-      throw new IllegalStateException("two members " + member.memberId());
+      throw new IllegalStateException("duplicate member " + member.memberId());
     }
     if (member.instanceId() != null
         && memberIdsByInstance.putIfAbsent(member.instanceId(), member.memberId()) != null) {
-      throw new IllegalStateException("two members for instance " + member.instanceId());
+      throw new IllegalStateException("duplicate member for instance " + member.instanceId());
     }
     pending.remove(member.memberId());
     count(member.protocols(), 1);

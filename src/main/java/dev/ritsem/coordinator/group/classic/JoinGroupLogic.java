@@ -190,24 +190,24 @@ final class JoinGroupLogic {
     boolean leads = groupMembers.isLeader(member.memberId());
     switch (group.state()) {
       case PREPARING_REBALANCE ->
-          update(member, request, "member " + member + " joins", nowMs, output);
+          update(member, request, "member " + member + " joined", nowMs, output);
       case COMPLETING_REBALANCE -> {
         if (same) {
           // The member may not have received the response: it is sent again.
           answerNow(request, rebalances.currentGeneration(member, leads), output);
         } else {
-          update(member, request, "member " + member + " changed", nowMs, output);
+          update(member, request, "member " + member + " changed its metadata", nowMs, output);
         }
       }
       case STABLE -> {
         if (leads) {
           // The leader may have a reason that its subscription does not show, such as new
           // partitions of a topic.
-          update(member, request, "leader " + member + " joins again", nowMs, output);
+          update(member, request, "leader " + member + " rejoined", nowMs, output);
         } else if (same) {
           answerNow(request, rebalances.currentGeneration(member, false), output);
         } else {
-          update(member, request, "member " + member + " changed", nowMs, output);
+          update(member, request, "member " + member + " changed its metadata", nowMs, output);
         }
       }
       case EMPTY -> refuse(request, ErrorCode.UNKNOWN_MEMBER_ID, output);
@@ -268,7 +268,7 @@ final class JoinGroupLogic {
       // The leader may be computing an assignment for the old id; the new one would receive none.
       case COMPLETING_REBALANCE -> rebalances.prepare(reason, nowMs, output);
       case PREPARING_REBALANCE -> rebalances.completeIfAllJoined(nowMs, output);
-      case EMPTY -> throw new IllegalStateException("a static member of an empty group");
+      case EMPTY -> throw new IllegalStateException("an empty group cannot have a static member");
     }
   }
 
@@ -330,7 +330,7 @@ final class JoinGroupLogic {
 
   private void refuse(JoinGroup request, ErrorCode error, StateMachineOutput<GroupEvent> output) {
     logger.debug(
-        "Group {}: rejected JoinGroup of {}: {}", group.groupId(), request.memberId(), error);
+        "Group {}: rejected JoinGroup from {}: {}", group.groupId(), request.memberId(), error);
     output.answerNow(request.reply(), JoinGroupResult.refusal(request.memberId(), error));
   }
 }

@@ -172,9 +172,7 @@ final class Rebalances {
     }
     for (ClassicMember member : absent) {
       logger.info(
-          "Group {}: member {} removed, because it did not join again in time",
-          group.groupId(),
-          member);
+          "Group {}: member {} removed because it did not rejoin in time", group.groupId(), member);
       ClassicSessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);
       groupMembers.remove(member);
       group.endSession(member.memberId(), output);
@@ -258,7 +256,7 @@ final class Rebalances {
       ClassicMember member = groupMembers.find(memberId);
       if (member != null) {
         logger.info(
-            "Group {}: member {} removed, because it did not send SyncGroup in time",
+            "Group {}: member {} removed because it did not send SyncGroup in time",
             group.groupId(),
             member);
         ClassicSessions.answerHeartbeat(member, ErrorCode.UNKNOWN_MEMBER_ID, output);

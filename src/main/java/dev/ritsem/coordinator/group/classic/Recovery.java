@@ -42,11 +42,11 @@ final class Recovery {
     Assignments logged = group.logged();
     group.groupMembers().members().forEach(member -> group.touch(member, nowMs, output));
     if (group.groupMembers().size() > settings.sizeMax()) {
-      rebalances.prepare("the group is larger than allowed", nowMs, output);
+      rebalances.prepare("the group exceeds its maximum size", nowMs, output);
     } else if (logged != null
         && !logged.byMember().isEmpty()
         && logged.metadata().leader() == null) {
-      rebalances.prepare("the group came from the consumer protocol", nowMs, output);
+      rebalances.prepare("the group was downgraded from the consumer protocol", nowMs, output);
     }
   }
 
@@ -76,7 +76,7 @@ final class Recovery {
     } else if (group.is(ClassicGroupState.STABLE)) {
       if (savepoint == null || savepoint.generation() != group.generation()) {
         // The assignment is lost; members that wait for it receive the error.
-        rebalances.prepare("appending the assignment failed: " + error, nowMs, output);
+        rebalances.prepare("failed to store the assignment: " + error, nowMs, output);
       } else {
         restoreStaticIds(savepoint, nowMs, output);
       }
@@ -158,7 +158,7 @@ final class Recovery {
     output.append(rebalance ? metadata.withoutLeader() : metadata);
     members.forEach(member -> group.touch(member, nowMs, output));
     if (rebalance) {
-      rebalances.prepare("the group came from the consumer protocol", nowMs, output);
+      rebalances.prepare("the group was downgraded from the consumer protocol", nowMs, output);
     }
   }
 }

@@ -138,7 +138,7 @@ public final class ConsumerGroup extends ModernGroup<Member, ConsumerGroupState>
     } else if (request instanceof LeaveGroup leave) {
       classicMembers.leave(leave, nowMs, output);
     } else {
-      throw new IllegalArgumentException("not a request of this protocol: " + request);
+      throw new IllegalArgumentException("not a consumer protocol request: " + request);
     }
   }
 

@@ -37,7 +37,7 @@ public record ConsumerGroupSettings(
   public static final Setting<List<String>> ASSIGNORS =
       Setting.ofList("group.consumer.assignors", List.of("uniform", "range"))
           .oneOf("uniform", "range")
-          .rule("a list that is not empty", names -> !names.isEmpty())
+          .rule("a non-empty list", names -> !names.isEmpty())
           .documentation("Server-side assignors. The first is the default.")
           .addTo(DECLARED);
 

@@ -72,7 +72,7 @@ public record ConsumerGroupState(
       case CONSUMER_GROUP_CURRENT_MEMBER_ASSIGNMENT ->
           with(part, known -> known.at(CurrentAssignment.NEW));
       case CONSUMER_GROUP_REGULAR_EXPRESSION -> withPatterns(patterns.remove(part));
-      default -> throw new IllegalStateException("not of a consumer group: " + removed);
+      default -> throw new IllegalStateException("not a consumer group record: " + removed);
     };
   }
 

@@ -155,7 +155,7 @@ final class ProtocolChange {
     }
     support.values().removeIf(count -> count < members.size());
     if (support.isEmpty()) {
-      throw new IllegalStateException("members that have no protocol in common");
+      throw new IllegalStateException("the members have no protocol in common");
     }
     Map<String, Integer> votes = new HashMap<>();
     for (Member member : members) {

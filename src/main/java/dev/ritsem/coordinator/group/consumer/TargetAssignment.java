@@ -26,7 +26,7 @@ record TargetAssignment(int epoch, SortedMap<String, Map<TopicId, SortedSet<Inte
       ConsumerGroupState state, GroupSubscriptions subscriptions, String assignorName) {
     PartitionAssignor assignor = Assignors.find(assignorName);
     if (assignor == null) {
-      throw new IllegalStateException("there is no assignor " + assignorName);
+      throw new IllegalStateException("unknown assignor " + assignorName);
     }
     List<MemberSubscription> members = new ArrayList<>();
     SortedMap<TopicId, Integer> partitions = new TreeMap<>();

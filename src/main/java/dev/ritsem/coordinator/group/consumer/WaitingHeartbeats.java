@@ -59,7 +59,7 @@ final class WaitingHeartbeats {
       ResponseCallback<ConsumerHeartbeatResult> reply,
       StateMachineOutput<GroupEvent> output) {
     if (replies.put(memberId, reply) != null) {
-      throw new IllegalStateException("two heartbeats of " + memberId + " wait");
+      throw new IllegalStateException("member " + memberId + " has two pending heartbeats");
     }
     output.schedule(TIMER + memberId, waitMs(memberId));
   }

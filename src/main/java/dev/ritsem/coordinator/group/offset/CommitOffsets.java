@@ -37,7 +37,7 @@ public record CommitOffsets(
   public CommitOffsets {
     partitions = List.copyOf(partitions);
     if (committer.transactional() != producer.isPresent()) {
-      throw new IllegalArgumentException("a transaction needs a producer: " + producer);
+      throw new IllegalArgumentException("a transactional commit requires a producer: " + producer);
     }
   }
 

@@ -74,7 +74,10 @@ public record RecordSchema<E extends GroupEvent>(
     int version = value.getShort();
     if (version < 0 || version > newest) {
       throw new IllegalArgumentException(
-          "version " + version + " of a group's record is not known; the newest is " + newest);
+          "unknown group record version "
+              + version
+              + "; the latest supported version is "
+              + newest);
     }
     return version;
   }

@@ -42,7 +42,7 @@ public final class ShareGroupSettings {
   public static final Setting<List<String>> ASSIGNORS =
       Setting.ofList("group.share.assignors", List.of("simple"))
           .oneOf("simple")
-          .rule("a list with one member", names -> names.size() == 1)
+          .rule("a list with exactly one entry", names -> names.size() == 1)
           .documentation("The assignor of share groups.")
           .addTo(DECLARED);
 
@@ -85,7 +85,7 @@ public final class ShareGroupSettings {
       ofGroup(
           Setting.ofString("share.auto.offset.reset", LATEST)
               .rule(
-                  "latest, earliest or by_duration: with a duration as in PT1H",
+                  "latest, earliest or by_duration: followed by a duration such as PT1H",
                   ShareGroupSettings::isOffsetReset)
               .documentation("Where a share group begins in a partition that it has not read yet.")
               .build());
@@ -166,6 +166,6 @@ public final class ShareGroupSettings {
     } catch (DateTimeParseException e) {
       throw new SettingsException("Not a duration: " + offsetReset, e);
     }
-    throw new SettingsException("Unknown offset reset: " + offsetReset);
+    throw new SettingsException("Unknown offset reset strategy: " + offsetReset);
   }
 }

@@ -85,7 +85,7 @@ public record ShareGroupState(
       case SHARE_GROUP_TARGET_ASSIGNMENT_MEMBER -> with(memberId, known -> known.towards(Map.of()));
       case SHARE_GROUP_CURRENT_MEMBER_ASSIGNMENT ->
           with(memberId, known -> known.at(0, 0, Map.of()));
-      default -> throw new IllegalStateException("not of a share group: " + removed);
+      default -> throw new IllegalStateException("not a share group record: " + removed);
     };
   }
 

@@ -108,7 +108,7 @@ public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupS
     if (hasMembers()) {
       throw new WireException(
           ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
-          "Group %s has members of the streams protocol.".formatted(core.groupId()));
+          "Group %s has members that use the streams protocol.".formatted(core.groupId()));
     }
     remove(output);
   }
@@ -125,7 +125,7 @@ public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupS
     } else if (request instanceof MemberDisconnected disconnected) {
       disconnected(disconnected, output);
     } else if (!(request instanceof ReleaseHeartbeat)) { // no heartbeat is held
-      throw new IllegalArgumentException("not a request of this protocol: " + request);
+      throw new IllegalArgumentException("not a streams protocol request: " + request);
     }
   }
 

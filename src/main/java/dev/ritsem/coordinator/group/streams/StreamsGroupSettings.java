@@ -46,8 +46,8 @@ public final class StreamsGroupSettings {
           "rack.aware.assignment.tags",
           name ->
               Setting.ofList(name, List.of())
-                  .rule("without duplicates", tags -> new HashSet<>(tags).size() == tags.size())
-                  .rule("without empty tags", tags -> !tags.contains(""))
+                  .rule("free of duplicates", tags -> new HashSet<>(tags).size() == tags.size())
+                  .rule("free of empty tags", tags -> !tags.contains(""))
                   .documentation(
                       "Client tags, such as rack or zone, across which a task and its standby"
                           + " replicas are spread."),

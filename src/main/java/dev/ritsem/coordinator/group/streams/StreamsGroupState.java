@@ -84,7 +84,7 @@ public record StreamsGroupState(
           with(groupId, part, known -> known.towards(AssignedTasks.NONE));
       case STREAMS_GROUP_CURRENT_MEMBER_ASSIGNMENT ->
           with(groupId, part, known -> known.at(StreamsMember.newcomer(groupId, part)));
-      default -> throw new IllegalStateException("not of a streams group: " + removed);
+      default -> throw new IllegalStateException("not a streams group record: " + removed);
     };
   }
 

@@ -249,7 +249,7 @@ final class StreamsHeartbeats {
       status.add(
           new StreamsStatus(
               Code.MISSING_CLIENT_TAGS,
-              "The member lacks client tags: " + String.join(", ", missingTags)));
+              "The member is missing client tags: " + String.join(", ", missingTags)));
     }
     return status;
   }

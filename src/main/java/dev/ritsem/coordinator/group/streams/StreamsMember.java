@@ -48,7 +48,7 @@ public record StreamsMember(
   /** The member's data; only called for present members. */
   public StreamsGroupMemberMetadata requireMetadata() {
     if (metadata == null) {
-      throw new IllegalStateException("member " + id + " has no data");
+      throw new IllegalStateException("member " + id + " has no metadata");
     }
     return metadata;
   }

@@ -64,7 +64,8 @@ final class TopologyResolver {
   static void check(StreamsTopology topology) {
     Set<String> ids = new HashSet<>();
     for (Subtopology subtopology : topology.subtopologies()) {
-      refuseIf(!ids.add(subtopology.id()), "Subtopology " + subtopology.id() + " is there twice.");
+      refuseIf(
+          !ids.add(subtopology.id()), "Subtopology " + subtopology.id() + " is defined twice.");
       refuseIf(
           subtopology.inputs().isEmpty(),
           "No source topics found for subtopology " + subtopology.id());
@@ -73,7 +74,9 @@ final class TopologyResolver {
             !areIndexes(group.sourceTopics(), subtopology.sourceTopics())
                 || !areIndexes(
                     group.repartitionSourceTopics(), subtopology.repartitionSourceTopics()),
-            "A copartition group of subtopology " + subtopology.id() + " names a missing topic.");
+            "A copartition group of subtopology "
+                + subtopology.id()
+                + " refers to a missing topic.");
       }
     }
     String failure = new TopologyResolver(topology, topic -> 1).decideRepartitionTopics();

@@ -67,9 +67,9 @@ public record GroupConfig<T>(
         ofGroups,
         value.declare(prefix + name, documentation, brokers),
         min.declare(
-            prefix + "min." + name, "Lowest value of " + ofGroups + " of a group.", brokers),
+            prefix + "min." + name, "Minimum " + ofGroups + " that a group may set.", brokers),
         max.declare(
-            prefix + "max." + name, "Highest value of " + ofGroups + " of a group.", brokers));
+            prefix + "max." + name, "Maximum " + ofGroups + " that a group may set.", brokers));
   }
 
   /**

@@ -19,6 +19,6 @@ public interface GroupRequest extends CoordinatorRequest {
 
   /** The error for this request if the group has a type that does not know it. */
   default WireException otherType() {
-    return new WireException(ErrorCode.GROUP_ID_NOT_FOUND, "The group has another type.");
+    return new WireException(ErrorCode.GROUP_ID_NOT_FOUND, "The group is of a different type.");
   }
 }

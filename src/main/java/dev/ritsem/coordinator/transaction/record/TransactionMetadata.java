@@ -58,10 +58,11 @@ public record TransactionMetadata(
             : Collections.unmodifiableSortedSet(new TreeSet<>(partitions));
     if (producerId < 0 || producerEpoch < 0) {
       throw new IllegalArgumentException(
-          "a transaction of producer " + producerId + " in epoch " + producerEpoch);
+          "invalid transaction: producer " + producerId + ", epoch " + producerEpoch);
     }
     if (state.isClosed() && !partitions.isEmpty()) {
-      throw new IllegalArgumentException("partitions " + partitions + " in state " + state);
+      throw new IllegalArgumentException(
+          "unexpected partitions " + partitions + " in state " + state);
     }
   }
 
@@ -203,7 +204,8 @@ public record TransactionMetadata(
 
   private void require(boolean allowed, TransactionState next) {
     if (!allowed) {
-      throw new IllegalStateException("a transaction does not go from " + state + " to " + next);
+      throw new IllegalStateException(
+          "a transaction cannot transition from " + state + " to " + next);
     }
   }
 }

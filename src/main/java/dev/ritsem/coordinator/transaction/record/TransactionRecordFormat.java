@@ -122,7 +122,10 @@ public final class TransactionRecordFormat implements CoordinatorEventFormat<Tra
     int version = value.getShort();
     if (version < 0 || version > NEWEST) {
       throw new IllegalArgumentException(
-          "version " + version + " of a transaction's record is not known; newest is " + NEWEST);
+          "unknown transaction record version "
+              + version
+              + "; the latest supported version is "
+              + NEWEST);
     }
     FieldReader in = new FieldReader(value, version >= FIRST_FLEXIBLE);
     long producerId = in.int64();

@@ -68,7 +68,7 @@ public enum TransactionState {
    */
   static TransactionState logged(int number) {
     if (number < 0 || number > COMPLETE_ABORT.number) {
-      throw new IllegalArgumentException("a transaction is in state " + number);
+      throw new IllegalArgumentException("unknown transaction state " + number);
     }
     return ALL[number];
   }

@@ -83,7 +83,7 @@ public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthent
   private void answer(
       @Nullable SaslAuthenticateResponseData response, Connection connection, Reply reply) {
     if (response == null) {
-      reply.closeConnection("its Kerberos ticket cannot be checked now");
+      reply.closeConnection("its Kerberos ticket cannot be verified right now");
       return;
     }
     if (response.errorCode() == ErrorCode.NONE.code()) {

@@ -26,7 +26,7 @@ public final class SaslHandshakeHandler implements RequestHandler<SaslHandshakeR
         exchange.handshake(request.mechanism(), context.version() < FIRST_VERSION_WITH_HEADERS);
     reply.send(response);
     if (response.errorCode() == ErrorCode.UNSUPPORTED_SASL_MECHANISM.code()) {
-      reply.closeConnection("it asks for a SASL mechanism that is not enabled");
+      reply.closeConnection("it requested a SASL mechanism that is not enabled");
     }
   }
 }

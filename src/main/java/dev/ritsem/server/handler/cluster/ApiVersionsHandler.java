@@ -60,7 +60,7 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
     SaslExchange sasl = context.connection().sasl();
     if (sasl != null && sasl.isAuthenticating()) {
       reply.send(failed(ErrorCode.ILLEGAL_SASL_STATE));
-      reply.closeConnection("it sends ApiVersions during SASL authentication");
+      reply.closeConnection("it sent ApiVersions during SASL authentication");
     } else if (context.versionUnsupported()) {
       reply.send(
           failed(ErrorCode.UNSUPPORTED_VERSION).setApiKeys(ownVersionsOnly(versions.advertised())));

@@ -43,7 +43,7 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
   public <Q, R> RitsemCallHandler addAsync(
       RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
     if (byHeader.putIfAbsent(call.header(), new Registered<>(call, answer)) != null) {
-      throw new IllegalArgumentException("two handlers for " + call.header());
+      throw new IllegalArgumentException("duplicate handler for " + call.header());
     }
     return this;
   }
@@ -71,7 +71,7 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
     if (found == null) {
       throw new WireException(
           ErrorCode.UNSUPPORTED_VERSION,
-          "This node does not have the call, or not in this version.");
+          "This node does not support the call, or this version of it.");
     }
     return found.run(request, caller, EnvelopeUser.access(envelope, caller));
   }

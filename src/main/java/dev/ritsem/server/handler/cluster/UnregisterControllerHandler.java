@@ -21,6 +21,7 @@ public final class UnregisterControllerHandler
         new UnregisterControllerResponseData()
             .setErrorCode(ErrorCode.UNSUPPORTED_VERSION.code())
             .setErrorMessage(
-                "Controllers have no registrations. To remove a node, use 'kafka-cluster unregister'."));
+                "Controllers are not registered separately. To remove a node, use 'kafka-cluster"
+                    + " unregister'."));
   }
 }

@@ -77,7 +77,7 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
       if (request.keyType() == CoordinatorType.SHARE.id()
           && (version < FIRST_VERSION_WITH_SHARE_PARTITIONS
               || !SharePartitionKey.isValid(keys.get(place)))) {
-        answer.refuse(ErrorCode.INVALID_REQUEST, "Not the key of a share partition.");
+        answer.refuse(ErrorCode.INVALID_REQUEST, "Invalid share partition key.");
       } else if (place >= GroupLimits.GROUPS_MAX) {
         answer.refuse(ErrorCode.INVALID_REQUEST, "Too many keys in one request.");
       } else if (type != null
@@ -94,7 +94,7 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
                   } else if (isSilent.test(broker.id())) {
                     answer.refuse(
                         ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                        "Broker %s does not respond at present.".formatted(broker.id()));
+                        "Broker %s is not responding.".formatted(broker.id()));
                   } else {
                     answer.send(broker);
                   }

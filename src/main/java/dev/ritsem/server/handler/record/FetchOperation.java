@@ -274,10 +274,10 @@ final class FetchOperation implements Runnable {
     } catch (WireException e) {
       fail(part, e.error(), wanted.key());
     } catch (LogIoException e) {
-      log.warn("Reading {} failed", wanted.key(), e);
+      log.warn("Failed to read {}", wanted.key(), e);
       fail(part, ErrorCode.KAFKA_STORAGE_ERROR, wanted.key());
     } catch (RuntimeException | Error e) {
-      log.error("Reading {} failed", wanted.key(), e);
+      log.error("Failed to read {}", wanted.key(), e);
       fail(part, ErrorCode.UNKNOWN_SERVER_ERROR, wanted.key());
     }
   }

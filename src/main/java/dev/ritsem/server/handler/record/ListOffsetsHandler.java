@@ -185,17 +185,17 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
       return refused.error();
     }
     if (failure instanceof LogIoException) {
-      log.warn("Searching an offset of {}-{} failed", topic, partition, failure);
+      log.warn("Offset lookup for {}-{} failed", topic, partition, failure);
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
-    log.error("Searching an offset of {}-{} failed", topic, partition, failure);
+    log.error("Offset lookup for {}-{} failed", topic, partition, failure);
     return ErrorCode.UNKNOWN_SERVER_ERROR;
   }
 
   private CompletionStage<Optional<TimestampAndOffset>> find(
       String topic, ListOffsetsPartition wanted, ListOffsetsRequestData request, short version) {
     if (!isKnown(wanted.timestamp(), version)) {
-      throw new WireException(ErrorCode.UNSUPPORTED_VERSION, "unknown time");
+      throw new WireException(ErrorCode.UNSUPPORTED_VERSION, "unsupported timestamp");
     }
     PartitionView partition = partitions.byName(topic, wanted.partitionIndex()).view();
     LogView view =
@@ -221,7 +221,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
                     version < FIRST_VERSION_WITH_UNAVAILABLE_OFFSET
                         ? ErrorCode.LEADER_NOT_AVAILABLE
                         : ErrorCode.OFFSET_NOT_AVAILABLE,
-                    "the leader does not know yet how far its predecessor had committed");
+                    "the new leader's high watermark has not caught up yet");
               }
               return found;
             });

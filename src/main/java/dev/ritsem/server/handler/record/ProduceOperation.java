@@ -218,7 +218,7 @@ final class ProduceOperation {
       part.reject(e.error(), null, List.of());
     } catch (RuntimeException | Error e) {
       log.error(
-          "Producing to partition {} of {} failed", part.response.index(), part.topic.name(), e);
+          "Failed to produce to partition {} of {}", part.response.index(), part.topic.name(), e);
       part.reject(ErrorCode.UNKNOWN_SERVER_ERROR, null, List.of());
     }
     return true;

@@ -51,7 +51,7 @@ final class SchemaCheck {
     private final transient CompletionStage<?> end;
 
     private Waiting(CompletionStage<?> end) {
-      super("The batch waits for its schemas", null, false, false);
+      super("The batch is waiting for its schemas", null, false, false);
       this.end = end;
     }
 
@@ -145,7 +145,7 @@ final class SchemaCheck {
       batches = validation.apply(new SchemaScan(keys, values));
     } catch (SchemasNotKnown unknown) {
       if (++rounds > ROUNDS_MAX) {
-        throw BatchRejected.withoutSchemas("The batch has too many schemas for one look-up");
+        throw BatchRejected.withoutSchemas("The batch has too many schemas for one lookup");
       }
       throw new Waiting(
           CompletableFuture.allOf(find(keys, unknown.keys()), find(values, unknown.values())));
@@ -203,7 +203,7 @@ final class SchemaCheck {
   private static BatchRejected withoutRegistry(@Nullable Throwable failure) {
     Throwable cause = CompletionCause.ofNullable(failure);
     return BatchRejected.withoutSchemas(
-        "The schema registry cannot validate the schemas of the records now: %s"
+        "The schema registry cannot validate the record schemas right now: %s"
             .formatted(cause == null ? "no response" : cause.getMessage()));
   }
 }

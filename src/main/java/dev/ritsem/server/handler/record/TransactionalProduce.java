@@ -65,7 +65,7 @@ final class TransactionalProduce {
     if (id == null) {
       refuseAll(
           ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-          "Transactional records need a transactional id");
+          "Transactional records require a transactional id");
       return;
     }
     ProducerIdAndEpoch producer = candidates.get(0).producer();

@@ -285,7 +285,7 @@ final class ShareFetchOperation {
         hasNews = true;
         fail(key, e.error());
       } catch (LogIoException | UncheckedIOException e) {
-        log.warn("reading {} failed", key, e);
+        log.warn("Failed to read {}", key, e);
         hasNews = true;
         fail(key, ErrorCode.KAFKA_STORAGE_ERROR);
       }

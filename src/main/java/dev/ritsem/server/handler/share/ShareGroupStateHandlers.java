@@ -56,7 +56,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 public final class ShareGroupStateHandlers {
   private static final Refusal NEGATIVE_PARTITION =
-      new Refusal(ErrorCode.INVALID_REQUEST, "The partition is negative.");
+      new Refusal(ErrorCode.INVALID_REQUEST, "The partition index is negative.");
 
   private final Coordinators<ShareStateRequest, ShareStateMachine> states;
 

@@ -130,7 +130,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
           .setUsableBytes(usage.space().usableBytes())
           .setIsCordoned(isCordoned.test(directory));
     } catch (IOException e) {
-      log.warn("Log directory {} cannot be described", directory, e);
+      log.warn("Cannot describe log directory {}", directory, e);
       return offline(result);
     }
   }

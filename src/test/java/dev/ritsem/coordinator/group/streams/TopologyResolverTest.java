@@ -110,7 +110,7 @@ class TopologyResolverTest {
     assertInvalid("loops", reading("0").repartition("r", 0).writing("r").build());
     assertInvalid("No source topics", reading("0").build());
     assertInvalid("twice", reading("0", "a").build(), reading("0", "b").build());
-    assertInvalid("names a missing topic", reading("0", "a").together(BOTH_SOURCES).build());
+    assertInvalid("refers to a missing topic", reading("0", "a").together(BOTH_SOURCES).build());
   }
 
   @Test

@@ -12,6 +12,7 @@ import dev.ritsem.metrics.MetricsObserver.Kind;
 import dev.ritsem.node.RitsemNode;
 import dev.ritsem.testkit.StartedNode;
 import java.lang.reflect.Field;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.yaml.snakeyaml.Yaml;
 
 /**
  * Generates the metrics reference from a node's registry and compares it with the committed page.
@@ -35,14 +37,13 @@ class MetricsReferenceTest {
       """
       # Metrics
 
-      <!-- Generated from the metrics that a node registers. See CONTRIBUTING.md to update this page. -->
+      <!-- Generated from the metrics that a node registers and metric-descriptions.yaml. See CONTRIBUTING.md to update this page. -->
 
       A node exports its own metrics through JMX and, in Prometheus format, at `/metrics`. It also exports
       [cluster-wide metrics](#cluster-metrics) at `/metrics/cluster`. For setup, dashboards and alerts, see the
       [monitoring guide](../guides/operate/monitor.md).
 
-      Metrics that also exist in Kafka have the same JMX names, and
-      [Kafka's documentation](https://kafka.apache.org/documentation/#monitoring) explains what they measure.
+      Metrics that also exist in Kafka have the same JMX names. The `ritsem.*` domains are specific to Ritsem.
 
       ## Differences from Kafka
 
@@ -62,19 +63,6 @@ class MetricsReferenceTest {
       - **Share groups.** Lag is the number of unfinished records. Partition leaders report it as `group-lag`, but only
         while the group has members. Ritsem has no fetch locks, so it has no metrics for them.
 
-      ## Metrics that Ritsem adds
-
-      | Metric | Meaning |
-      |---|---|
-      | `HotPartitionsCount` | The number of [hot partitions](../guides/operate/rebalance-partitions.md#hot-partitions) |
-      | `type=Integrity` | Verified bytes, and [corrupted data](../guides/operate/repair-corrupted-data.md) that was found, repaired or lost |
-      | `UsableBytes`, `TotalBytes` | The free and total disk space of a log directory |
-      | `CertificateExpirySeconds` | When a listener's certificate expires, as a Unix timestamp |
-      | `type=ShareGroupDeadLetters` | Records written to a dead-letter topic, and records that should have been but were not |
-      | `kafka_consumergroup_lag_seconds` | The age of the oldest record that a group has not consumed |
-      | `kafka_consumergroup_held_seconds` | The age of the open transaction that blocks a group, or 0 |
-      | `kafka_topic_partitions_stopped_by_restarts` | Partitions for which a node restart interrupts writes with `acks=all` |
-
       ## Availability and limits
 
       - Rates, group metrics and the list of MBeans are refreshed every 10 seconds.
@@ -92,8 +80,12 @@ class MetricsReferenceTest {
       key except `name` is also a Prometheus label, with underscores in place of hyphens.
 
       - A *meter* has the attributes `Count`, `MeanRate`, `OneMinuteRate`, `FiveMinuteRate` and `FifteenMinuteRate`.
+        Its description says what it counts. `Count` and the Prometheus counter are totals, and the rates are per second.
       - A *histogram* has `Count`, `Min`, `Max`, `Mean`, `StdDev`, and `50thPercentile` to `999thPercentile`.
-        In Prometheus, it is a summary with a `quantile` label and a `_count` series.
+        In Prometheus, it is a summary with a `quantile` label and a `_count` series. The count is a total, and the other
+        values cover the last one to two minutes.
+      - A `BrokerTopicMetrics` metric without a `topic` key is the node's total for all topics.
+      - The *minimum size* of an ISR is `min.insync.replicas`, capped at the number of replicas.
       """;
 
   private static final String CONDITIONAL =
@@ -102,6 +94,10 @@ class MetricsReferenceTest {
       ## Quota metrics
 
       These gauges exist while a client with a quota is active. Their keys are `user` and `client-id`.
+
+      - `byte-rate` is the traffic counted against the quota, in bytes per second.
+      - `request-time` is the request handling time counted against the quota, as a percentage of one thread.
+      - `throttle-time` is the average delay imposed during the last minute, in milliseconds.
 
       | MBean | JMX attributes | Prometheus names |
       |---|---|---|
@@ -112,10 +108,11 @@ class MetricsReferenceTest {
 
       ## Operating system metrics
 
-      On Unix systems, `/metrics` includes `process_cpu_seconds_total`, `process_open_fds` and `process_max_fds`.
+      On Unix systems, `/metrics` includes `process_cpu_seconds_total` (the CPU time used, in seconds),
+      `process_open_fds` (the number of open file descriptors) and `process_max_fds` (their limit).
 
       On Linux, `kafka_server_kafkaserver_linux_disk_read_bytes` and `kafka_server_kafkaserver_linux_disk_write_bytes`
-      report the disk I/O of the process. Their MBeans are `kafka.server:type=KafkaServer` with
+      report the total disk I/O of the process, in bytes. Their MBeans are `kafka.server:type=KafkaServer` with
       `name=linux-disk-read-bytes` and `name=linux-disk-write-bytes`.
       """;
 
@@ -140,6 +137,14 @@ class MetricsReferenceTest {
       Set.of("process_cpu_seconds_total", "process_open_fds", "process_max_fds");
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
 
+  private static final Path DESCRIPTIONS =
+      Path.of("src/test/resources/docs/metric-descriptions.yaml");
+
+  /** Keyed by section and metric. */
+  private final Map<String, String> descriptions = new TreeMap<>();
+
+  private final Set<String> listed = new TreeSet<>();
+
   private record Metric(MetricName name, Kind kind) {
     String heading() {
       return name.domain() + ":type=" + name.type();
@@ -156,6 +161,10 @@ class MetricsReferenceTest {
           .collect(Collectors.joining(","));
     }
 
+    String shortName() {
+      return beanName().isEmpty() ? name.attribute() : beanName();
+    }
+
     /** An MBean with a name key is one metric. In other MBeans, each attribute is one. */
     String rowKey() {
       return beanName().isEmpty() ? name.attribute() + " " + keys() : keys();
@@ -167,15 +176,32 @@ class MetricsReferenceTest {
     PrometheusText jvm = new PrometheusText(PrometheusText.EVERYTHING);
     JvmMetrics.addTo(jvm);
 
-    GeneratedPage.check(
-        "metrics.md",
+    Map<String, Map<String, String>> file = new Yaml().load(Files.readString(DESCRIPTIONS));
+    file.forEach(
+        (section, texts) ->
+            texts.forEach((name, text) -> descriptions.put(section + " " + name, text)));
+
+    String page =
         INTRODUCTION
             + sections(nodeMetrics(directory))
             + CONDITIONAL
             + JVM
-            + families(jvm.toString())
+            + families("jvm", jvm.toString())
             + CLUSTER
-            + families(ClusterMetricsSample.scrape()));
+            + families("cluster", ClusterMetricsSample.scrape());
+
+    assertThat(descriptions.keySet()).as("no stale entries in %s", DESCRIPTIONS).isSubsetOf(listed);
+    GeneratedPage.check("metrics.md", page);
+  }
+
+  private String describe(String section, String metric) {
+    String key = section + " " + metric;
+    listed.add(key);
+    String description = descriptions.getOrDefault(key, "");
+    assertThat(description)
+        .as("a one-line description of %s in %s", key, DESCRIPTIONS)
+        .matches(".+\\.");
+    return description;
   }
 
   private static List<Metric> nodeMetrics(Path directory) throws ReflectiveOperationException {
@@ -220,7 +246,7 @@ class MetricsReferenceTest {
     return all;
   }
 
-  private static String sections(List<Metric> metrics) {
+  private String sections(List<Metric> metrics) {
     Map<String, Map<String, List<Metric>>> sections = new TreeMap<>();
     for (Metric metric : metrics) {
       sections
@@ -232,13 +258,14 @@ class MetricsReferenceTest {
     sections.forEach(
         (heading, rows) -> {
           page.append("\n### %s\n".formatted(heading));
-          page.append(header("JMX keys", "JMX attributes", "Prometheus name and type"));
+          page.append(
+              header("JMX keys", "JMX attributes", "Description", "Prometheus name and type"));
           rows.values().forEach(attributes -> page.append(metricRow(attributes)));
         });
     return page.toString();
   }
 
-  private static String metricRow(List<Metric> metrics) {
+  private String metricRow(List<Metric> metrics) {
     Set<String> attributes = new TreeSet<>();
     Set<String> families = new TreeSet<>(Comparator.reverseOrder());
     for (Metric metric : metrics) {
@@ -252,6 +279,7 @@ class MetricsReferenceTest {
     return row(
         keys.isEmpty() ? "none" : code(keys),
         summarize(attributes),
+        describe(metrics.get(0).heading(), metrics.get(0).shortName()),
         families.isEmpty() ? "none" : String.join(", ", families));
   }
 
@@ -264,14 +292,21 @@ class MetricsReferenceTest {
   }
 
   /** Lists the families in a scrape, each with the labels of its first series. */
-  private static String families(String scrape) {
+  private String families(String section, String scrape) {
     return Pattern.compile("# TYPE (\\S+) (\\S+)\n(.*)")
         .matcher(scrape)
         .results()
         .filter(family -> !UNIX_ONLY.contains(family.group(1)))
-        .map(family -> row(code(family.group(1)), family.group(2), code(labels(family.group(3)))))
+        .map(
+            family ->
+                row(
+                    code(family.group(1)),
+                    family.group(2),
+                    code(labels(family.group(3))),
+                    describe(section, family.group(1))))
         .sorted()
-        .collect(Collectors.joining("", header("Prometheus name", "Type", "Labels"), ""));
+        .collect(
+            Collectors.joining("", header("Prometheus name", "Type", "Labels", "Description"), ""));
   }
 
   private static List<String> labels(String series) {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     so probes do not wait for other requests
  * @param isUnsafeGet whether it changes something although its method is GET
  * @param permission what the user must be allowed to do on the cluster; null for nothing
+ * @param schemas documents the request and response bodies; null if they are undocumented
  * @param answer responds to a request. Runs on one of the server's few threads, so it must not wait
  *     for long. Failures become responses: see {@link HttpException}
  */
@@ -36,7 +37,13 @@ public record HttpPath(
     boolean isUnsafeGet,
     @Nullable AclOperation permission,
     Body body,
+    @Nullable BodySchemas schemas,
     Function<HttpCall, CompletionStage<HttpReply>> answer) {
+
+  HttpPath with(BodySchemas bodies) {
+    return new HttpPath(
+        method, template, about, options, login, isUnsafeGet, permission, body, bodies, answer);
+  }
 
   /**
    * The bodies that a path accepts.
@@ -157,6 +164,7 @@ public record HttpPath(
           isUnsafeGet,
           permission,
           body,
+          null,
           call -> answer.apply(call).thenApply(reply -> reply));
     }
 

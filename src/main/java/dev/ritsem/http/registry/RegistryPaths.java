@@ -1,5 +1,6 @@
 package dev.ritsem.http.registry;
 
+import dev.ritsem.http.BodySchemas;
 import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
@@ -26,9 +27,11 @@ public final class RegistryPaths {
    * @param prefix in front of each; may be empty
    */
   public static List<HttpPath> of(SchemaRegistry registry, String prefix) {
-    return registry.operations().stream()
-        .map(operation -> path(registry, operation, prefix + operation.path()))
-        .toList();
+    return new BodySchemas(RegistryPaths.class, prefix)
+        .describe(
+            registry.operations().stream()
+                .map(operation -> path(registry, operation, prefix + operation.path()))
+                .toList());
   }
 
   private static HttpPath path(

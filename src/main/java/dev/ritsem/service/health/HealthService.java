@@ -1,6 +1,7 @@
 package dev.ritsem.service.health;
 
 import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.http.BodySchemas;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
 import dev.ritsem.service.NodeProbes;
@@ -25,7 +26,8 @@ public final class HealthService implements Service {
 
   @Override
   public void start(ServiceContext node) {
-    node.serve("/health", () -> paths(node.probes()));
+    node.serve(
+        "/health", () -> new BodySchemas(HealthService.class, "").describe(paths(node.probes())));
   }
 
   private static List<HttpPath> paths(NodeProbes probes) {

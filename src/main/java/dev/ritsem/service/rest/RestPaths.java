@@ -4,6 +4,7 @@ import akka.Done;
 import dev.ritsem.browse.GroupRequests;
 import dev.ritsem.browse.TopicReader;
 import dev.ritsem.client.transport.NodeConnector;
+import dev.ritsem.http.BodySchemas;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.UserLimit;
 import dev.ritsem.model.PatternThread;
@@ -93,16 +94,18 @@ final class RestPaths {
    */
   List<HttpPath> below(String prefix) {
     ConfigPaths configs = new ConfigPaths(cluster);
-    return Stream.of(
-            produce.below(prefix),
-            follow.below(prefix),
-            consume.below(prefix),
-            cluster.below(prefix),
-            configs.below(prefix),
-            new TopicPaths(cluster, configs, reader).below(prefix),
-            lags.below(prefix),
-            List.of(new StreamedRecords(produce, cluster).path(prefix)))
-        .flatMap(List::stream)
-        .toList();
+    List<HttpPath> routes =
+        Stream.of(
+                produce.below(prefix),
+                follow.below(prefix),
+                consume.below(prefix),
+                cluster.below(prefix),
+                configs.below(prefix),
+                new TopicPaths(cluster, configs, reader).below(prefix),
+                lags.below(prefix),
+                List.of(new StreamedRecords(produce, cluster).path(prefix)))
+            .flatMap(List::stream)
+            .toList();
+    return new BodySchemas(RestPaths.class, prefix).describe(routes);
   }
 }

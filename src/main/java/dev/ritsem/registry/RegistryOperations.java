@@ -22,16 +22,18 @@ public final class RegistryOperations {
     return Stream.of(
             List.of(
                 RegistryOperation.read(
-                    "/", "Whether there is a registry.", session -> RegistryReply.json(Map.of())),
+                    "/",
+                    "Checks that the registry is available.",
+                    session -> RegistryReply.json(Map.of())),
                 RegistryOperation.read(
                         CONTEXTS,
-                        "The names of the contexts with schemas.",
+                        "Lists the default context and all contexts that contain schemas.",
                         RegistryOperations::contexts)
-                    .option("contextPrefix", "how their names begin"),
+                    .option("contextPrefix", "Returns only names with this prefix."),
                 RegistryOperation.change(
                     "DELETE",
                     CONTEXTS + "/{context}",
-                    "Removes the settings of a context without subjects.",
+                    "Deletes the config and mode of an empty context.",
                     session -> {
                       session.permissions().require(AclOperation.ALTER_CONFIGS, "");
                       String context = session.call().value("context");
@@ -42,13 +44,13 @@ public final class RegistryOperations {
                     }),
                 RegistryOperation.read(
                         "/associations/resources/{namespace}/{topic}",
-                        "Subjects that a topic uses besides those with its name: none.",
+                        "Returns an empty list, for clients that look up associations.",
                         session -> RegistryReply.json(List.of()))
-                    .option("resourceType", "ignored")
-                    .option("associationType", "ignored"),
+                    .option("resourceType", "Ignored.")
+                    .option("associationType", "Ignored."),
                 RegistryOperation.read(
                     "/v1/metadata/id",
-                    "The id of the cluster.",
+                    "Returns the cluster ID.",
                     session ->
                         RegistryReply.json(
                             Map.of(
@@ -66,7 +68,7 @@ public final class RegistryOperations {
                                         "schema-registry"))))),
                 RegistryOperation.read(
                     "/v1/metadata/version",
-                    "The version of Ritsem.",
+                    "Returns the Ritsem version.",
                     session ->
                         RegistryReply.json(
                             Map.of(

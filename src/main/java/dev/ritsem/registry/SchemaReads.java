@@ -26,87 +26,91 @@ final class SchemaReads {
 
   private static final String DELETED = "deleted";
   private static final String FORMAT = "format";
-  private static final String DELETED_OPTION = "true: also deleted ones";
+  private static final String DELETED_OPTION = "If true, includes soft-deleted entries.";
   private static final String FORMAT_OPTION =
-      "resolved: Avro with its references written out; serialized: Protobuf as a descriptor";
+      "Use resolved to inline Avro references, or serialized for a Base64 Protobuf descriptor.";
 
   private SchemaReads() {}
 
   static List<RegistryOperation> all() {
     return List.of(
-        RegistryOperation.read("/subjects", "The names of the subjects.", SchemaReads::subjects)
-            .option("subjectPrefix", "how their names begin")
+        RegistryOperation.read("/subjects", "Lists the subjects.", SchemaReads::subjects)
+            .option("subjectPrefix", "Returns only names with this prefix.")
             .option(DELETED, DELETED_OPTION)
-            .option("deletedOnly", "true: only deleted ones"),
+            .option("deletedOnly", "If true, returns only soft-deleted entries."),
         RegistryOperation.read(
-                "/subjects/{subject}/versions", "The versions of a subject.", SchemaReads::versions)
+                "/subjects/{subject}/versions",
+                "Lists a subject's versions.",
+                SchemaReads::versions)
             .option(DELETED, DELETED_OPTION)
-            .option("deletedOnly", "true: only deleted ones")
-            .option("deletedAsNegative", "true: with a minus before deleted ones"),
+            .option("deletedOnly", "If true, returns only soft-deleted entries.")
+            .option(
+                "deletedAsNegative", "If true, lists soft-deleted versions as negative numbers."),
         RegistryOperation.read(
                 "/subjects/{subject}/versions/{version}",
-                "A version of a subject, or the latest.",
+                "Returns a version of a subject.",
                 session -> RegistryReply.json(view(session, version(session))))
             .option(DELETED, DELETED_OPTION)
             .option(FORMAT, FORMAT_OPTION),
         RegistryOperation.read(
                 "/subjects/{subject}/versions/{version}/schema",
-                "The text of a version.",
+                "Returns only the schema text of a version.",
                 session -> RegistryReply.text(text(session, version(session))))
             .option(DELETED, DELETED_OPTION)
             .option(FORMAT, FORMAT_OPTION),
         RegistryOperation.read(
                 "/subjects/{subject}/versions/{version}/referencedby",
-                "The ids of the schemas that use a version.",
+                "Lists the IDs of the schemas that reference a version.",
                 SchemaReads::users)
             .option(DELETED, DELETED_OPTION),
         RegistryOperation.read(
                 "/subjects/{subject}/metadata",
-                "The newest version with these properties.",
+                "Returns the latest version with the given metadata properties.",
                 SchemaReads::withProperties)
-            .option("key", "the name of a property; may be repeated, each with its value")
-            .option("value", "its value")
+            .option("key", "A property name. Repeat key and value to match several properties.")
+            .option("value", "The value of the corresponding key.")
             .option(DELETED, DELETED_OPTION)
             .option(FORMAT, FORMAT_OPTION),
-        RegistryOperation.read("/schemas", "The versions of all subjects.", SchemaReads::schemas)
-            .option("subjectPrefix", "how the names of their subjects begin")
-            .option("latestOnly", "true: only the latest of each subject")
+        RegistryOperation.read(
+                "/schemas", "Lists the schema versions of all subjects.", SchemaReads::schemas)
+            .option("subjectPrefix", "Returns only subjects with this prefix.")
+            .option("latestOnly", "If true, returns only each subject's latest version.")
             .option(DELETED, DELETED_OPTION),
         RegistryOperation.read(
             "/schemas/types",
-            "The types of schemas.",
+            "Lists the supported schema types.",
             session -> RegistryReply.json(SchemaType.values())),
-        RegistryOperation.read("/schemas/ids/{id}", "The schema with an id.", SchemaReads::withId)
-            .option("subject", "whose context the id is from")
-            .option("fetchMaxId", "true: also the highest id")
+        RegistryOperation.read("/schemas/ids/{id}", "Returns a schema by ID.", SchemaReads::withId)
+            .option("subject", "Looks up the ID in this subject's context.")
+            .option("fetchMaxId", "If true, also returns the highest schema ID.")
             .option(FORMAT, FORMAT_OPTION),
         RegistryOperation.read(
                 "/schemas/ids/{id}/schema",
-                "The text of the schema with an id.",
+                "Returns only the text of a schema, by ID.",
                 session -> RegistryReply.text(text(session, registered(session))))
-            .option("subject", "whose context the id is from")
+            .option("subject", "Looks up the ID in this subject's context.")
             .option(FORMAT, FORMAT_OPTION),
         RegistryOperation.read(
                 "/schemas/ids/{id}/subjects",
-                "The subjects that have the schema with an id.",
+                "Lists the subjects that use a schema.",
                 session ->
                     RegistryReply.json(
                         session
                             .call()
                             .page(places(session).map(SchemaVersion::subject).distinct().toList())))
-            .option("subject", "whose context the id is from")
+            .option("subject", "Looks up the ID in this subject's context.")
             .option(DELETED, DELETED_OPTION),
         RegistryOperation.read(
                 "/schemas/ids/{id}/versions",
-                "The versions that have the schema with an id.",
+                "Lists the subject versions that use a schema.",
                 session ->
                     RegistryReply.json(
                         session.call().page(places(session).map(SchemaVersion::place).toList())))
-            .option("subject", "whose context the id is from")
+            .option("subject", "Looks up the ID in this subject's context.")
             .option(DELETED, DELETED_OPTION),
         RegistryOperation.read(
                 "/schemas/guids/{guid}",
-                "The schema with a global id.",
+                "Returns a schema by GUID.",
                 session -> {
                   Registered found = withGuid(session).get(0);
                   return RegistryReply.json(SchemaViews.content(found, text(session, found)));
@@ -114,7 +118,7 @@ final class SchemaReads {
             .option(FORMAT, FORMAT_OPTION),
         RegistryOperation.read(
             "/schemas/guids/{guid}/ids",
-            "The ids of the schema with a global id.",
+            "Lists the schema IDs for a GUID.",
             session ->
                 RegistryReply.json(
                     withGuid(session).stream()

@@ -23,12 +23,13 @@ final class SchemaWrites {
 
   private static final String NORMALIZE = "normalize";
   private static final String NORMALIZE_OPTION =
-      "true: without differences in order that have no meaning";
+      "If true, normalizes the schema so that insignificant ordering is ignored.";
   private static final String PERMANENT = "permanent";
-  private static final String PERMANENT_OPTION = "true: for good, after a deletion without it";
+  private static final String PERMANENT_OPTION =
+      "If true, deletes permanently. Requires a previous soft delete.";
   private static final String FORCE = "force";
   private static final String LEVEL = "level";
-  private static final String VERBOSE_OPTION = "true: with the reasons";
+  private static final String VERBOSE_OPTION = "If true, lists the incompatibilities.";
 
   private SchemaWrites() {}
 
@@ -37,7 +38,7 @@ final class SchemaWrites {
         RegistryOperation.change(
                 "POST",
                 "/subjects/{subject}/versions",
-                "Registers a schema, unless the subject has it.",
+                "Registers a schema, or returns its version if it is already registered.",
                 session -> {
                   String subject = session.call().subject();
                   session.permissions().require(AclOperation.WRITE, subject);
@@ -50,31 +51,31 @@ final class SchemaWrites {
             .option(NORMALIZE, NORMALIZE_OPTION)
             .option(
                 FORCE,
-                "true: also if it is not compatible or has old Avro names; for users who may change the level"),
+                "If true, skips compatibility and Avro name checks. Requires permission to change the subject's config."),
         RegistryOperation.read(
                 "POST",
                 "/subjects/{subject}",
-                "Finds the version of a subject that has a schema.",
+                "Looks up a schema among a subject's versions.",
                 SchemaWrites::find)
             .option(NORMALIZE, NORMALIZE_OPTION)
-            .option("deleted", "true: also deleted ones"),
+            .option("deleted", "If true, includes soft-deleted entries."),
         RegistryOperation.read(
                 "POST",
                 "/compatibility/subjects/{subject}/versions",
-                "Whether a subject takes a schema.",
+                "Checks a schema against the versions that the compatibility level requires.",
                 session -> compatible(session, withLevel(session)))
-            .option(LEVEL, "the compatibility level to check with, instead of the subject's")
+            .option(LEVEL, "Overrides the subject's compatibility level for this check.")
             .option("verbose", VERBOSE_OPTION),
         RegistryOperation.read(
                 "POST",
                 "/compatibility/subjects/{subject}/versions/{version}",
-                "Whether a schema is compatible with a version.",
+                "Checks whether a schema is compatible with one version.",
                 session -> compatible(session, withVersion(session)))
             .option("verbose", VERBOSE_OPTION),
         RegistryOperation.change(
                 "DELETE",
                 "/subjects/{subject}/versions/{version}",
-                "Deletes a version.",
+                "Soft-deletes a version and returns its number.",
                 session -> {
                   String subject = session.call().subject();
                   int version = session.call().version();
@@ -88,7 +89,7 @@ final class SchemaWrites {
         RegistryOperation.change(
                 "DELETE",
                 "/subjects/{subject}",
-                "Deletes all versions of a subject.",
+                "Soft-deletes a subject and returns its version numbers.",
                 session -> {
                   String subject = session.call().subject();
                   boolean permanent = session.call().isSet(PERMANENT);

@@ -19,14 +19,15 @@ import org.apache.kafka.common.acl.AclOperation;
 /** The operations that read and change configs and modes, of subjects and of all subjects. */
 final class SettingOperations {
   private static final String DEFAULT_TO_GLOBAL = "defaultToGlobal";
-  private static final String DEFAULT_OPTION = "true: what is in force, if there is none";
+  private static final String DEFAULT_OPTION =
+      "If true, a subject without its own value returns the inherited value instead of 404.";
   private static final String FORCE = "force";
-  private static final String FORCE_OPTION = "true: IMPORT also where there are schemas";
+  private static final String FORCE_OPTION = "If true, allows IMPORT even if schemas exist.";
 
   private SettingOperations() {}
 
   static List<RegistryOperation> all() {
-    return Stream.concat(of("", "all subjects").stream(), of("/{subject}", "a subject").stream())
+    return Stream.concat(of("", "the global").stream(), of("/{subject}", "a subject's").stream())
         .toList();
   }
 
@@ -34,22 +35,22 @@ final class SettingOperations {
     return List.of(
         RegistryOperation.read(
                 "/config" + path,
-                "The compatibility level of %s.".formatted(whose),
+                "Returns %s config, including the compatibility level.".formatted(whose),
                 SettingOperations::config)
             .option(DEFAULT_TO_GLOBAL, DEFAULT_OPTION),
         RegistryOperation.change(
             "PUT",
             "/config" + path,
-            "Sets the compatibility level of %s.".formatted(whose),
+            "Updates %s config, including the compatibility level.".formatted(whose),
             SettingOperations::setConfig),
         RegistryOperation.change(
             "DELETE",
             "/config" + path,
-            "Removes the compatibility level of %s.".formatted(whose),
+            "Resets %s config and returns the previous config.".formatted(whose),
             session -> remove(session, SettingKind.CONFIG)),
         RegistryOperation.read(
                 "/mode" + path,
-                "The mode of %s.".formatted(whose),
+                "Returns %s mode.".formatted(whose),
                 session -> {
                   String subject = readable(session);
                   if (isMissing(session, SettingKind.MODE, subject)) {
@@ -59,15 +60,12 @@ final class SettingOperations {
                 })
             .option(DEFAULT_TO_GLOBAL, DEFAULT_OPTION),
         RegistryOperation.change(
-                "PUT",
-                "/mode" + path,
-                "Sets the mode of %s: READWRITE, READONLY or IMPORT.".formatted(whose),
-                SettingOperations::setMode)
+                "PUT", "/mode" + path, "Sets %s mode.".formatted(whose), SettingOperations::setMode)
             .option(FORCE, FORCE_OPTION),
         RegistryOperation.change(
             "DELETE",
             "/mode" + path,
-            "Removes the mode of %s.".formatted(whose),
+            "Resets %s mode and returns the previous mode.".formatted(whose),
             session -> remove(session, SettingKind.MODE)));
   }
 

@@ -17,11 +17,11 @@ public final class MetricsPaths {
   public static List<HttpPath> of(Metrics metrics, ClusterReader reader, Clock clock) {
     ClusterMetrics cluster = new ClusterMetrics(reader, clock);
     return List.of(
-        HttpPath.get("/metrics", "The metrics of this node, for Prometheus.")
+        HttpPath.get("/metrics", "Returns this node's metrics in Prometheus text format.")
             .needs(AclOperation.DESCRIBE)
             .answer(
                 call -> reply(PrometheusText.ofNode(metrics, new VisibleLabels(call.access())))),
-        HttpPath.get("/metrics/cluster", "The metrics of the cluster, from one node.")
+        HttpPath.get("/metrics/cluster", "Returns cluster-wide metrics in Prometheus text format.")
             .needs(AclOperation.DESCRIBE)
             .answerLater(
                 call ->

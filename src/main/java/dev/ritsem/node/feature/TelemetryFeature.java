@@ -62,7 +62,7 @@ public final class TelemetryFeature implements Feature {
             new GetTelemetrySubscriptionsHandler(manager, bytesMax, () -> newId(node)))
         .add(ApiKeys.PUSH_TELEMETRY, new PushTelemetryHandler(manager, receiver, bytesMax));
     http.add(
-        HttpPath.get("/metrics/clients", "The metrics that clients have sent, for Prometheus.")
+        HttpPath.get("/metrics/clients", "Returns client telemetry in Prometheus text format.")
             // It names clients, as the console's view of them.
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .answer(

@@ -53,54 +53,58 @@ public final class ConnectPaths {
   private void addStates() {
     // Otherwise the console's page would be there.
     add(
-        HttpPath.get(prefix + "/{path*}", "Nothing.")
+        HttpPath.get(prefix + "/{path*}", "Returns 404 for unknown paths.")
             .answer(
                 call -> {
                   throw HttpException.notFound(prefix + "/" + call.part("path"));
                 }));
-    state("/", "The version of Kafka Connect.");
-    state("/health", "Whether the worker can respond.");
+    state("/", "Returns the Kafka Connect version.");
+    state("/health", "Checks the worker's health.");
     add(
-        HttpPath.get(prefix + CONNECTORS, "The names of the connectors.")
-            .option("expand", "status: with their states; info: with their settings")
+        HttpPath.get(prefix + CONNECTORS, "Lists the connectors.")
+            .option(
+                "expand",
+                "Use status to include statuses, or info to include configs (requires ALTER).")
             .needs(AclOperation.DESCRIBE)
             .answerLater(this::connectors));
-    state(CONNECTOR + "/status", "The state of a connector and its tasks.");
-    state(CONNECTOR + "/topics", "The topics that a connector has used.");
-    state(CONNECTOR + "/offsets", "The position of a connector.");
-    state(CONNECTOR + "/tasks/{task}/status", "The state of a task.");
-    state("/connector-plugins", "The installed connectors.");
-    state(PLUGIN + "/config", "The settings that a connector knows.");
+    state(CONNECTOR + "/status", "Returns the status of a connector and its tasks.");
+    state(CONNECTOR + "/topics", "Lists the topics that a connector has used.");
+    state(CONNECTOR + "/offsets", "Returns a connector's offsets.");
+    state(CONNECTOR + "/tasks/{task}/status", "Returns a task's status.");
+    state("/connector-plugins", "Lists the installed connector plugins.");
+    state(PLUGIN + "/config", "Returns a plugin's config definitions.");
   }
 
   private void addSettings() {
-    secret(CONNECTOR, "A connector with its settings.");
-    secret(CONNECTOR + "/config", "The settings of a connector.");
-    secret(CONNECTOR + "/tasks", "The settings of the tasks.");
-    secret("/admin/loggers", "The loggers of the worker.");
-    secret("/admin/loggers/{logger}", "The level of a logger.");
+    secret(CONNECTOR, "Returns a connector and its config.");
+    secret(CONNECTOR + "/config", "Returns a connector's config.");
+    secret(CONNECTOR + "/tasks", "Lists a connector's tasks and their configs.");
+    secret("/admin/loggers", "Lists the worker's loggers.");
+    secret("/admin/loggers/{logger}", "Returns a logger's level.");
   }
 
   private void addChanges() {
     change(HttpMethod.POST, CONNECTORS, "Creates a connector.");
     change(HttpMethod.DELETE, CONNECTOR, "Deletes a connector.");
-    change(HttpMethod.PUT, CONNECTOR + "/config", "Creates a connector, or changes its settings.");
-    change(HttpMethod.PATCH, CONNECTOR + "/config", "Changes some settings of a connector.");
-    change(HttpMethod.PATCH, CONNECTOR + "/offsets", "Moves a stopped connector.");
-    change(HttpMethod.DELETE, CONNECTOR + "/offsets", "Lets a stopped connector begin again.");
-    change(HttpMethod.PUT, CONNECTOR + "/pause", "The tasks stay, and do nothing.");
-    change(HttpMethod.PUT, CONNECTOR + "/resume", "Continues after a pause or a stop.");
-    change(HttpMethod.PUT, CONNECTOR + "/stop", "Ends the tasks; keeps settings and position.");
-    change(HttpMethod.PUT, CONNECTOR + "/topics/reset", "Forgets which topics were used.");
+    change(HttpMethod.PUT, CONNECTOR + "/config", "Creates a connector or replaces its config.");
+    change(HttpMethod.PATCH, CONNECTOR + "/config", "Updates part of a connector's config.");
+    change(HttpMethod.PATCH, CONNECTOR + "/offsets", "Alters a stopped connector's offsets.");
+    change(HttpMethod.DELETE, CONNECTOR + "/offsets", "Resets a stopped connector's offsets.");
+    change(HttpMethod.PUT, CONNECTOR + "/pause", "Pauses a connector and its tasks.");
+    change(HttpMethod.PUT, CONNECTOR + "/resume", "Resumes a paused or stopped connector.");
+    change(HttpMethod.PUT, CONNECTOR + "/stop", "Stops a connector and shuts down its tasks.");
+    change(
+        HttpMethod.PUT, CONNECTOR + "/topics/reset", "Clears a connector's list of used topics.");
     add(
-        HttpPath.change(HttpMethod.POST, prefix + CONNECTOR + "/restart", "Starts it again.", 0)
-            .option("includeTasks", "true: also the tasks")
-            .option("onlyFailed", "true: only what has failed")
+        HttpPath.change(
+                HttpMethod.POST, prefix + CONNECTOR + "/restart", "Restarts a connector.", 0)
+            .option("includeTasks", "If true, also restarts the tasks.")
+            .option("onlyFailed", "If true, restarts only failed instances.")
             .needs(AclOperation.ALTER)
             .answerLater(call -> forward(HttpMethod.POST, CONNECTOR + "/restart", call)));
-    change(HttpMethod.POST, CONNECTOR + "/tasks/{task}/restart", "Starts a task again.");
-    change(HttpMethod.PUT, PLUGIN + "/config/validate", "Checks settings without using them.");
-    change(HttpMethod.PUT, "/admin/loggers/{logger}", "Changes the level of a logger.");
+    change(HttpMethod.POST, CONNECTOR + "/tasks/{task}/restart", "Restarts a task.");
+    change(HttpMethod.PUT, PLUGIN + "/config/validate", "Validates a connector config.");
+    change(HttpMethod.PUT, "/admin/loggers/{logger}", "Sets a logger's level.");
   }
 
   private void add(HttpPath path) {

@@ -61,62 +61,66 @@ public final class ConsolePaths {
     SharedBudget<String> searches = RecordStream.limit();
     return List.of(
         // The pages hold nothing of the cluster: they have the login.
-        HttpPath.get("/{file*}", "The console.").forEveryone().answer(ConsoleFiles::serve),
-        HttpPath.get("/api/me", "The current user and the responding node.")
+        HttpPath.get("/{file*}", "Serves the console.").forEveryone().answer(ConsoleFiles::serve),
+        HttpPath.get("/api/me", "Returns the current user and the responding node.")
             .answer(
                 call -> {
                   views.prepare();
                   return HttpReply.json(Me.of(call, self, clusterId.get()));
                 }),
-        HttpPath.get("/api/nodes", "The nodes and the addresses of their consoles.")
+        HttpPath.get("/api/nodes", "Returns the nodes and the addresses of their consoles.")
             .live(call -> views.nodes()),
-        HttpPath.get("/api/probe.js", "The script that finds responding nodes.")
+        HttpPath.get("/api/probe.js", "Returns the script that finds responding nodes.")
             .answerLater(call -> probe(views)),
         HttpPath.get(
                 "/api/history/{series*}",
-                "A time series of the last hours, with one sample per minute.")
+                "Returns a time series of the last hours, with one sample per minute.")
             .live(views::history),
-        HttpPath.get("/api/health", "The health of the cluster, with advice for each problem.")
+        HttpPath.get(
+                "/api/health", "Returns the health of the cluster, with advice for each problem.")
             .needs(AclOperation.DESCRIBE)
             .live(health::read),
-        list("/api/topics", "The topics.")
+        list("/api/topics", "Returns the topics.")
             .option("internal", "If set, includes internal topics.")
             .live(topics::list),
-        HttpPath.get("/api/topics/{topic}", "A topic with its partitions and groups.")
+        HttpPath.get("/api/topics/{topic}", "Returns a topic with its partitions and groups.")
             .live(topics::one),
         // The reasons are in the log directories of the brokers.
         HttpPath.get(
                 "/api/partitions/{name*}",
-                "The state of partitions, with the cause of each problem.")
+                "Returns the state of partitions, with the cause of each problem.")
             .needs(AclOperation.DESCRIBE)
             .option("limit", "The maximum number of rows.")
             .live(views::partitions),
-        list("/api/groups", "The groups with their lag.").live(groups::list),
-        HttpPath.get("/api/groups/{group}", "A group with its members and lag.").live(groups::one),
-        HttpPath.get("/api/balance", "The status and plan of the balancer.")
+        list("/api/groups", "Returns the groups with their lag.").live(groups::list),
+        HttpPath.get("/api/groups/{group}", "Returns a group with its members and lag.")
+            .live(groups::one),
+        HttpPath.get("/api/balance", "Returns the status and plan of the balancer.")
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .option("all", "If true, includes the plan for a full rebalance.")
             .option("refresh", "Ignored; lets a page force a reload.")
             .answerLater(
                 call -> balance(monitor, call.parameter("all").filter("true"::equals).isPresent())),
-        HttpPath.get("/api/connectors", "The connectors of Kafka Connect with their tasks.")
+        HttpPath.get("/api/connectors", "Returns the connectors of Kafka Connect with their tasks.")
             .needs(AclOperation.DESCRIBE)
             .live(call -> views.connectors()),
-        HttpPath.get("/api/find", "Topics, groups and nodes whose name contains a text.")
-            .option("q", "The text.")
+        HttpPath.get("/api/find", "Searches topics, groups and nodes by name.")
+            .option("q", "The search text.")
             .live(views::find),
         // These name users, topics and values of settings.
-        list("/api/clients", "The connected clients.")
+        list("/api/clients", "Returns the connected clients.")
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .live(views::clients),
-        list("/api/changes", "What was changed in the cluster, the newest first.")
+        list("/api/changes", "Lists changes to the cluster, newest first.")
             .needs(AclOperation.DESCRIBE_CONFIGS)
             .live(call -> changes(call, changes)),
         RecordStream.describe(
-                HttpPath.get("/api/records/{topic}", "A page of records, as server-sent events."))
+                HttpPath.get(
+                    "/api/records/{topic}", "Returns a page of records, as server-sent events."))
             .answer(
                 call -> RecordStream.open(call, records, readings.state, schemas, clock, searches)),
-        HttpPath.get("/api/{path*}", "Nothing.").answer(ConsolePaths::unknown));
+        HttpPath.get("/api/{path*}", "Returns 404 for unknown paths.")
+            .answer(ConsolePaths::unknown));
   }
 
   /** A path whose response has a part of many rows. */

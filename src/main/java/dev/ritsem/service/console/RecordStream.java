@@ -83,7 +83,7 @@ final class RecordStream {
             "Where to start: one offset per selected partition, separated by dots, as in the fields older and newer of a page.")
         .option("time", "Where to start without a cursor, in milliseconds since the epoch.")
         .option("floor", "A cursor below which nothing is read.")
-        .option("where", "A filter, as for ritsem tail --where.")
+        .option("where", "A filter, in the syntax of ritsem tail --where.")
         .option("size", "The maximum number of records: 1 to 1000, by default 50.")
         .option("keys", "The key decoder: auto, string, hex, base64, integer or float.")
         .option("values", "The value decoder, with the same choices.");

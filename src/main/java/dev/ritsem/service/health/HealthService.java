@@ -32,14 +32,15 @@ public final class HealthService implements Service {
 
   private static List<HttpPath> paths(NodeProbes probes) {
     return List.of(
-        HttpPath.get("/health/live", "Whether the node must be restarted: then 503.")
+        HttpPath.get("/health/live", "Checks liveness. Returns 503 if the node needs a restart.")
             .forEveryone()
             .answerLater(
                 call ->
                     probes
                         .livenessFailures()
                         .thenApply(reasons -> reply("live", "restart it", reasons))),
-        HttpPath.get("/health/ready", "Whether clients should use the node: else 503.")
+        HttpPath.get(
+                "/health/ready", "Checks readiness. Returns 503 if clients should avoid the node.")
             .forEveryone()
             .answer(call -> reply("ready", "not ready", probes.readinessFailures())));
   }

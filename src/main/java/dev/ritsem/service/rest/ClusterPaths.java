@@ -37,21 +37,21 @@ record ClusterPaths(ServiceContext node) {
 
   List<HttpPath> below(String prefix) {
     return List.of(
-        HttpPath.get(prefix + CLUSTERS, "The cluster of this node.")
+        HttpPath.get(prefix + CLUSTERS, "Lists this node's cluster as the only entry.")
             .answer(
                 call ->
                     Entities.list(
                         "KafkaCluster",
                         PublicUrl.of(call, prefix + CLUSTERS),
                         List.of(cluster(call, prefix)))),
-        HttpPath.get(prefix + CLUSTER, "The cluster.")
+        HttpPath.get(prefix + CLUSTER, "Returns the cluster.")
             .answer(call -> HttpReply.json(cluster(checked(call), prefix))),
-        HttpPath.get(prefix + CLUSTER + "/topics", "The topics that the user may see.")
+        HttpPath.get(prefix + CLUSTER + "/topics", "Lists the topics that you can describe.")
             .answerLater(call -> topics(checked(call), prefix)),
         HttpPath.change(
                 HttpMethod.POST, prefix + CLUSTER + "/topics", "Creates a topic.", BODY_BYTES_MAX)
             .answerLater(call -> create(checked(call), prefix)),
-        HttpPath.get(prefix + TOPIC, "A topic.")
+        HttpPath.get(prefix + TOPIC, "Returns a topic.")
             .answerLater(
                 call ->
                     topic(checked(call))
@@ -60,7 +60,7 @@ record ClusterPaths(ServiceContext node) {
                                 HttpReply.json(describe(url(call, prefix), TopicForm.of(found))))),
         HttpPath.change(HttpMethod.DELETE, prefix + TOPIC, "Deletes a topic.", 0)
             .answerLater(call -> delete(checked(call))),
-        HttpPath.get(prefix + TOPIC + "/partitions", "The partitions of a topic.")
+        HttpPath.get(prefix + TOPIC + "/partitions", "Lists a topic's partitions.")
             .answerLater(call -> partitions(checked(call), prefix)));
   }
 

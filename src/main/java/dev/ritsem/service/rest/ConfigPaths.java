@@ -27,33 +27,42 @@ record ConfigPaths(ClusterPaths cluster) {
 
   List<HttpPath> below(String prefix) {
     return List.of(
-        HttpPath.get(prefix + CONFIGS, "The settings of a topic.")
+        HttpPath.get(prefix + CONFIGS, "Lists a topic's configs.")
             .answerLater(
                 call ->
                     configs(cluster.checked(call), prefix, null)
                         .thenApply(
                             all -> Entities.list("KafkaTopicConfig", url(call, prefix), all))),
-        HttpPath.get(prefix + CONFIGS + "/{name}", "A setting of a topic.")
+        HttpPath.get(prefix + CONFIGS + "/{name}", "Returns a topic config.")
             .answerLater(
                 call ->
                     configs(cluster.checked(call), prefix, call.part("name"))
                         .thenApply(ConfigPaths::only)),
         HttpPath.change(
-                HttpMethod.PUT, prefix + CONFIGS + "/{name}", "Changes a setting.", BODY_BYTES_MAX)
+                HttpMethod.PUT,
+                prefix + CONFIGS + "/{name}",
+                "Sets a topic config.",
+                BODY_BYTES_MAX)
             .answerLater(
                 call ->
                     alter(
                         cluster.checked(call),
                         List.of(change(call.part("name"), OpType.SET, call.json().path("value"))))),
         HttpPath.change(
-                HttpMethod.DELETE, prefix + CONFIGS + "/{name}", "Takes the default again.", 0)
+                HttpMethod.DELETE,
+                prefix + CONFIGS + "/{name}",
+                "Resets a topic config to its default.",
+                0)
             .answerLater(
                 call ->
                     alter(
                         cluster.checked(call),
                         List.of(change(call.part("name"), OpType.DELETE, NullNode.instance)))),
         HttpPath.change(
-                HttpMethod.POST, prefix + CONFIGS + ":alter", "Changes settings.", BODY_BYTES_MAX)
+                HttpMethod.POST,
+                prefix + CONFIGS + ":alter",
+                "Sets or resets several topic configs.",
+                BODY_BYTES_MAX)
             .answerLater(call -> alter(cluster.checked(call), changes(call.json()))));
   }
 

@@ -7,19 +7,19 @@ import dev.ritsem.http.HttpMethod;
  * that has the consumer.
  */
 enum ConsumerOperation {
-  CREATE(HttpMethod.POST, "", "Creates a consumer."),
-  DELETE(HttpMethod.DELETE, "", "Ends a consumer."),
-  SUBSCRIBE(HttpMethod.POST, "/subscription", "Subscribes to topics, with others of the group."),
-  SUBSCRIPTION(HttpMethod.GET, "/subscription", "The topics of the subscription."),
-  UNSUBSCRIBE(HttpMethod.DELETE, "/subscription", "Ends the subscription."),
-  ASSIGN(HttpMethod.POST, "/assignments", "Chooses partitions, whatever others of the group read."),
-  ASSIGNMENT(HttpMethod.GET, "/assignments", "The partitions that the consumer reads."),
-  READ(HttpMethod.GET, "/records", "The next records; waits for them if there are none."),
-  COMMIT(HttpMethod.POST, "/offsets", "Commits offsets, or all that was read."),
-  COMMITTED(HttpMethod.GET, "/offsets", "The committed offsets of the partitions in the body."),
-  SEEK(HttpMethod.POST, "/positions", "Continues at other offsets."),
-  SEEK_START(HttpMethod.POST, "/positions/beginning", "Continues at the start of partitions."),
-  SEEK_END(HttpMethod.POST, "/positions/end", "Continues at the end of partitions.");
+  CREATE(HttpMethod.POST, "", "Creates a consumer instance in a group."),
+  DELETE(HttpMethod.DELETE, "", "Closes the consumer instance and leaves the group."),
+  SUBSCRIBE(HttpMethod.POST, "/subscription", "Subscribes to topics and joins the group."),
+  SUBSCRIPTION(HttpMethod.GET, "/subscription", "Lists the subscribed topics."),
+  UNSUBSCRIBE(HttpMethod.DELETE, "/subscription", "Unsubscribes from all topics."),
+  ASSIGN(HttpMethod.POST, "/assignments", "Assigns partitions to the consumer manually."),
+  ASSIGNMENT(HttpMethod.GET, "/assignments", "Lists the partitions assigned to the consumer."),
+  READ(HttpMethod.GET, "/records", "Fetches the next records, waiting if none are available."),
+  COMMIT(HttpMethod.POST, "/offsets", "Commits the given offsets, or all fetched records."),
+  COMMITTED(HttpMethod.GET, "/offsets", "Returns the committed offsets of the given partitions."),
+  SEEK(HttpMethod.POST, "/positions", "Seeks to the given offsets."),
+  SEEK_START(HttpMethod.POST, "/positions/beginning", "Seeks to the beginning of partitions."),
+  SEEK_END(HttpMethod.POST, "/positions/end", "Seeks to the end of partitions.");
 
   private final HttpMethod method;
   private final String path;

@@ -71,8 +71,8 @@ final class ConsumerPaths {
       case CREATE -> plan.answerLater(call -> create(call, prefix));
       case READ ->
           HttpPath.unsafeGet(template, operation.about())
-              .option("timeout", "How many ms to wait for the first records; 1000 by default.")
-              .option(MAX_BYTES, "The size of the response, unless its first record is larger.")
+              .option("timeout", "How long to wait for records, in milliseconds. Defaults to 1000.")
+              .option(MAX_BYTES, "The maximum response size. The first record may exceed it.")
               .answerLater(this::read);
       case COMMITTED -> plan.withBody(BODY_BYTES_MAX).answerLater(call -> run(operation, call));
       default -> plan.answerLater(call -> run(operation, call));

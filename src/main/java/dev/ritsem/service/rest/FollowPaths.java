@@ -73,13 +73,16 @@ final class FollowPaths {
     return List.of(
         HttpPath.get(
                 prefix + "/topics/{topic}/records",
-                "Sends records as they come, as server-sent events.")
+                "Streams a topic's records as server-sent events.")
             .option(
-                "from", "start, end (default), or a time: ms since 1970 or 2026-12-22T10:00:00Z.")
-            .option("max", "Ends the stream after so many records.")
-            .option("partition", "Only these partitions, for example 0,2.")
-            .option("cloudevents", "Set: only CloudEvents, in structured mode.")
-            .option("where", "A condition, as for: ritsem tail --where.")
+                "from",
+                "Where to begin: start, end (the default), epoch milliseconds or an ISO 8601 time.")
+            .option("max", "Closes the stream after this many records.")
+            .option("partition", "The partitions to read, such as 0,2. Defaults to all.")
+            .option(
+                "cloudevents",
+                "If set, skips other records and sends CloudEvents instead of RecordEvents.")
+            .option("where", "A filter, in the syntax of ritsem tail --where.")
             .answerLater(this::follow));
   }
 

@@ -22,9 +22,9 @@ record LagPaths(ClusterPaths cluster, ClusterMonitor monitor) {
 
   List<HttpPath> below(String prefix) {
     return List.of(
-        HttpPath.get(prefix + GROUPS, "The groups that the user may see.")
+        HttpPath.get(prefix + GROUPS, "Lists the groups that you can describe.")
             .answerLater(call -> groups(cluster.checked(call), prefix)),
-        HttpPath.get(prefix + GROUPS + "/{group}", "A group.")
+        HttpPath.get(prefix + GROUPS + "/{group}", "Returns a group and its state.")
             .answerLater(
                 call ->
                     group(cluster.checked(call))
@@ -36,7 +36,7 @@ record LagPaths(ClusterPaths cluster, ClusterMonitor monitor) {
                                         prefix,
                                         found.group(),
                                         Map.of("state", found.state()))))),
-        HttpPath.get(prefix + GROUPS + "/{group}/lags", "How far a group is behind.")
+        HttpPath.get(prefix + GROUPS + "/{group}/lags", "Returns a group's lag per partition.")
             .answerLater(call -> lags(cluster.checked(call), prefix)));
   }
 

@@ -45,16 +45,20 @@ record ProducePaths(
 
   List<HttpPath> below(String prefix) {
     return List.of(
-        post(prefix + "/topics/{topic}/records", "Writes the body as one record.")
+        post(
+                prefix + "/topics/{topic}/records",
+                "Produces the body as one record, or one per NDJSON line or CloudEvent.")
             .of("*/*", LINES, CloudEvents.STRUCTURED, CloudEvents.BATCH)
-            .option("key", "The key of the record.")
-            .option("partition", "The partition; by default, the key decides.")
-            .option(PARTITION_KEY, "Set: this attribute of a CloudEvent becomes the key.")
+            .option("key", "The record key. Ignored for CloudEvents.")
+            .option(
+                "partition",
+                "The target partition, chosen by key by default. Ignored for CloudEvents.")
+            .option(PARTITION_KEY, "If set, uses a CloudEvent's partitionkey attribute as the key.")
             .answerLater(this::writeBody),
-        post(prefix + "/topics/{topic}", "Writes records, as REST Proxy v2 does.")
+        post(prefix + "/topics/{topic}", "Produces records to a topic.")
             .of(TYPES)
             .answerLater(call -> writeRecords(call, null)),
-        post(prefix + "/topics/{topic}/partitions/{partition}", "Writes records to a partition.")
+        post(prefix + "/topics/{topic}/partitions/{partition}", "Produces records to a partition.")
             .of(TYPES)
             .answerLater(call -> writeRecords(call, partition(call.part("partition")))));
   }

@@ -29,7 +29,7 @@ record StreamedRecords(ProducePaths produce, ClusterPaths cluster) {
     return HttpPath.change(
             HttpMethod.POST,
             prefix + ClusterPaths.TOPIC + "/records",
-            "Writes each JSON object that arrives as a record, as REST Proxy v3 does.",
+            "Produces a stream of records, and returns their results while the request is open.",
             RECORD_BYTES_MAX)
         .receivedInParts()
         .answerLater(call -> begin(cluster.checked(call)));

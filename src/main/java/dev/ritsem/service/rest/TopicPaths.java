@@ -27,7 +27,7 @@ record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader)
     String topic = prefix + "/topics/{topic}";
     String partition = topic + "/partitions/{partition}";
     return List.of(
-        HttpPath.get(prefix + "/topics", "The names of the topics that the user may see.")
+        HttpPath.get(prefix + "/topics", "Lists the names of the topics that you can describe.")
             .answerLater(
                 call ->
                     cluster
@@ -37,15 +37,15 @@ record TopicPaths(ClusterPaths cluster, ConfigPaths configs, TopicReader reader)
                             found ->
                                 HttpReply.json(
                                     found.stream().map(TopicListing::name).sorted().toList()))),
-        HttpPath.get(prefix + "/brokers", "The ids of the brokers.").answerLater(this::brokers),
-        HttpPath.get(topic, "A topic with its settings and partitions.").answerLater(this::topic),
-        HttpPath.get(topic + "/partitions", "The partitions with their replicas.")
+        HttpPath.get(prefix + "/brokers", "Lists the broker IDs.").answerLater(this::brokers),
+        HttpPath.get(topic, "Returns a topic's configs and partitions.").answerLater(this::topic),
+        HttpPath.get(topic + "/partitions", "Lists a topic's partitions and their replicas.")
             .answerLater(
                 call -> describeTopic(call).thenApply(found -> HttpReply.json(partitions(found)))),
-        HttpPath.get(partition, "A partition with its replicas.")
+        HttpPath.get(partition, "Returns a partition and its replicas.")
             .answerLater(
                 call -> partition(call).thenApply(found -> HttpReply.json(describe(found)))),
-        HttpPath.get(partition + "/offsets", "The first offset, and the next one.")
+        HttpPath.get(partition + "/offsets", "Returns a partition's start and end offsets.")
             .answerLater(this::offsets));
   }
 

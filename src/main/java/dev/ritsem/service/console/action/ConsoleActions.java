@@ -68,65 +68,68 @@ public final class ConsoleActions {
     ConsoleActions actions = new ConsoleActions(parts);
     List<HttpPath> paths = new ArrayList<>(ALL.stream().map(actions::path).toList());
     paths.add(
-        HttpPath.get("/api/permissions", "Actions that the user may not do, with the reason.")
-            .option("topic", "The topic that they are about.")
-            .option("group", "The group that they are about.")
+        HttpPath.get("/api/permissions", "Lists the actions that you are denied, and why.")
+            .option("topic", "The topic to check.")
+            .option("group", "The group to check.")
             .answer(call -> HttpReply.json(missingPermissions(call))));
     paths.add(
-        HttpPath.get("/api/topic-settings", "The settings that a topic can have.")
+        HttpPath.get("/api/topic-settings", "Lists the available topic configs.")
             .answer(call -> HttpReply.json(parts.node().topicSettings())));
     paths.addAll(
         List.of(
             actions.read(
                 HttpPath.get(
-                    "/api/topics/{topic}/settings", "All settings of a topic, with their sources."),
+                    "/api/topics/{topic}/settings",
+                    "Returns all settings of a topic, with their sources."),
                 SettingViews::ofTopic),
             actions.read(
                 HttpPath.get(
-                        "/api/nodes/{node}/settings", "All settings of a node, with their sources.")
+                        "/api/nodes/{node}/settings",
+                        "Returns all settings of a node, with their sources.")
                     .needs(AclOperation.DESCRIBE_CONFIGS),
                 SettingViews::ofNode),
             actions.read(
                 HttpPath.get(
                         "/api/connectors/{connector}/settings",
-                        "The settings of a connector, without secrets.")
+                        "Returns the settings of a connector, without secrets.")
                     .needs(AclOperation.ALTER),
                 ConnectorActions::settings),
             actions.read(
                 HttpPath.get(
-                        "/api/transactions", "Up to 50 transactional IDs, open transactions first.")
+                        "/api/transactions",
+                        "Lists up to 50 transactional IDs, open transactions first.")
                     .option("search", "Only IDs that contain this text."),
                 TransactionActions::list),
             actions.read(
-                HttpPath.get("/api/topics/{topic}/content", "How many records a topic has."),
+                HttpPath.get("/api/topics/{topic}/content", "Counts a topic's records."),
                 TopicActions::content),
             actions.read(
                 HttpPath.get(
                         "/api/topics/{topic}/deleting-settings",
-                        "Which of the given setting changes can delete records.")
+                        "Checks which config changes could delete records.")
                     .option("set", "A setting as NAME=VALUE; may be repeated.")
                     .option("reset", "A setting that returns to its default; may be repeated."),
                 TopicActions::deletingSettings),
             actions.read(
                 HttpPath.get(
                     "/api/topics/{topic}/schema",
-                    "The schema of a topic's values, with an example; an empty list without one."),
+                    "Returns the schema of a topic's values, with an example; an empty list without one."),
                 RecordActions::schema),
             actions.read(
-                HttpPath.get("/api/groups/{group}/members", "The members of a consumer group."),
+                HttpPath.get(
+                    "/api/groups/{group}/members", "Returns the members of a consumer group."),
                 GroupActions::members),
             actions.read(
                 OffsetPlan.describe(
-                    HttpPath.get(
-                        "/api/groups/{group}/offsets", "What a reset of offsets would change.")),
+                    HttpPath.get("/api/groups/{group}/offsets", "Previews an offset reset.")),
                 (call, cluster) -> OffsetPlan.of(call).steps(cluster.admin())),
             actions.read(
-                HttpPath.get("/api/users", "The users with their permissions and quotas.")
+                HttpPath.get("/api/users", "Returns the users with their permissions and quotas.")
                     .option("search", "Only names with this text.")
                     .needs(AclOperation.DESCRIBE),
                 ClusterUsers::all),
             actions.read(
-                HttpPath.get("/api/users/{user}", "A user with its permissions and quotas.")
+                HttpPath.get("/api/users/{user}", "Returns a user's ACLs and quotas.")
                     .needs(AclOperation.DESCRIBE),
                 ClusterUsers::one)));
     return List.copyOf(paths);

@@ -34,7 +34,7 @@ final class GroupActions {
             HttpPath.change(
                 HttpMethod.POST,
                 GROUP + "/offsets",
-                "Sets offsets of a group without members.",
+                "Resets the offsets of an inactive group.",
                 BODY_BYTES_MAX),
             new Permission(AclOperation.READ, ResourceType.GROUP, "--group"),
             GroupActions::setOffsets),

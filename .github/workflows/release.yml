@@ -16,29 +16,46 @@ jobs:
     needs: test
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    environment: release
     # The bundled Java runtime must come from the distribution that the image is based on.
     container: debian:12
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless binutils gnupg
+      - run: apt-get update -qq && apt-get install -y -qq git maven openjdk-17-jdk-headless binutils
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory '*'
       - name: Check that the tag matches the version
         run: grep -Fx "  <version>${GITHUB_REF_NAME#v}</version>" pom.xml
+      - run: scripts/release --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+      - uses: actions/upload-artifact@v5
+        with:
+          name: unsigned
+          path: target/release
+
+  # A separate machine, so that neither Maven's plugins nor the built code can read the key.
+  sign:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    environment: release
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v5
+        with:
+          name: unsigned
+          path: target/release
       - name: Import the signing key
         env:
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
         run: printenv SIGNING_KEY | gpg --batch --import
       - env:
           SIGNING_KEY_ID: ${{ vars.SIGNING_KEY_ID }}
-        run: scripts/release --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --sign "$SIGNING_KEY_ID"
+        run: scripts/sign-release "$SIGNING_KEY_ID" target/release
       - uses: actions/upload-artifact@v5
         with:
           name: release
           path: target/release
 
   publish:
-    needs: build
+    needs: sign
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     environment: release

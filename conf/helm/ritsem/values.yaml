@@ -18,8 +18,13 @@ config:
   default.replication.factor: 3
   min.insync.replicas: 2
 
-# The Secret with the files of "ritsem secure init". Setting it enables TLS and authentication.
+# Required: the Secret with the files of "ritsem secure init". It enables TLS and authentication.
 tlsSecret: ""
+# Allows installing without tlsSecret, for a trial. Any pod can then read and change everything.
+insecure: false
+
+# Allows several nodes on one Kubernetes host, for a trial. Losing that host can then lose all replicas of a partition.
+allowSharedHosts: false
 
 heap: -Xms256m -Xmx1g
 # More environment variables. Use KAFKA_* variables with secretKeyRef for settings that are passwords.

@@ -1,3 +1,6 @@
+{{- if not (or .Values.tlsSecret .Values.insecure) }}
+{{- fail "tlsSecret is required. For a trial without TLS and authentication, set insecure=true" }}
+{{- end }}
 {{- $scheme := empty .Values.tlsSecret | ternary "HTTP" "HTTPS" -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -38,12 +41,19 @@ spec:
       tolerations: {{ toJson .Values.tolerations }}
       affinity:
         podAntiAffinity:
+          {{- if .Values.allowSharedHosts }}
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
                   matchLabels: {{ include "ritsem.labels" . }}
+          {{- else }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{ include "ritsem.labels" . }}
+          {{- end }}
       containers:
         - name: ritsem
           image: "{{ required "image.repository is required" .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"

@@ -85,7 +85,8 @@ class ContainerImageIT {
   @ParameterizedTest(name = "TLS: {0}")
   @ValueSource(booleans = {false, true})
   void thePodsOfTheHelmChartFormACluster(boolean tls) throws IOException {
-    HelmChart chart = HelmChart.render("--set=tlsSecret=" + (tls ? "keys" : ""));
+    HelmChart chart =
+        HelmChart.render("--set=tlsSecret=" + (tls ? "keys" : ""), "--set=insecure=" + !tls);
     String service = chart.statefulSet().path("serviceName").asText();
     List<String> hosts =
         IntStream.range(0, chart.statefulSet().path("replicas").asInt())

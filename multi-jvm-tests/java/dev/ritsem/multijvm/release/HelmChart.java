@@ -19,7 +19,14 @@ record HelmChart(List<JsonNode> resources) {
     Programs.assumeInstalled("helm");
     String yaml =
         Programs.run(
-            "helm", "template", "ritsem", DIRECTORY, "--namespace=data", IMAGE, List.of(options));
+            "helm",
+            "template",
+            "ritsem",
+            DIRECTORY,
+            "--namespace=data",
+            IMAGE,
+            "--set=tlsSecret=keys",
+            List.of(options));
     List<JsonNode> resources = new ArrayList<>();
     new Yaml()
         .loadAll(yaml)

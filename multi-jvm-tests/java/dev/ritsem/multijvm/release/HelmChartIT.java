@@ -31,7 +31,8 @@ class HelmChartIT {
           "--strict",
           HelmChart.DIRECTORY,
           HelmChart.IMAGE,
-          "--set=tlsSecret=" + secret);
+          "--set=tlsSecret=" + secret,
+          "--set=insecure=" + secret.isEmpty());
     }
   }
 
@@ -81,6 +82,22 @@ class HelmChartIT {
     assertThat(changed.serverProperties().lines()).contains("log.retention.bytes=10737418240");
     assertThat(changed.statefulSet().path("template"))
         .isNotEqualTo(HelmChart.render().statefulSet().path("template"));
+  }
+
+  @Test
+  void runningWithoutAuthenticationRequiresConsent() {
+    assertThatThrownBy(() -> HelmChart.render("--set=tlsSecret="))
+        .hasMessageContaining("tlsSecret is required");
+    assertThat(HelmChart.render("--set=tlsSecret=", "--set=insecure=true").container().toString())
+        .doesNotContain("HTTPS");
+  }
+
+  @Test
+  void nodesShareAHostOnlyOnRequest() {
+    assertThat(HelmChart.render().statefulSet().toString()).contains("requiredDuringScheduling");
+    assertThat(HelmChart.render("--set=allowSharedHosts=true").statefulSet().toString())
+        .contains("preferredDuringScheduling")
+        .doesNotContain("requiredDuringScheduling");
   }
 
   @Test

@@ -26,10 +26,11 @@ class CommandReferenceTest {
 
       ## Output formats
 
-      Commands that report something accept `--output table|json|yaml`, or `-o`. With `json` or `yaml`,
+      Commands accept `--output table|json|yaml`, or `-o`. With `json` or `yaml`,
       standard output contains only the result; progress and errors go to standard error. Commands that
       stream records or report several changes print one JSON line or one YAML document for each.
-      `export`, `log dump` and `completion` have fixed formats.
+      The exceptions are `export`, `log dump` and `completion`, which have fixed formats, and foreground
+      processes: `mirror`, `demo`, and `start` or `connect start` without `--daemon`.
 
       ## Exit codes
 

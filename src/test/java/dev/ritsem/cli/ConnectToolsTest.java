@@ -154,6 +154,14 @@ class ConnectToolsTest {
   }
 
   @Test
+  void anActionPrintsOneResultPerConnector() {
+    assertThat(connect("pause", "a", "b", "-o", "json").out().lines())
+        .containsExactly(
+            "{\"connector\":\"a\",\"result\":\"pausing\"}",
+            "{\"connector\":\"b\",\"result\":\"pausing\"}");
+  }
+
+  @Test
   void withoutAWorkerTheNextStepIsNamed() {
     worker.stop(0);
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeType;
+import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
@@ -24,31 +25,13 @@ import picocli.CommandLine.Model.CommandSpec;
 /** The contract of {@code --output}: one option everywhere, typed values, and no other text. */
 @RitsemTest
 class OutputFormatsTest {
-  /** Commands that perform an action and print only its progress. */
-  private static final Set<String> ACTIONS =
-      Set.of(
-          "start",
-          "stop",
-          "cluster up",
-          "cluster down",
-          "join",
-          "takeover",
-          "release-to-kafka",
-          "mirror",
-          "produce",
-          "demo",
-          "secure init",
-          "secure renew",
-          "connect start",
-          "connect stop",
-          "connect install",
-          "connect apply",
-          "connect pause",
-          "connect resume",
-          "connect restart",
-          "connect delete");
+  /** Commands that run only in the foreground and display their progress. */
+  private static final Set<String> FOREGROUND = Set.of("mirror", "demo");
 
-  /** Commands whose format is defined by the shell, by Strimzi and by kafka-dump-log. */
+  /**
+   * Commands that write a data stream whose format is defined by the shell, by Strimzi and by
+   * kafka-dump-log.
+   */
   private static final Set<String> FIXED_FORMATS = Set.of("completion", "export", "log dump");
 
   private static final JsonMapper JSON =
@@ -67,7 +50,7 @@ class OutputFormatsTest {
   }
 
   @Test
-  void everyReportingCommandHasTheSharedOption() {
+  void onlyDataStreamsAndForegroundProcessesLackTheSharedOption() {
     List<String> without = new ArrayList<>();
     for (CommandSpec command : CommandTree.all()) {
       assertThat(command.optionsMap()).doesNotContainKeys("--format", "--json");
@@ -79,7 +62,30 @@ class OutputFormatsTest {
     }
     assertThat(without)
         .containsExactlyInAnyOrderElementsOf(
-            Stream.concat(ACTIONS.stream(), FIXED_FORMATS.stream()).toList());
+            Stream.concat(FOREGROUND.stream(), FIXED_FORMATS.stream()).toList());
+  }
+
+  @Test
+  void aForegroundProcessHasNoResultToFormat() {
+    for (String command : List.of("start", "connect start")) {
+      ToolRun run = run(command + " -o json");
+      assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+      assertThat(run.err()).contains("require --daemon");
+    }
+  }
+
+  @Test
+  void aConfigChangeNamesTheTypeOfItsResource() {
+    assertThat(run("configs --alter --broker 1 --add-config log.retention.ms=-1 @").out())
+        .isEqualTo("Updated the config of broker 1.\n");
+  }
+
+  @Test
+  void aChildProcessDoesNotInheritTheOption() {
+    for (String option : List.of("-o json", "-ojson", "--output yaml", "--output=JSON")) {
+      assertThat(OutputOption.removeFrom(List.of(("start " + option + " -v").split(" ", -1))))
+          .containsExactly("start", "-v");
+    }
   }
 
   @ParameterizedTest
@@ -109,6 +115,8 @@ class OutputFormatsTest {
     "configs --alter --topic orders --add-config retention.ms=-1 @, /result, STRING",
     "consume --topic orders --from-beginning --max-messages 1 @, /key, NULL",
     "tail orders --since start @, /offset, NUMBER",
+    "produce --topic orders @, /records, NUMBER",
+    "cluster down --data missing, /stopped, ARRAY",
     "groups --list @, /0, OBJECT",
     "groups --describe --group billing @, /0, OBJECT",
     "groups --reset-offsets --group billing --all-topics --to-earliest @, /0/partition, NUMBER",

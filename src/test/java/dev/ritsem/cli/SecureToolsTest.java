@@ -132,6 +132,18 @@ class SecureToolsTest {
                           guest.toString()));
               all.assertThat(run.out() + run.err()).as(command).contains(shown);
             });
+    client("", "topics", "--create", "--topic", "visible");
+    client("", "acls", "allow", "--user", "guest", "--read", "visible");
+    ToolRun produce =
+        ToolRun.at(
+            servers,
+            "one\n",
+            "produce",
+            "--topic",
+            "visible",
+            "--command-config",
+            guest.toString());
+    all.assertThat(produce.err()).contains("Write permission on topic visible");
     all.assertAll();
   }
 

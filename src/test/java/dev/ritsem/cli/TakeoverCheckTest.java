@@ -2,6 +2,8 @@ package dev.ritsem.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.testing.KafkaData;
 import java.io.IOException;
@@ -25,7 +27,14 @@ class TakeoverCheckTest {
     assertThat(check("ritsem.http.address=")).doesNotContain("HTTP");
   }
 
-  private String check(String setting) throws IOException {
+  @Test
+  void theVerdictIsAvailableAsJson() throws IOException {
+    JsonNode result = new JsonMapper().readTree(check("num.io.threads=16", "-o", "json"));
+    assertThat(result.path("result").asText()).isEqualTo("possible");
+    assertThat(result.toString()).contains("num.io.threads");
+  }
+
+  private String check(String setting, String... options) throws IOException {
     KafkaData.STOPPED.unpackTo(directory);
     Path settings =
         Files.writeString(
@@ -41,7 +50,10 @@ class TakeoverCheckTest {
             %s
             """
                 .formatted(directory.resolve("a"), directory.resolve("b"), setting));
-    ToolRun run = ToolRun.of("takeover", "--check", "--config", settings.toString());
+    ToolRun run =
+        ToolRun.of(
+            ToolRun.with(
+                new String[] {"takeover", "--check", "--config", settings.toString()}, options));
     assertThat(run.exitCode()).as("%s", run).isEqualTo(ExitCode.OK);
     return run.out();
   }

@@ -32,12 +32,12 @@ final class BackgroundWorker {
   }
 
   /**
-   * Starts the worker.
+   * Starts the worker and returns its process ID.
    *
    * @param command that starts it in the foreground
    * @throws ToolException if it ends, with what it has written
    */
-  void start(List<String> command) throws IOException, InterruptedException {
+  long start(List<String> command) throws IOException, InterruptedException {
     Path output = directory.root().resolve("start.out");
     Optional<ProgramFile> before = ProgramFile.read(directory, ConnectWorker.NAME);
     List<String> detached = new ArrayList<>(List.of("nohup"));
@@ -66,5 +66,6 @@ final class BackgroundWorker {
         url,
         directory.root().resolve("worker.log"),
         Launcher.commandLine("connect", "stop", "--dir", directory.root().toString()));
+    return process.pid();
   }
 }

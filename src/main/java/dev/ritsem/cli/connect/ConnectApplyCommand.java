@@ -2,6 +2,7 @@ package dev.ritsem.cli.connect;
 
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connectclient.ConnectRest;
 import dev.ritsem.insight.ConnectorStatus;
@@ -58,6 +59,11 @@ final class ConnectApplyCommand extends ConnectorSubcommand {
       ConnectorStatus status = awaitStart(rest, connector.name());
       out().println(describe(status));
       out().flush();
+      result(
+          new JsonObject()
+              .with("connector", status.name())
+              .with("result", state(status))
+              .with("errors", status.failed().stream().map(Part::error).toList()));
       failed |= !status.failed().isEmpty();
     }
     return failed ? ExitCode.FAILED : ExitCode.OK;
@@ -107,6 +113,13 @@ final class ConnectApplyCommand extends ConnectorSubcommand {
             || (status.connector().runs() && status.tasks().isEmpty()));
   }
 
+  private static String state(ConnectorStatus status) {
+    if (!status.failed().isEmpty()) {
+      return "failed";
+    }
+    return isStarting(status) ? "starting" : status.connector().state().toLowerCase(Locale.ROOT);
+  }
+
   private static String describe(ConnectorStatus status) {
     if (!status.failed().isEmpty()) {
       return "%s has failed: %s".formatted(status.name(), status.failed().get(0).error());
@@ -117,9 +130,6 @@ final class ConnectApplyCommand extends ConnectorSubcommand {
     }
     int tasks = status.tasks().size();
     return "%s is %s with %s."
-        .formatted(
-            status.name(),
-            status.connector().state().toLowerCase(Locale.ROOT),
-            tasks == 1 ? "1 task" : tasks + " tasks");
+        .formatted(status.name(), state(status), tasks == 1 ? "1 task" : tasks + " tasks");
   }
 }

@@ -1,7 +1,8 @@
 package dev.ritsem.cli.connect;
 
+import dev.ritsem.cli.tool.ActionCommand;
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.connect.ConnectDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "",
       "If a plugin is not in a Maven repository, put its jars in a new directory in connect/plugins."
     })
-final class ConnectInstallCommand extends RitsemCommand {
+final class ConnectInstallCommand extends ActionCommand {
   @Mixin private DirectoryOption directory = new DirectoryOption();
   @Mixin private RepositoryOption repository = new RepositoryOption();
 
@@ -42,16 +43,19 @@ final class ConnectInstallCommand extends RitsemCommand {
     ConnectDirectory place = directory.directory();
     Optional<ProgramFile> worker = ProgramFile.read(place, ConnectWorker.NAME);
     repository.prepare(place, err());
+    List<String> installed = new ArrayList<>();
     for (String plugin : plugins) {
       String name =
           repository.install(
               place, plugin, err(), resolver -> place.installPlugin(plugin, resolver));
+      installed.add(name);
       out().printf("%s is installed.%n", name);
       out().flush();
     }
     if (!plugins.isEmpty()) {
       WorkerReload.await(place, worker, err());
     }
+    result(new JsonObject().with("directory", place.root()).with("installed", installed));
     return ExitCode.OK;
   }
 }

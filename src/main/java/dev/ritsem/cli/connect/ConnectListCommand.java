@@ -2,7 +2,6 @@ package dev.ritsem.cli.connect;
 
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.JsonObject;
-import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.TextTable;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connectclient.ConnectRest;
@@ -12,7 +11,6 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Shows connectors with their tasks. */
@@ -31,8 +29,6 @@ final class ConnectListCommand extends ConnectorSubcommand {
       description = "Show only this connector (default: all).")
   private @Nullable String name;
 
-  @Mixin private OutputOption output = new OutputOption();
-
   @Override
   int run(ConnectRest rest) throws IOException, InterruptedException {
     List<ConnectorStatus> connectors =
@@ -42,8 +38,8 @@ final class ConnectListCommand extends ConnectorSubcommand {
     if (name != null && connectors.isEmpty()) {
       throw new ToolException(ExitCode.FAILED, "there is no connector " + name);
     }
-    if (!output.isTable()) {
-      output.print(connectors.stream().map(ConnectListCommand::json).toList());
+    if (!output().isTable()) {
+      output().print(connectors.stream().map(ConnectListCommand::json).toList());
     } else if (connectors.isEmpty()) {
       out().println("There are no connectors. Create one with 'ritsem connect apply FILE'.");
     } else {

@@ -1,11 +1,13 @@
 package dev.ritsem.cli.connect;
 
+import dev.ritsem.cli.tool.ActionCommand;
 import dev.ritsem.cli.tool.BootstrapCheck;
 import dev.ritsem.cli.tool.ClientSettingsFile;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.Launcher;
-import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.ToolCluster;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.cli.tool.ToolLog;
@@ -19,7 +21,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ import picocli.CommandLine.Option;
       "Set the worker's JVM options in $RITSEM_CONNECT_OPTS (default: -Xmx1g).",
       "Exit codes: 0 started with --daemon; 4 the worker could not start."
     })
-final class ConnectStartCommand extends RitsemCommand {
+final class ConnectStartCommand extends ActionCommand {
   private static final int FIRST_PORT = 8083;
   private static final int PORTS = 20;
 
@@ -85,13 +86,15 @@ final class ConnectStartCommand extends RitsemCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    checkOutput(daemon);
     URI url = url();
     ConnectDirectory place = directory.directory();
     repository.prepare(place, err());
     // The settings have passwords.
     PrivateFiles.closeToOthers(place.root());
     if (daemon) {
-      new BackgroundWorker(place, url, out()).start(foreground(url));
+      long pid = new BackgroundWorker(place, url, out()).start(foreground(url));
+      result(new JsonObject().with("pid", pid).with("url", url).with("directory", place.root()));
       return ExitCode.OK;
     }
     ToolLog.reduce();
@@ -153,7 +156,7 @@ final class ConnectStartCommand extends RitsemCommand {
 
   /** The command line for a start in the foreground with this address. */
   private List<String> foreground(URI url) {
-    List<String> command = new ArrayList<>(commandLine().getParseResult().originalArgs());
+    List<String> command = OutputOption.removeFrom(commandLine().getParseResult().originalArgs());
     command.removeIf(one -> one.equals("-d") || one.equals("--daemon"));
     command.add(0, Launcher.script());
     if (address == null) {

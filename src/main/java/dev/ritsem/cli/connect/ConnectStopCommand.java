@@ -2,6 +2,7 @@ package dev.ritsem.cli.connect;
 
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.ProcessEnd;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connectclient.ConnectRest;
@@ -36,6 +37,7 @@ final class ConnectStopCommand extends ConnectorSubcommand {
   int run(ConnectRest rest) throws IOException, InterruptedException {
     for (String name : names) {
       rest.stop(name);
+      result(new JsonObject().with("connector", name).with("result", "stopped"));
       out().println(name + " is stopped. Resume it with 'ritsem connect resume'.");
     }
     return ExitCode.OK;
@@ -61,6 +63,10 @@ final class ConnectStopCommand extends ConnectorSubcommand {
           ExitCode.FAILED, "the worker did not stop within %d s".formatted(LIMIT.toSeconds()), e);
     }
     out().println("The worker has stopped.");
+    result(
+        new JsonObject()
+            .with("directory", directory().directory().root())
+            .with("result", "stopped"));
     return ExitCode.OK;
   }
 }

@@ -3,7 +3,6 @@ package dev.ritsem.cli.connect;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.cli.tool.Columns;
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.OutputOption;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connectclient.ConnectRest;
 import dev.ritsem.insight.ConnectorStatus;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,7 +21,6 @@ final class ConnectorCommands {
       name = "plugins",
       description = "List the installed connectors, converters and other plugins.")
   static final class Plugins extends ConnectorSubcommand {
-    @Mixin private OutputOption output = new OutputOption();
 
     @Override
     int run(ConnectRest rest) throws IOException, InterruptedException {
@@ -33,7 +30,7 @@ final class ConnectorCommands {
           .with("CLASS", "class", plugin -> plugin.path("class").asText())
           .with("TYPE", "type", plugin -> plugin.path("type").asText())
           .with("VERSION", "version", plugin -> plugin.path("version").asText())
-          .print(plugins, output, out());
+          .print(plugins, output(), out());
       return ExitCode.OK;
     }
   }
@@ -43,7 +40,7 @@ final class ConnectorCommands {
     @Override
     String run(ConnectRest rest, String name) throws IOException, InterruptedException {
       rest.pause(name);
-      return name + " is pausing.";
+      return "pausing";
     }
   }
 
@@ -52,7 +49,7 @@ final class ConnectorCommands {
     @Override
     String run(ConnectRest rest, String name) throws IOException, InterruptedException {
       rest.resume(name);
-      return name + " is resuming.";
+      return "resuming";
     }
   }
 
@@ -66,7 +63,7 @@ final class ConnectorCommands {
     @Override
     String run(ConnectRest rest, String name) throws IOException, InterruptedException {
       rest.delete(name);
-      return name + " is deleted.";
+      return "deleted";
     }
   }
 
@@ -95,7 +92,7 @@ final class ConnectorCommands {
           } else {
             rest.restart(connector.name());
           }
-          out().println(connector.name() + " is restarting.");
+          report(connector.name(), "restarting");
           restarted++;
         }
       }

@@ -1,8 +1,9 @@
 package dev.ritsem.cli.connect;
 
+import dev.ritsem.cli.tool.ActionCommand;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.Launcher;
-import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.connectclient.ConnectRest;
 import dev.ritsem.connectclient.ConnectRestException;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Base of the commands for a running worker. */
-abstract class ConnectorSubcommand extends RitsemCommand {
+abstract class ConnectorSubcommand extends ActionCommand {
   @Mixin private DirectoryOption directory = new DirectoryOption();
   @Mixin private WorkerOption worker = new WorkerOption();
 
@@ -40,6 +41,12 @@ abstract class ConnectorSubcommand extends RitsemCommand {
     }
   }
 
+  /** Reports the state of a connector after a request, such as "pausing". */
+  final void report(String name, String state) {
+    out().printf("%s is %s.%n", name, state);
+    result(new JsonObject().with("connector", name).with("result", state));
+  }
+
   final DirectoryOption directory() {
     return directory;
   }
@@ -49,13 +56,13 @@ abstract class ConnectorSubcommand extends RitsemCommand {
     @Parameters(arity = "1..*", paramLabel = "CONNECTOR", description = "The connector name.")
     private List<String> names = new ArrayList<>();
 
-    /** Does it for one connector; returns what was done. */
+    /** Sends the request for one connector, and returns the connector's new state. */
     abstract String run(ConnectRest rest, String name) throws IOException, InterruptedException;
 
     @Override
     final int run(ConnectRest rest) throws IOException, InterruptedException {
       for (String name : names) {
-        out().println(run(rest, name));
+        report(name, run(rest, name));
       }
       return ExitCode.OK;
     }

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.ToolException;
@@ -65,7 +66,7 @@ final class BackgroundStart {
   }
 
   /** Starts the node, waits until it serves or needs others, and prints how to reach it. */
-  void run() throws IOException, InterruptedException {
+  JsonObject run() throws IOException, InterruptedException {
     Begun begun = begin();
     PidFile.Entry node = await(begun);
     out.printf(
@@ -81,6 +82,14 @@ final class BackgroundStart {
     if (listensByDefault) {
       out.println(LOCAL_ONLY);
     }
+    return new JsonObject()
+        .with("nodeId", node.nodeId())
+        .with("state", node.serves() ? NodeState.RUNNING : NodeState.WAITING)
+        .with("pid", node.pid())
+        .with("endpoints", node.endpoints())
+        .with("console", node.console())
+        .with("data", directory)
+        .with("log", logFile);
   }
 
   /** Starts the process and does not wait. */

@@ -1,8 +1,9 @@
 package dev.ritsem.cli.process;
 
+import dev.ritsem.cli.tool.ActionCommand;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.PidFile;
-import dev.ritsem.cli.tool.RitsemCommand;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Option;
       "",
       "Exit codes: 0 all nodes are stopped; 1 a node did not stop in time."
     })
-final class ClusterDownCommand extends RitsemCommand {
+final class ClusterDownCommand extends ActionCommand {
   @Mixin private ClusterDataOption cluster = new ClusterDataOption();
 
   @Option(
@@ -37,6 +38,7 @@ final class ClusterDownCommand extends RitsemCommand {
       out().println("No running cluster found under " + data + ".");
     }
     NodeStop.all(running, timeoutSeconds, out(), err());
+    result(new JsonObject().with("stopped", running.stream().map(PidFile.Entry::nodeId).toList()));
     return ExitCode.OK;
   }
 }

@@ -1,10 +1,11 @@
 package dev.ritsem.cli.process;
 
+import dev.ritsem.cli.tool.ActionCommand;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.PidFile;
 import dev.ritsem.cli.tool.Plural;
-import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Option;
       "Exit codes: 0 the cluster is ready; 3 invalid setting; 4 a node could not start, for example",
       "because a port is in use; 5 the cluster was not ready in time."
     })
-final class ClusterUpCommand extends RitsemCommand {
+final class ClusterUpCommand extends ActionCommand {
   private static final int NODES = 3;
   private static final int DEFAULT_PORT = 9092;
   private static final int DEFAULT_CLUSTER_PORT = 25_521;
@@ -150,6 +151,11 @@ final class ClusterUpCommand extends RitsemCommand {
       if (!probe.awaitReplication(factor, deadline, complete)) {
         return false;
       }
+      Optional<String> console =
+          PidFile.findCluster(data).stream()
+              .map(PidFile.Entry::console)
+              .filter(url -> !url.isEmpty())
+              .findFirst();
       out()
           .printf(
               "The cluster is ready after %.1f s: %s, controller on node %d.%nClients:  "
@@ -158,12 +164,15 @@ final class ClusterUpCommand extends RitsemCommand {
               Plural.of(probe.description().brokers().size(), "node"),
               probe.description().controllerId(),
               cluster.bootstrapServers(),
-              PidFile.findCluster(data).stream()
-                  .map(PidFile.Entry::console)
-                  .filter(console -> !console.isEmpty())
-                  .findFirst()
-                  .orElse("see the logs"),
+              console.orElse("see the logs"),
               data);
+      result(
+          new JsonObject()
+              .with("nodes", probe.description().brokers().size())
+              .with("controller", probe.description().controllerId())
+              .with("bootstrapServers", cluster.bootstrapServers())
+              .with("console", console)
+              .with("data", data));
       return true;
     }
   }

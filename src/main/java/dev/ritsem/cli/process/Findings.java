@@ -1,5 +1,6 @@
 package dev.ritsem.cli.process;
 
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.metadata.kraft.KraftTakeover.Finding;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,17 @@ final class Findings {
                     Collectors.mapping(Finding::subject, Collectors.toList())));
     return subjects.entrySet().stream()
         .map(one -> "  %s: %s".formatted(shown(one.getValue()), one.getKey()))
+        .toList();
+  }
+
+  static List<JsonObject> json(List<Finding> findings) {
+    return findings.stream()
+        .map(
+            one ->
+                new JsonObject()
+                    .with("subject", one.subject())
+                    .with("text", one.text())
+                    .with("blocking", one.prevents()))
         .toList();
   }
 

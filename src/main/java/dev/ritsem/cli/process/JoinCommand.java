@@ -1,10 +1,11 @@
 package dev.ritsem.cli.process;
 
 import dev.ritsem.cli.insight.ClusterNodes;
+import dev.ritsem.cli.tool.ActionCommand;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.PidFile;
-import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.cli.tool.StartedNodes;
 import dev.ritsem.cli.tool.ToolException;
@@ -53,7 +54,7 @@ import picocli.CommandLine.Spec;
       "Exit codes: 0 the node is ready; 3 invalid setting; 4 the node could not start; 5 no broker",
       "responded."
     })
-public final class JoinCommand extends RitsemCommand {
+public final class JoinCommand extends ActionCommand {
   private static final int PORT_MAX = 65_535;
   private static final int PORTS_TRIED = 100;
   private static final int CONNECT_MS = 5_000;
@@ -112,15 +113,15 @@ public final class JoinCommand extends RitsemCommand {
     settings.addAll(assignments);
     file.create(settings);
     try {
-      int exitCode =
-          NodeProcess.run(new StartRequest(file.path(), secure, List.of(), true, null), out());
-      if (exitCode == 0) {
-        out()
-            .printf(
-                "To start it again later: ritsem start --daemon --config %s%s%n",
-                file.path(), secure == null ? "" : " --secure " + secure);
-      }
-      return exitCode;
+      JsonObject node =
+          NodeProcess.startInBackground(
+              new StartRequest(file.path(), secure, List.of(), true, null), out());
+      out()
+          .printf(
+              "To start it again later: ritsem start --daemon --config %s%s%n",
+              file.path(), secure == null ? "" : " --secure " + secure);
+      result(node.with("config", file.path()));
+      return ExitCode.OK;
     } catch (SettingsException | ToolException e) {
       file.deleteUnlessJoined();
       throw e;

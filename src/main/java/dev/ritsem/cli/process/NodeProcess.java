@@ -2,6 +2,7 @@ package dev.ritsem.cli.process;
 
 import ch.qos.logback.classic.Level;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.LogOutput;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.SettingsLoader;
@@ -42,18 +43,12 @@ public final class NodeProcess {
    */
   public static int run(StartRequest request, PrintWriter out)
       throws IOException, InterruptedException {
-    if (!request.daemon()) {
-      RitsemNode.prepare();
-    }
-    SettingsLoader.Loaded loaded = request.load();
     if (request.daemon()) {
-      new BackgroundStart(request, loaded.settings(), out).run();
-      // The log has them, too, but a user would not look there while all seems well.
-      loaded.warnings().forEach(warning -> out.println("Warning: " + warning));
-      TierStorages.missingDirectory(loaded.settings())
-          .ifPresent(missing -> out.println("Warning: " + missing));
+      startInBackground(request, out);
       return ExitCode.OK;
     }
+    RitsemNode.prepare();
+    SettingsLoader.Loaded loaded = request.load();
     Path logFile = request.logFile();
     LogOutput.Format format =
         LogOutput.Format.valueOf(
@@ -96,6 +91,18 @@ public final class NodeProcess {
     // For example after an OutOfMemoryError. Service managers must see a failure to start it again.
     logger.error("The node terminated unexpectedly");
     return ExitCode.NODE;
+  }
+
+  /** Starts a node as a separate process, and returns its description for scripts. */
+  static JsonObject startInBackground(StartRequest request, PrintWriter out)
+      throws IOException, InterruptedException {
+    SettingsLoader.Loaded loaded = request.load();
+    JsonObject node = new BackgroundStart(request, loaded.settings(), out).run();
+    // The log has them, too, but a user would not look there while all seems well.
+    loaded.warnings().forEach(warning -> out.println("Warning: " + warning));
+    TierStorages.missingDirectory(loaded.settings())
+        .ifPresent(missing -> out.println("Warning: " + missing));
+    return node;
   }
 
   /** A thread has ended, or a task has found the heap full, which concerns all others too. */

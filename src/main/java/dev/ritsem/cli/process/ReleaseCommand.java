@@ -1,7 +1,8 @@
 package dev.ritsem.cli.process;
 
+import dev.ritsem.cli.tool.ActionCommand;
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.directory.LogDirectoryException;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Option;
       "",
       "Exit codes: 0 success; 1 the data cannot be handed over; 3 invalid setting."
     })
-public final class ReleaseCommand extends RitsemCommand {
+public final class ReleaseCommand extends ActionCommand {
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
@@ -87,6 +88,12 @@ public final class ReleaseCommand extends RitsemCommand {
       out().println("\nWhat will be different:");
       Findings.lines(released.findings()).forEach(out()::println);
     }
+    result(
+        new JsonObject()
+            .with("result", "released")
+            .with("metadataFile", forOthers)
+            .with("missingSettings", missing)
+            .with("findings", Findings.json(released.findings())));
     return ExitCode.OK;
   }
 }

@@ -1,6 +1,7 @@
 package dev.ritsem.cli.process;
 
-import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.ActionCommand;
+import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.SecureFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 started with --daemon; 3 invalid setting; 4 the node could not start or",
       "terminated unexpectedly; 143 or 130 stopped cleanly by SIGTERM or Ctrl-C."
     })
-public final class StartCommand extends RitsemCommand {
+public final class StartCommand extends ActionCommand {
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
@@ -98,6 +99,7 @@ public final class StartCommand extends RitsemCommand {
 
   @Override
   public Integer call() throws Exception {
+    checkOutput(daemon);
     Path file = configArgument == null ? config : configArgument;
     List<String> settings = new ArrayList<>();
     if (port != null) {
@@ -110,6 +112,11 @@ public final class StartCommand extends RitsemCommand {
       settings.add(StartRequest.tierIn(tier));
     }
     settings.addAll(assignments);
-    return NodeProcess.run(new StartRequest(file, secure, settings, daemon, logFile), out());
+    StartRequest request = new StartRequest(file, secure, settings, daemon, logFile);
+    if (!daemon) {
+      return NodeProcess.run(request, out());
+    }
+    result(NodeProcess.startInBackground(request, out()));
+    return ExitCode.OK;
   }
 }

@@ -1,8 +1,9 @@
 package dev.ritsem.cli.process;
 
+import dev.ritsem.cli.tool.ActionCommand;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.PidFile;
-import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Option;
       "",
       "Exit codes: 0 stopped; 1 no node is running, or a node did not stop in time."
     })
-public final class StopCommand extends RitsemCommand {
+public final class StopCommand extends ActionCommand {
   private static final int TIMEOUT_SECONDS = 60;
 
   @Mixin private RunningNodesOption nodes = new RunningNodesOption();
@@ -42,6 +43,7 @@ public final class StopCommand extends RitsemCommand {
       throw new ToolException(ExitCode.FAILED, "no running node found " + nodes.place());
     }
     NodeStop.all(running, timeoutSeconds, out(), err());
+    result(new JsonObject().with("stopped", running.stream().map(PidFile.Entry::nodeId).toList()));
     return ExitCode.OK;
   }
 }

@@ -1,10 +1,11 @@
 package dev.ritsem.cli.process;
 
+import dev.ritsem.cli.tool.ActionCommand;
 import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.Launcher;
 import dev.ritsem.cli.tool.ProcessEnd;
-import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.ToolException;
 import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsLoader;
@@ -51,7 +52,7 @@ import picocli.CommandLine.Option;
       "",
       "Exit codes: 0 the node can be taken over; 1 it cannot; 3 invalid setting."
     })
-public final class TakeoverCommand extends RitsemCommand {
+public final class TakeoverCommand extends ActionCommand {
   @Option(
       names = {"-c", "--config"},
       required = true,
@@ -106,11 +107,19 @@ public final class TakeoverCommand extends RitsemCommand {
     }
     show(takeover, kafka);
     showSettings(loaded);
+    JsonObject report =
+        new JsonObject()
+            .with("clusterId", takeover.clusterId())
+            .with("findings", Findings.json(kafka.findings()))
+            .with("notes", loaded.notes())
+            .with("warnings", loaded.warnings());
     if (!kafka.possible()) {
+      result(report.with("result", "blocked"));
       out().println("\nNothing was changed. Fix what prevents the takeover, and try again.");
       return ExitCode.FAILED;
     }
     if (checkOnly) {
+      result(report.with("result", "possible"));
       out()
           .println(
               "\nThis node can be taken over. Nothing was changed: stop Kafka, then run this command"
@@ -118,6 +127,7 @@ public final class TakeoverCommand extends RitsemCommand {
       return ExitCode.OK;
     }
     takeover.approve();
+    result(report.with("result", "approved"));
     out()
         .printf(
             "%nThe next start takes it over: %s%n",

@@ -1,8 +1,9 @@
 package dev.ritsem.cli.secure;
 
+import dev.ritsem.cli.tool.ActionCommand;
 import dev.ritsem.cli.tool.ExitCode;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.Launcher;
-import dev.ritsem.cli.tool.RitsemCommand;
 import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.cli.tool.ToolException;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Parameters;
       "  ritsem secure init                            for this machine",
       "  ritsem secure init a.example b.example        also for nodes on these two hosts"
     })
-final class SecureInitCommand extends RitsemCommand {
+final class SecureInitCommand extends ActionCommand {
   private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
   private static final int ITERATIONS = 8_192;
 
@@ -62,6 +63,7 @@ final class SecureInitCommand extends RitsemCommand {
     }
     SecureFiles files = new SecureFiles(directory);
     boolean first = !Files.exists(files.authorityKey());
+    List<Path> created = new ArrayList<>();
     files.createDirectory();
     try (CertificateAuthority authority =
         first
@@ -72,6 +74,7 @@ final class SecureInitCommand extends RitsemCommand {
         writeShared(files, authority);
       }
       if (makeNodeKey(files, authority, CertificateAuthority.namesOfThisMachine())) {
+        created.add(files.nodeKey());
         out().printf("Created %s for this machine.%n", files.nodeKey());
       }
       for (String host : hosts) {
@@ -81,6 +84,7 @@ final class SecureInitCommand extends RitsemCommand {
             SecureFiles.write(ofHost.nodeSettings(), Files.readString(files.nodeSettings()));
             SecureFiles.writePublic(ofHost.authority(), Files.readString(files.authority()));
           }
+          created.add(ofHost.nodeKey());
           out()
               .printf(
                   "Created %s: copy it to %s as %s.%n",
@@ -95,6 +99,12 @@ final class SecureInitCommand extends RitsemCommand {
     } else if (hosts.isEmpty()) {
       out().printf("Nothing to do: %s is complete.%n", directory);
     }
+    result(
+        new JsonObject()
+            .with("directory", directory)
+            .with("createdAuthority", first)
+            .with("createdNodeKeys", created)
+            .with("clientConfig", files.clientSettings()));
     return ExitCode.OK;
   }
 

@@ -1,13 +1,15 @@
 package dev.ritsem.cli.secure;
 
+import dev.ritsem.cli.tool.ActionCommand;
 import dev.ritsem.cli.tool.ExitCode;
-import dev.ritsem.cli.tool.RitsemCommand;
+import dev.ritsem.cli.tool.JsonObject;
 import dev.ritsem.cli.tool.SecureFiles;
 import dev.ritsem.cli.tool.ToolException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Option;
       "  ritsem secure renew",
       "  scp secure/nodes/a.example/node.pem a.example:secure/    for a node on another machine"
     })
-final class SecureRenewCommand extends RitsemCommand {
+final class SecureRenewCommand extends ActionCommand {
   @Option(
       names = "--directory",
       paramLabel = "DIR",
@@ -47,11 +49,17 @@ final class SecureRenewCommand extends RitsemCommand {
         CertificateAuthority.read(SecureFiles.secret(), files.authority(), files.authorityKey())) {
       for (SecureFiles node : files.nodes()) {
         node.replaceNodeKey(authority.nodeKey(hosts(node.nodeKey())));
+        Instant expires = CertificateFile.read(node.nodeKey()).end();
+        result(
+            new JsonObject()
+                .with("file", node.nodeKey())
+                .with("result", "renewed")
+                .with("expires", expires));
         out()
             .printf(
                 "Renewed %s until %s%s.%n",
                 node.nodeKey(),
-                CertificateFile.read(node.nodeKey()).end().atOffset(ZoneOffset.UTC).toLocalDate(),
+                expires.atOffset(ZoneOffset.UTC).toLocalDate(),
                 node.equals(files)
                     ? ""
                     : "; copy it to %s".formatted(node.directory().getFileName()));

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -186,7 +187,9 @@ public final class ConfigsCommand extends RitsemCommand {
   }
 
   private static String label(ConfigResource resource) {
-    return resource.name().isEmpty() ? "all brokers" : resource.name();
+    return resource.name().isEmpty()
+        ? "all brokers"
+        : resource.type().name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + resource.name();
   }
 
   private void alter(ClientSession session, ConfigResource resource) {
@@ -205,7 +208,7 @@ public final class ConfigsCommand extends RitsemCommand {
     }
     session.request(admin -> admin.incrementalAlterConfig(resource, operations));
     output.report(
-        "Changed the settings of %s.".formatted(label(resource)),
+        "Updated the config of %s.".formatted(label(resource)),
         new JsonObject()
             .with("type", resource.type())
             .with("name", resource.name())

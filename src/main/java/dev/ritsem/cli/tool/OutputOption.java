@@ -1,6 +1,9 @@
 package dev.ritsem.cli.tool;
 
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -32,6 +35,20 @@ public final class OutputOption {
       paramLabel = "table|json|yaml",
       description = "Output format (default: table).")
   private Format format = Format.TABLE;
+
+  /** Copies a valid command line without this option, for a child process. */
+  public static List<String> removeFrom(List<String> arguments) {
+    List<String> kept = new ArrayList<>();
+    for (Iterator<String> all = arguments.iterator(); all.hasNext(); ) {
+      String argument = all.next();
+      if (argument.equals("-o") || argument.equals("--output")) {
+        all.next();
+      } else if (!argument.matches("(-o=?|--output=)(?i:table|json|yaml)")) {
+        kept.add(argument);
+      }
+    }
+    return kept;
+  }
 
   Format format() {
     return format;

@@ -25,6 +25,8 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -49,7 +51,7 @@ import picocli.CommandLine.Option;
       "",
       "Exit codes: 0 all records were acknowledged; 1 a record was rejected; 5 no broker responded."
     })
-public final class ProduceCommand extends RitsemCommand {
+public final class ProduceCommand extends ActionCommand {
   /** Set by the launcher script if standard input is a terminal. */
   private static final boolean TYPING = Boolean.getBoolean("ritsem.typing");
 
@@ -150,10 +152,24 @@ public final class ProduceCommand extends RitsemCommand {
           source
               .via(Producer.<byte[], byte[], NotUsed>flow(settings))
               .runForeach(result -> records.addAcknowledged(), session.system());
-      session.awaitStream(done);
+      await(session, done);
       progress.finish(records.sent() + " records acknowledged");
+      result(new JsonObject().with("topic", topic).with("records", records.sent()));
     }
     return ExitCode.OK;
+  }
+
+  private void await(ClientSession session, CompletionStage<Done> done) {
+    try {
+      session.awaitStream(done);
+    } catch (ClusterAuthorizationException | TopicAuthorizationException e) {
+      // A user who may write to no topic is refused a producer ID, with an error about the cluster.
+      throw new ToolException(
+          ExitCode.FAILED,
+          "not authorized: the user needs the Write permission on topic %s (and Create, if it does not exist)"
+              .formatted(topic),
+          e);
+    }
   }
 
   private ValueEncoder schema() {

@@ -36,7 +36,7 @@ public abstract class RitsemCommand implements Callable<Integer> {
   }
 
   /** For results; progress and notices go to {@link #err}. */
-  protected final PrintWriter out() {
+  protected PrintWriter out() {
     return new SafeWriter(spec.commandLine().getOut(), /* flushesLines= */ false);
   }
 

@@ -335,10 +335,11 @@ public final class ImageChanges {
       return Stream.of(change.acl().principal());
     }
     if (event instanceof ScramEvent.ScramCredentialSet change) {
-      return Stream.of(change.credential().user());
+      return Stream.of(
+          "%s (%s)".formatted(change.credential().user(), change.credential().mechanism()));
     }
     if (event instanceof ScramEvent.ScramCredentialRemoved change) {
-      return Stream.of(change.user());
+      return Stream.of("%s (%s)".formatted(change.user(), change.mechanism()));
     }
     if (event instanceof ClientQuotasChanged change) {
       QuotaEntity entity = change.entity();

@@ -26,6 +26,12 @@ public final class RecordFilter {
     return text.isBlank() ? ALL : new RecordFilter(new RecordFilterParser(text).parse());
   }
 
+  /** The warning for a rejected record of which the filter saw only the beginning. */
+  static String tooLarge(FoundRecord record) {
+    return "the record at offset %d of %s-%d is too large to search in full, so the filter may have missed it and other large records"
+        .formatted(record.offset(), record.topic(), record.partition());
+  }
+
   /** Whether a record meets the conditions. */
   public boolean accepts(FoundRecord record) {
     return condition.test(new FilteredRecord(record));

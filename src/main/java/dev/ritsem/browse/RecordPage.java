@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param searched the number of offsets that were searched
  * @param total the number of offsets in the direction of reading
  * @param missing why some records could not be read
+ * @param warning why the filter may have missed records that were read; null if it missed none
  * @param done false while the search continues and the page can still change
  */
 public record RecordPage(
@@ -23,6 +24,7 @@ public record RecordPage(
     long searched,
     long total,
     List<String> missing,
+    @Nullable String warning,
     boolean done) {
   /**
    * A record on a page.

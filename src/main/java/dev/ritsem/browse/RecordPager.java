@@ -72,6 +72,7 @@ public final class RecordPager {
   private ClusterState state;
   private long characters;
   private int retries;
+  private @Nullable String warning;
 
   /** A place in the merged order. All components are multiplied by {@link #sign}. */
   private record Rank(long time, int partition, long offset) {}
@@ -262,6 +263,9 @@ public final class RecordPager {
 
   private void merge(Lane lane, WindowScan window) {
     lane.position = window.edge();
+    if (warning == null) {
+      warning = window.warning();
+    }
     if (window.bytes() < FETCH_BYTES / 2) {
       lane.span = Math.max(1, Math.min(2 * lane.span, lane.remaining()));
     }
@@ -340,6 +344,7 @@ public final class RecordPager {
         searched,
         searched + lanes.stream().mapToLong(Lane::remaining).sum(),
         List.copyOf(missing),
+        warning,
         nextLane().isEmpty());
   }
 }

@@ -68,6 +68,7 @@ public final class RecordSearch {
   /** The last time when a leader responded. */
   private long readNanos;
 
+  private boolean reportedTooLarge;
   private int roundRobin;
   private long found;
   private long bytes;
@@ -102,7 +103,7 @@ public final class RecordSearch {
    * How far a search is.
    *
    * @param secondsLeft an estimate; null while there is none
-   * @param missing why some partitions are not searched
+   * @param missing why some records are not searched
    */
   public record Progress(
       long found,
@@ -342,6 +343,9 @@ public final class RecordSearch {
                 FoundRecord shown = one.cut(TEXT_MAX);
                 matches.add(shown);
                 characters += shown.characters();
+              } else if (all.isCut() && !reportedTooLarge) {
+                reportedTooLarge = true;
+                missing.add(RecordFilter.tooLarge(one));
               }
               if (characters >= STEP_CHARACTERS) {
                 return new Matches(matches, record.offset() + 1, size);

@@ -42,6 +42,7 @@ final class WindowScan {
   private long characters;
   private long bytes;
   private @Nullable Long edgeTimestamp;
+  private @Nullable String warning;
 
   WindowScan(
       PageQuery query,
@@ -101,6 +102,8 @@ final class WindowScan {
           add(
               new PageRow(
                   shown, outcome, records.isCut() || shown.characters() < found.characters()));
+        } else if (records.isCut() && warning == null) {
+          warning = RecordFilter.tooLarge(found);
         }
       }
     }
@@ -146,6 +149,11 @@ final class WindowScan {
   /** The timestamp of the scanned record next to {@link #edge}; null if there was no record. */
   @Nullable Long edgeTimestamp() {
     return edgeTimestamp;
+  }
+
+  /** Why the filter may have missed a match; null if it saw all rejected records in full. */
+  @Nullable String warning() {
+    return warning;
   }
 
   long bytes() {

@@ -113,6 +113,14 @@ class RecordPagerTest {
   }
 
   @Test
+  void aRecordThatIsTooLargeToFilterIsNamed() {
+    append(0, 0, 0, "x".repeat(5_000_000) + "needle");
+    assertThat(read(false, List.of()).toString()).doesNotContain("too large");
+    filter = "needle";
+    assertThat(read(false, List.of()).toString()).contains("offset 0 of orders-0", "too large");
+  }
+
+  @Test
   void anUnavailablePartitionIsReportedAndKeepsItsPlaceInTheCursor() {
     fill(6);
     unavailable = 1;

@@ -56,6 +56,7 @@ class RecordSearchTest {
   private long end = 2;
   private boolean searchesByTimeFail;
   private Header[] headers = {};
+  private RecordFilter filter = RecordFilter.ALL;
 
   @Test
   void newRecordsAreFoundAfterTheLeaderHasMoved() throws Exception {
@@ -114,6 +115,20 @@ class RecordSearchTest {
     assertThat(next(search).records()).hasSize(2).allMatch(one -> one.characters() < 50_000);
   }
 
+  @Test
+  void theFirstRecordThatIsTooLargeToFilterIsNamed() throws Exception {
+    headers =
+        new Header[] {new RecordHeader("long", ("x".repeat(5_000_000) + "needle").getBytes(UTF_8))};
+    filter = RecordFilter.parse("needle");
+    RecordSearch search = search(false);
+    next(search);
+
+    assertThat(next(search).progress().missing())
+        .singleElement()
+        .asString()
+        .contains("offset 0 of orders-0", "too large");
+  }
+
   private RecordSearch search(boolean follow) {
     return search(follow, 0);
   }
@@ -121,8 +136,7 @@ class RecordSearchTest {
   private RecordSearch search(boolean follow, long fromMs) {
     return new RecordSearch(
         new ClusterReader(this::respond, new BrokerId(1), Runnable::run),
-        new RecordSearch.Query(
-            TOPIC, null, RecordFilter.ALL, 0, null, fromMs, Long.MAX_VALUE, 100, follow),
+        new RecordSearch.Query(TOPIC, null, filter, 0, null, fromMs, Long.MAX_VALUE, 100, follow),
         null,
         new ManualClock(0),
         (delayMs, task) -> task.run());

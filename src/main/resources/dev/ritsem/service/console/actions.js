@@ -62,8 +62,9 @@ export function Dialog({ title, kind = 'action', close, children }) {
 
 // A dialog that does something.
 // verb: on the button; request: { method, path, body }; command: what does the same in the terminal, as text or for written()
+// A large action has request.bodies, which are sent in order, and request.progress, which describes what a number of them achieved.
 // danger: true for a destructive action, or the name that the user must type to confirm it; after: called with the node's response before the dialog closes
-export function ActionDialog({ title, verb, request: { method, path, body }, command, danger, ready = true, after, close, children }) {
+export function ActionDialog({ title, verb, request: { method, path, body, bodies = [body], progress }, command, danger, ready = true, after, close, children }) {
   const [typed, setTyped] = useState('');
   const [state, setState] = useState({});
   const needsName = typeof danger === 'string';
@@ -71,15 +72,22 @@ export function ActionDialog({ title, verb, request: { method, path, body }, com
     event.preventDefault();
     if (state.busy) return;
     setState({ busy: true });
+    let sent = 0;
+    // After a partial success, submitting again would repeat the first batches.
+    const fail = error => setState(sent === 0 ? { error } : { error: `${progress(sent)} The next batch failed: ${error}`, isFinal: true });
     try {
-      const response = await request(path, { method, body: body && JSON.stringify(body) });
-      const answer = await response.json();
-      if (!response.ok) { setState({ error: answer.error }); return; }
+      let answer;
+      for (const one of bodies) {
+        const response = await request(path, { method, body: one && JSON.stringify(one) });
+        answer = await response.json();
+        if (!response.ok) { fail(answer.error); return; }
+        if (bodies.length > 1) sent++;
+      }
       await after?.(answer);
-      announce(answer.done);
+      announce(sent > 0 ? progress(sent) : answer.done);
       close();
     } catch {
-      setState({ error: 'The node is not responding. The change may still have been applied, so check before you retry.' });
+      fail('The node is not responding. The change may still have been applied, so check before you retry.');
     }
   };
   return html`<${Dialog} title=${title} close=${close}><form onSubmit=${submit}>
@@ -89,7 +97,7 @@ export function ActionDialog({ title, verb, request: { method, path, body }, com
     <${Terminal} command=${typeof command === 'string' ? command : written(command)} />
     <footer>${state.error && html`<p class="refused" role="alert">${state.error}</p>`}
       <button type="button" class="plain" autofocus onClick=${close}>Cancel</button>
-      <button class=${danger ? 'primary danger' : 'primary'} disabled=${!ready || (needsName && typed !== danger)} aria-busy=${state.busy}>${state.busy ? 'Working…' : verb}</button></footer>
+      <button class=${danger ? 'primary danger' : 'primary'} disabled=${!ready || state.isFinal || (needsName && typed !== danger)} aria-busy=${state.busy}>${state.busy ? 'Working…' : verb}</button></footer>
   </form><//>`;
 }
 

@@ -1,6 +1,6 @@
 // What users do with records: write one, and write old ones again.
 import { Action, ActionDialog, Field, option, quote, useAnswer, written } from '/actions.js';
-import { html, plural, useState } from '/parts.js';
+import { html, plural, useEffect, useState } from '/parts.js';
 
 const of = topic => '/api/topics/' + encodeURIComponent(topic);
 
@@ -49,22 +49,34 @@ function Write({ topic, partitions, close }) {
 const originOf = record => ['__dlq.errors.topic', 'ritsem.dead.letter.topic']
   .map(name => record.headers.findLast(header => header.name === name && header.value.format !== 'null')).find(Boolean)?.value.text;
 
-export const Resend = ({ records, label }) => html`<${Action} name="resend" label=${label} dialog=${Again} records=${records} />`;
+// Nodes resend at most this many records per request.
+const BATCH = 1000;
 
-function Again({ records: shown, close }) {
-  const [records] = useState(shown); // a live page keeps changing behind the dialog
+const placeOf = record => ({ partition: record.partition, offset: record.offset, origin: originOf(record) });
+
+// search: finds the matches on all pages, if the records are the result of a filter
+export const Resend = ({ records, search, label }) => html`<${Action} name="resend" label=${label} dialog=${Again} records=${records} search=${search} />`;
+
+function Again({ records: shown, search, close }) {
+  const [page] = useState(shown); // a live page keeps changing behind the dialog
+  const [all, setAll] = useState(); // {} during the search
+  useEffect(() => all && search(placeOf, setAll), [!!all]);
+  const records = all?.records || page.map(placeOf);
   const [to, setTo] = useState('');
   const { data: topics } = useAnswer('/api/topics?' + new URLSearchParams({ search: to }));
-  const origins = [...new Set(records.map(originOf))];
+  const origins = [...new Set(records.map(record => record.origin))];
   const areLetters = !origins.includes(undefined);
   // In offset order, which preserves the order of each key whatever the timestamps are.
   const places = [...records].sort((a, b) => a.partition - b.partition || a.offset - b.offset).map(({ partition, offset }) => ({ partition, offset }));
-  return html`<${ActionDialog} title=${`Resend ${plural(records.length, 'record')}`} verb="Resend" close=${close}
-    request=${{ method: 'POST', path: of(records[0].topic) + '/resend', body: { to, origins: areLetters ? origins : [], records: places } }}
-    command=${['ritsem resend', records[0].topic, '--records', places.map(one => `${one.partition}:${one.offset}`).join(','), to || !areLetters ? option('--to', to || 'TOPIC') : origins.map(origin => option('--origin', origin))]}>
+  const bodies = Array.from({ length: Math.ceil(places.length / BATCH) }, (_, index) => ({ to, origins: areLetters ? origins : [], records: places.slice(index * BATCH, (index + 1) * BATCH) }));
+  return html`<${ActionDialog} title=${`Resend ${plural(records.length, 'record')}`} verb="Resend" close=${close} ready=${!all || all.records?.length > 0}
+    request=${{ method: 'POST', path: of(page[0].topic) + '/resend', bodies, progress: sent => plural(Math.min(sent * BATCH, places.length), 'record') + ' resent.' }}
+    command=${['ritsem resend', page[0].topic, '--records', places.map(one => `${one.partition}:${one.offset}`).join(','), to || !areLetters ? option('--to', to || 'TOPIC') : origins.map(origin => option('--origin', origin))]}>
     ${areLetters && !to && html`<p>These dead letters will be returned to <b>${origins.join(', ')}</b>, the origin in their headers. Anyone who can write to this topic can forge these headers.</p>`}
     <${Field} label="Target topic" value=${to} set=${setTo} list="topics" autofocus required=${!areLetters} placeholder=${areLetters ? origins.join(', ') : ''}
       hint=${areLetters ? 'Leave empty to return each original record to its source topic.' : 'The new records have the same key, value and headers, and a new timestamp.'} />
     <datalist id="topics">${topics?.rows.map(row => html`<option value=${row.name} />`)}</datalist>
+    ${search && html`<label class="check"><input type="checkbox" checked=${!!all} onChange=${event => setAll(event.target.checked ? {} : undefined)} />Include the matches on all older and newer pages</label>`}
+    ${all && !all.records && html`<p class=${all.error ? 'refused' : 'muted'} role="status">${all.error || 'Searching…'}</p>`}
   <//>`;
 }

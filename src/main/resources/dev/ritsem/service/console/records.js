@@ -7,6 +7,7 @@ import { Resend } from '/record-actions.js';
 
 const POLL_MS = 1500;
 const PREVIEW_MAX = 240;
+const MATCHES_MAX = 10000;
 
 // Nodes accept request lines of 8 KB, and a cursor has one offset per partition.
 const CURSOR_LENGTH_MAX = 6000;
@@ -40,6 +41,30 @@ function readPage(topic, parameters, receive) {
   return stop;
 }
 
+// Why a page may lack records.
+const warningsOf = page => [...page.missing || [], page.warning, page.error, !page.done && 'the search has not finished'].filter(Boolean);
+
+const isResendable = record => !/ABORTED|PENDING/.test(record.transaction);
+
+// Reads all pages of a search, and calls `receive` once: with { records } reduced by `keep`, or with { error }. Returns a function that cancels it.
+function readAll(topic, parameters, keep, receive) {
+  const records = [];
+  let stop;
+  const read = cursor => {
+    stop = readPage(topic, { ...parameters, size: 1000, backward: true, cursor }, page => {
+      if (!page.done && !page.error) return;
+      records.push(...page.records.filter(isResendable).map(keep));
+      const [warning] = warningsOf(page);
+      if (warning) receive({ error: 'The search is incomplete: ' + warning });
+      else if (records.length > MATCHES_MAX) receive({ error: `More than ${count(MATCHES_MAX)} records match. Narrow the filter.` });
+      else if (page.hasOlder) read(page.older.join('.'));
+      else receive({ records });
+    });
+  };
+  read();
+  return () => stop();
+}
+
 // Puts new records on top of a page, and moves its cursor past the records that drop off.
 function prepend(fresh, page, { size, partition }) {
   if (fresh.hasOlder) return fresh;
@@ -47,7 +72,7 @@ function prepend(fresh, page, { size, partition }) {
   const dropped = records.splice(size).reverse();
   const older = fresh.older.map((offset, index) => page.older[index] ?? offset);
   dropped.forEach(record => { older[partition ? 0 : record.partition] = record.offset + 1; });
-  return { ...fresh, records, older, hasOlder: page.hasOlder || dropped.length > 0, searched: page.searched + fresh.searched };
+  return { ...fresh, records, older, warning: page.warning || fresh.warning, hasOlder: page.hasOlder || dropped.length > 0, searched: page.searched + fresh.searched };
 }
 
 // The page for some parameters. While `isLive`, new records are added to it.
@@ -92,7 +117,8 @@ export function RecordBrowser({ topic, partitions }) {
   const page = usePage(topic, { where, partition, keys, values, size, backward, cursor: cursor || view.offset, time: !cursor && view.time }, canFollow && !paused, attempt);
   isPageable.current = !page.done || page.newer.join('.').length <= CURSOR_LENGTH_MAX;
   const records = backward === isNewestFirst ? page.records : [...page.records].reverse();
-  const resendable = records.filter(record => !/ABORTED|PENDING/.test(record.transaction));
+  const resendable = records.filter(isResendable);
+  const search = where && isPageable.current && ((keep, receive) => readAll(topic, { where, partition, keys, values }, keep, receive));
   const isSearching = !page.done && !page.error;
   const turn = (label, direction, isPossible) => html`<button class="plain" disabled=${!page.done || !isPossible || !isPageable.current}
     onClick=${() => { go(withParameters({ ...FIRST_PAGE, [direction]: page[direction].join('.') })); scrollTo(0, 0); }}>${label}</button>`;
@@ -103,12 +129,13 @@ export function RecordBrowser({ topic, partitions }) {
         ${page.done && canFollow && (paused || !isCurrent ? html`<span class="badge">Paused</span>` : html`<span class="badge ok">Live</span>`)}</p>
       <div class="actions">
         ${canFollow && html`<button class="plain" onClick=${() => setPaused(!paused)}>${paused ? 'Resume' : 'Pause'}</button>`}
-        ${page.done && resendable.length > 0 && (where || !canFollow) && html`<${Resend} records=${resendable} label="Resend page" />`}
+        ${page.done && resendable.length > 0 && (where || !canFollow) && html`<${Resend} records=${resendable} search=${search} label="Resend page" />`}
         <${Display} view=${view} />
-        <button class="plain" disabled=${records.length === 0} onClick=${() => download(topic + '.json', JSON.stringify(records, null, 2))}>Download</button>
+        <button class="plain" disabled=${records.length === 0} onClick=${() => download(topic + '.json', JSON.stringify({ warnings: warningsOf(page), hasOlder: page.hasOlder, hasNewer: page.hasNewer, records }, null, 2))}>Download</button>
         ${pager()}</div></div>
     ${isSearching && page.total > 0 && html`<progress max=${page.total} value=${page.searched}></progress>`}
     ${page.missing?.length > 0 && html`<p class="bad small">Some records are missing: ${page.missing.slice(0, 5).join('; ')}${page.missing.length > 5 && '; …'}</p>`}
+    ${page.warning && html`<p class="warn small">Results may be incomplete: ${page.warning}.</p>`}
     ${!isPageable.current && html`<p class="warn small">This topic has too many partitions to page through all at once. Choose a partition.</p>`}
     <div class="panel table">${records.length === 0 ? html`<p class="empty">${isSearching ? 'Loading…' : where ? 'No records match the filter.' : 'No records.'}</p>`
       : html`<${Table} records=${records} view=${view} onOpen=${() => setPaused(true)} />`}</div>

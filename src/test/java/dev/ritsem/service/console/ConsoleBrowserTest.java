@@ -191,7 +191,27 @@ class ConsoleBrowserTest {
     awaitOffsets("980-961");
     browser.click("← Newer");
     awaitOffsets("1000-981");
-    assertThat(browser.errors()).isEmpty();
+
+    browser.evaluate(
+        "{ const create = URL.createObjectURL; URL.createObjectURL = blob => { blob.text().then(text => window.saved = JSON.parse(text)); return create(blob); }; HTMLAnchorElement.prototype.click = () => {}; }");
+    browser.click("Download");
+    browser.await("Object.keys(window.saved || {}).join()", "warnings,hasOlder,hasNewer,records");
+
+    browser.click("Resend page");
+    browser.fill("Target topic", "idz");
+    browser.press("Enter", false);
+    browser.awaitText("Topic idz does not exist");
+
+    browser.evaluate("document.querySelector('dialog .check input').click()");
+    browser.awaitText("Resend 1,001 records");
+    browser.screenshot(SCREENSHOTS.resolve("resend.png"));
+    browser.fill("Target topic", "ids");
+    browser.press("Enter", false);
+    browser.awaitText("1,001 records resent");
+    browser.open(url + "/topics/ids?size=20");
+    awaitOffsets("2001-1982");
+    assertThat(browser.errors()).singleElement().asString().contains("status of 400");
+    browser.forgetErrors();
   }
 
   private void awaitOffsets(String range) {

@@ -144,6 +144,15 @@ public final class ConnectRest {
     return problems;
   }
 
+  /** Creates a connector. The worker rejects the request if the name is taken. */
+  public void create(String name, Map<String, String> config)
+      throws IOException, InterruptedException {
+    call(
+        "POST",
+        "/connectors",
+        JSON.createObjectNode().put("name", name).set("config", json(config)));
+  }
+
   /** Creates a connector, or gives it other settings. */
   public void put(String name, Map<String, String> config)
       throws IOException, InterruptedException {
@@ -210,7 +219,7 @@ public final class ConnectRest {
   private JsonNode call(String method, String path, @Nullable JsonNode body)
       throws IOException, InterruptedException {
     HttpResponse<String> response = response(method, path, body, TIMEOUT);
-    for (int i = 1; i < ATTEMPTS && response.statusCode() == CONFLICT; i++) {
+    for (int i = 1; i < ATTEMPTS && isRebalancing(response); i++) {
       new CompletableFuture<Void>().completeOnTimeout(null, PAUSE_MS, TimeUnit.MILLISECONDS).join();
       response = response(method, path, body, TIMEOUT);
     }
@@ -227,6 +236,11 @@ public final class ConnectRest {
       throw new ConnectRestException(NOT_FOUND, url + " is no worker of Kafka Connect");
     }
     return result;
+  }
+
+  /** A worker uses the same status for a rebalance and for a name that is taken. */
+  private static boolean isRebalancing(HttpResponse<String> response) {
+    return response.statusCode() == CONFLICT && !response.body().contains(" already exists");
   }
 
   private HttpResponse<String> response(

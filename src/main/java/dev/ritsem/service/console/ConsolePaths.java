@@ -197,11 +197,6 @@ public final class ConsolePaths {
           only(
               change,
               access.allowsQuietly(AclOperation.DESCRIBE, ResourceType.GROUP, change.subject()));
-      case "transaction" ->
-          only(
-              change,
-              access.allowsQuietly(
-                  AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, change.subject()));
       // The subject of a schema follows a topic.
       case "schema" ->
           only(

@@ -65,6 +65,7 @@ public final class ConsoleService implements Service {
             new ConsoleActions.Parts(
                 node,
                 IdleThreads.of("ritsem-console-actions", THREADS, ACTIONS_WAITING_MAX, 0),
+                IdleThreads.of("ritsem-console-connect", THREADS, ACTIONS_WAITING_MAX, 0),
                 () -> monitor.state().thenCompose(monitor::connectors),
                 () -> WorkerEndpoints.clients(node.settings()))));
     return paths;

@@ -11,12 +11,18 @@ import dev.ritsem.insight.ConnectorStatus;
 import dev.ritsem.model.ShellWords;
 import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
@@ -138,15 +144,11 @@ final class ConnectorActions {
         cluster,
         "apply FILE",
         worker -> {
-          if (worker.config(name) != null) {
-            throw HttpException.badRequest(
-                "Connector %s already exists. Choose another name.".formatted(name));
-          }
           List<String> problems = worker.problems(config);
           if (!problems.isEmpty()) {
             throw HttpException.badRequest(String.join("\n", problems));
           }
-          worker.put(name, config);
+          worker.create(name, config);
           return outcome(name, "created");
         });
   }
@@ -180,17 +182,34 @@ final class ConnectorActions {
   }
 
   /**
-   * Sends a request to the first configured worker that responds. A connector's status has an
+   * Sends a request to the first configured worker that is reachable. A connector's status has an
    * address too, but clients can forge it.
    *
    * @param alternative the subcommand of {@code ritsem connect} to suggest if no worker responds
    */
   private static <T> CompletionStage<T> atWorker(
       UserCluster cluster, String alternative, WorkerRequest<T> request) {
-    return CompletableFuture.supplyAsync(
+    return interruptibly(
             () -> send(cluster.parts().connectWorkers().get(), alternative, request),
-            cluster.parts().threads())
+            cluster.parts().connectThreads())
         .orTimeout(WORKER_S_MAX, TimeUnit.SECONDS);
+  }
+
+  /** Like {@code supplyAsync}, but interrupts the work when the returned future times out. */
+  static <T> CompletableFuture<T> interruptibly(Supplier<T> work, Executor threads) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    FutureTask<?> task = new FutureTask<>(() -> result.completeAsync(work, Runnable::run));
+    // Completing the result runs its dependent stages, which must not find their thread
+    // interrupted.
+    var unused =
+        result.whenComplete(
+            (value, failure) -> {
+              if (failure instanceof TimeoutException) {
+                task.cancel(true);
+              }
+            });
+    threads.execute(task);
+    return result;
   }
 
   private static <T> T send(
@@ -200,8 +219,12 @@ final class ConnectorActions {
         return request.send(worker);
       } catch (ConnectRestException e) {
         throw HttpException.badRequest("Kafka Connect rejected the request: " + e.getMessage());
+      } catch (ConnectException | HttpConnectTimeoutException e) {
+        // This worker did not receive the request, so it is safe to try the next one.
       } catch (IOException e) {
-        // Any worker can handle the request, so try the next one.
+        throw new HttpException(
+            UNAVAILABLE,
+            "The connection to the Kafka Connect worker was lost. A change may still have been applied, so check before you retry.");
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new HttpException(UNAVAILABLE, "The node is shutting down.");

@@ -35,7 +35,6 @@ public final class ConsoleActions {
               TopicActions.all(),
               RecordActions.all(),
               GroupActions.all(),
-              TransactionActions.all(),
               UserActions.all(),
               SchemaActions.all(),
               ConnectorActions.all(),
@@ -49,13 +48,16 @@ public final class ConsoleActions {
   /**
    * What the actions need of their node.
    *
-   * @param threads wait for schemas, and for workers of Kafka Connect
+   * @param threads wait for schemas
+   * @param connectThreads wait for Kafka Connect workers, so that a hung worker delays no other
+   *     action
    * @param connectors reads what runs in Kafka Connect
    * @param connectWorkers those that the settings name; may be none
    */
   public record Parts(
       ServiceContext node,
       Executor threads,
+      Executor connectThreads,
       Supplier<CompletionStage<Connectors>> connectors,
       Supplier<List<ConnectRest>> connectWorkers) {}
 
@@ -99,7 +101,7 @@ public final class ConsoleActions {
                         "/api/transactions",
                         "Lists up to 50 transactional IDs, open transactions first.")
                     .option("search", "Only IDs that contain this text."),
-                TransactionActions::list),
+                TransactionViews::list),
             actions.read(
                 HttpPath.get("/api/topics/{topic}/content", "Counts a topic's records."),
                 TopicActions::content),

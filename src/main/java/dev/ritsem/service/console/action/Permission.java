@@ -26,9 +26,7 @@ record Permission(AclOperation operation, ResourceType type, String option) {
 
   /** The parameter with the name, as {@code topic}. */
   String parameter() {
-    return type == ResourceType.TRANSACTIONAL_ID
-        ? "transaction"
-        : type.name().toLowerCase(Locale.ROOT);
+    return type.name().toLowerCase(Locale.ROOT);
   }
 
   /**

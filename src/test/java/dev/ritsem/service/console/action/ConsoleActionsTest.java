@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -291,6 +292,8 @@ class ConsoleActionsTest {
     call("ada", "POST", "/api/users", "{\"name\":\"bob\",\"password\":\"secret\"}", 403);
     call("root", "POST", "/api/users", "{\"name\":\"bob\",\"password\":\"secret\"}", 200);
     call("root", "POST", "/api/users", "{\"name\":\"bob\",\"password\":\"other\"}", 400);
+    assertThat(changes("bob"))
+        .containsExactly("changed for bob (SCRAM-SHA-512)", "changed for bob (SCRAM-SHA-256)");
     assertThat(call("bob", "GET", "/api/me", "", 200).path("user").asText()).isEqualTo("bob");
 
     call("root", "POST", "/api/users/bob/acls", "{\"kind\":\"read\",\"name\":\"ada*\"}", 200);
@@ -430,12 +433,17 @@ class ConsoleActionsTest {
                 exchange,
                 "{\"configs\":[{\"value\":{\"name\":\"topic\",\"errors\":[\"required\"]}}]}"));
     worker.createContext(
-        "/connectors/db/config",
+        "/connectors/db/config", exchange -> reply(exchange, String.valueOf(stored.get())));
+    AtomicInteger posts = new AtomicInteger();
+    worker.createContext(
+        "/connectors",
         exchange -> {
-          if (exchange.getRequestMethod().equals("PUT")) {
-            stored.set(JSON.readTree(exchange.getRequestBody()).toString());
+          if (posts.incrementAndGet() == 1) {
+            stored.set(JSON.readTree(exchange.getRequestBody()).path("config").toString());
+            reply(exchange, 201, "{}");
+          } else {
+            reply(exchange, 409, "{\"message\":\"Connector db already exists\"}");
           }
-          reply(exchange, String.valueOf(stored.get()));
         });
     worker.start();
     try {
@@ -450,6 +458,7 @@ class ConsoleActionsTest {
       assertThat(call("root", "POST", "/api/connectors", body.formatted("Good"), 400).toString())
           .contains("already exists");
 
+      assertThat(posts).as("the worker decides, and its refusal is not retried").hasValue(2);
       assertThat(stored.get()).contains("hunter2");
       call("ada", "GET", "/api/connectors/db/settings", "", 403);
       assertThat(call("root", "GET", "/api/connectors/db/settings", "", 200).toString())
@@ -462,8 +471,12 @@ class ConsoleActionsTest {
   }
 
   private static void reply(HttpExchange exchange, String body) throws IOException {
+    reply(exchange, body.isEmpty() ? 404 : 200, body);
+  }
+
+  private static void reply(HttpExchange exchange, int status, String body) throws IOException {
     try (exchange) {
-      exchange.sendResponseHeaders(body.isEmpty() ? 404 : 200, 0);
+      exchange.sendResponseHeaders(status, 0);
       exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
     }
   }
@@ -492,7 +505,7 @@ class ConsoleActionsTest {
   }
 
   @Test
-  void transactionsAreListedMarkedOnRecordPagesAndAborted() throws Exception {
+  void transactionsAreListedAndMarkedOnRecordPages() throws Exception {
     call("ada", "POST", "/api/topics", "{\"name\":\"ada.tx\"}", 200);
     long nowMs = SystemClock.INSTANCE.nowMs();
     try (KafkaProducer<String, String> producer =
@@ -522,10 +535,8 @@ class ConsoleActionsTest {
       assertThat(call("ada", "GET", "/api/transactions", "", 200).path("rows")).isEmpty();
       assertThat(call("root", "GET", "/api/transactions", "", 200).path("rows").toString())
           .contains("pay/1", "Ongoing", "ada.tx-0");
-      call("ada", "POST", "/api/transactions/pay%2F1/abort", "", 403);
-      call("root", "POST", "/api/transactions/pay%2F1/abort", "", 200);
+      producer.abortTransaction();
       awaitAsserted(() -> assertThat(outcomes("cursor=3")).containsExactly("ABORTED"));
-      call("root", "POST", "/api/transactions/pay%2F1/abort", "", 400);
     }
   }
 

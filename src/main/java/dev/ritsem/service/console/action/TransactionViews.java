@@ -2,11 +2,7 @@ package dev.ritsem.service.console.action;
 
 import dev.ritsem.client.Admin;
 import dev.ritsem.http.HttpCall;
-import dev.ritsem.http.HttpException;
-import dev.ritsem.http.HttpMethod;
-import dev.ritsem.http.HttpPath;
 import dev.ritsem.model.CompletionCause;
-import dev.ritsem.service.console.action.ConsoleAction.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -24,18 +20,16 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/** The transactional IDs that a user may describe, and the action that aborts a transaction. */
-final class TransactionActions {
+/** The transactional IDs that a user may describe. */
+final class TransactionViews {
   /** Each row costs a request to its coordinator. */
   private static final int ROWS_MAX = 50;
 
   private static final int COORDINATOR_TIMEOUT_S = 5;
 
-  private TransactionActions() {}
+  private TransactionViews() {}
 
   private record TransactionRow(
       String id,
@@ -64,37 +58,6 @@ final class TransactionActions {
    * @param missing the nodes and transactional IDs that could not be read
    */
   private record TransactionList(int total, List<TransactionRow> rows, Set<String> missing) {}
-
-  static List<ConsoleAction> all() {
-    return List.of(
-        new ConsoleAction(
-            "abort-transaction",
-            HttpPath.change(
-                HttpMethod.POST,
-                "/api/transactions/{transaction}/abort",
-                "Aborts the open transaction of a transactional ID and fences its producer.",
-                0),
-            new Permission(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, "--transactional-id"),
-            TransactionActions::abort));
-  }
-
-  private static CompletionStage<Outcome> abort(HttpCall call, UserCluster cluster) {
-    String id = call.part("transaction");
-    Admin admin = cluster.admin();
-    return admin
-        .describeTransaction(id)
-        .thenCompose(
-            found -> {
-              if (found.state() != TransactionState.ONGOING) {
-                throw HttpException.badRequest("%s has no open transaction.".formatted(id));
-              }
-              return admin.terminateTransaction(id);
-            })
-        .thenApply(
-            done ->
-                Outcome.recorded(
-                    "Aborted the transaction of %s.".formatted(id), "transaction", id, "aborted"));
-  }
 
   /** Lists open transactions first. */
   static CompletionStage<?> list(HttpCall call, UserCluster cluster) {

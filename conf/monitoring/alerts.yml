@@ -87,7 +87,7 @@ groups:
           summary: "{{ $value }} partitions have lost acknowledged records, at the end of the log or in remote storage"
           action: "'ritsem health' shows the affected offsets and the next step"
 
-      - alert: RitsemTierFails
+      - alert: RitsemTierUploadsFailing
         expr: increase(kafka_server_brokertopicmetrics_remotecopyerrors_total{topic=""}[15m]) > 0
         for: 15m
         labels: { severity: warning }
@@ -132,7 +132,7 @@ groups:
           summary: "{{ $value }} partitions have too much traffic to balance by reassignment: their leaders will be overloaded first"
           action: "'ritsem health' shows the partitions, the cause and the next step"
 
-      - alert: RitsemFewFilesLeft
+      - alert: RitsemFileDescriptorsNearLimit
         expr: process_open_fds / process_max_fds > 0.8
         for: 5m
         labels: { severity: warning }
@@ -140,14 +140,14 @@ groups:
           summary: "{{ $labels.instance }} is using more than 80% of its open file limit"
           action: Raise the limit (ulimit -n, LimitNOFILE)
 
-      - alert: RitsemPartitionsHeld
+      - alert: RitsemHangingTransaction
         expr: kafka_server_replicamanager_partitionswithlatetransactionscount > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} partitions on {{ $labels.instance }} have a hanging transaction that blocks read_committed consumers"
           action: Find it with 'ritsem transactions find-hanging --broker-id ID', and abort it with 'ritsem transactions abort'
 
-      - alert: RitsemGroupHeld
+      - alert: RitsemGroupBlockedByTransaction
         expr: max by (consumergroup) (kafka_consumergroup_held_seconds) > 300
         for: 1m
         labels: { severity: warning }
@@ -155,7 +155,7 @@ groups:
           summary: "{{ $labels.consumergroup }} is blocked by a transaction that has been open for {{ $value | humanizeDuration }}"
           action: "'ritsem health {{ $labels.consumergroup }}' shows the transaction and how to abort it if its producer is gone"
 
-      - alert: RitsemGroupBehind
+      - alert: RitsemGroupLagging
         expr: |
           max by (consumergroup, topic) (kafka_consumergroup_lag_seconds) > 600
           unless on (consumergroup) kafka_consumergroup_held_seconds > 0
@@ -165,7 +165,7 @@ groups:
           summary: "{{ $labels.consumergroup }} is lagging by {{ $value | humanizeDuration }} on {{ $labels.topic }}"
           action: Check that its consumers are running and whether the lag is growing
 
-      - alert: RitsemGroupStandsStill
+      - alert: RitsemGroupStalled
         expr: |
           sum by (consumergroup, topic) (kafka_consumergroup_lag_sum) > 0
           and sum by (consumergroup, topic) (changes(kafka_consumergroup_current_offset_sum[15m])) == 0

@@ -1,6 +1,7 @@
 package dev.ritsem.node.cluster;
 
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -29,25 +30,34 @@ final class OptionalTlsEngine extends SSLEngine {
 
   private final SSLEngine tls;
 
+  /** Observes the failures that are thrown to Akka. */
+  private final Consumer<SSLException> onFailure;
+
   /** Also read by the thread that closes unfinished handshakes. */
   private volatile Mode mode;
 
   private boolean inboundDone;
   private boolean outboundDone;
 
-  private OptionalTlsEngine(SSLEngine tls, Mode mode) {
+  private OptionalTlsEngine(SSLEngine tls, Mode mode, Consumer<SSLException> onFailure) {
     this.tls = tls;
+    this.onFailure = onFailure;
     this.mode = mode;
   }
 
   /** For a connection to a node that may not have TLS yet. */
   static SSLEngine withoutTls(SSLEngine client) {
-    return new OptionalTlsEngine(client, Mode.OPENING);
+    return new OptionalTlsEngine(client, Mode.OPENING, failure -> {});
+  }
+
+  /** For a connection to a node with TLS. Akka retries it without telling us why it failed. */
+  static SSLEngine withTls(SSLEngine client, Consumer<SSLException> onFailure) {
+    return new OptionalTlsEngine(client, Mode.TLS, onFailure);
   }
 
   /** For an accepted connection; its first byte decides. */
   static SSLEngine asTheClientBegins(SSLEngine server) {
-    return new OptionalTlsEngine(server, Mode.UNDECIDED);
+    return new OptionalTlsEngine(server, Mode.UNDECIDED, failure -> {});
   }
 
   private boolean isPlaintext() {
@@ -58,7 +68,12 @@ final class OptionalTlsEngine extends SSLEngine {
   public SSLEngineResult wrap(ByteBuffer[] from, int offset, int length, ByteBuffer to)
       throws SSLException {
     if (!isPlaintext()) {
-      return tls.wrap(from, offset, length, to);
+      try {
+        return tls.wrap(from, offset, length, to);
+      } catch (SSLException e) {
+        onFailure.accept(e);
+        throw e;
+      }
     }
     if (mode == Mode.OPENING) {
       return open();
@@ -80,7 +95,12 @@ final class OptionalTlsEngine extends SSLEngine {
       mode = from.get(from.position()) == TLS_HANDSHAKE ? Mode.TLS : Mode.OPENING;
     }
     if (!isPlaintext()) {
-      return tls.unwrap(from, to, offset, length);
+      try {
+        return tls.unwrap(from, to, offset, length);
+      } catch (SSLException e) {
+        onFailure.accept(e);
+        throw e;
+      }
     }
     if (mode == Mode.OPENING) {
       return open();

@@ -19,6 +19,7 @@ import dev.ritsem.security.TlsKeys;
 import dev.ritsem.server.FirstBytes;
 import dev.ritsem.server.Listener;
 import dev.ritsem.server.SocketServerSettings;
+import dev.ritsem.transport.BoundedLog;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,10 +28,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
@@ -67,6 +70,9 @@ public final class RemotingTls implements SSLEngineProvider {
 
   /** Set before the first connection. */
   private volatile @Nullable UnfinishedHandshakes handshakes;
+
+  /** Set before the first connection. */
+  private volatile @Nullable BoundedLog failures;
 
   private RemotingTls(
       Settings settings, String listener, String protocol, boolean dials, boolean accepts) {
@@ -148,6 +154,7 @@ public final class RemotingTls implements SSLEngineProvider {
           InterBrokerSecurity.watch(dialling, system);
           InterBrokerSecurity.watch(accepting, system);
           handshakes = new UnfinishedHandshakes(system, clock);
+          failures = new BoundedLog(LoggerFactory.getLogger(RemotingTls.class), clock);
           return this;
         });
   }
@@ -185,7 +192,17 @@ public final class RemotingTls implements SSLEngineProvider {
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setApplicationProtocols(new String[] {FirstBytes.NODE_PROTOCOL});
     engine.setSSLParameters(parameters);
-    return dialsPlaintext ? OptionalTlsEngine.withoutTls(engine) : engine;
+    return dialsPlaintext
+        ? OptionalTlsEngine.withoutTls(engine)
+        : OptionalTlsEngine.withTls(engine, failure -> report(hostname, port, failure));
+  }
+
+  private void report(String hostname, int port, SSLException failure) {
+    if (failures != null) {
+      failures.info(
+          "TLS connection to the node at %s:%d failed: %s. Check the certificates of both nodes"
+              .formatted(hostname, port, failure.getMessage()));
+    }
   }
 
   @Override

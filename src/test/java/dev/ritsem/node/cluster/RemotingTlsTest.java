@@ -4,6 +4,7 @@ import static dev.ritsem.testing.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorIdentity;
+import akka.actor.ActorRef;
 import akka.actor.ActorSelection;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Identify;
@@ -20,6 +21,7 @@ import dev.ritsem.model.SystemClock;
 import dev.ritsem.node.NodeSettings;
 import dev.ritsem.node.akka.NodeActorSystem;
 import dev.ritsem.security.TestCertificate;
+import dev.ritsem.testing.CapturedLog;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.transport.EventLoops;
 import java.io.IOException;
@@ -112,6 +114,30 @@ class RemotingTlsTest {
       }
       first.terminate();
       first.getWhenTerminated().toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      loops.close(LIMIT).toCompletableFuture().get();
+    }
+  }
+
+  @Test
+  void aCertificateForAnotherHostIsReported() throws Exception {
+    TestCertificate certificate = TestCertificate.make(directory, "CN=node", "dns:a.example");
+    int port = FreePorts.next();
+    EventLoops loops = EventLoops.ofClients(1);
+    ActorSystem<Void> first = start(1, port, port, certificate, loops);
+    ActorSystem<Void> second = start(2, FreePorts.next(), port, certificate, loops);
+    try (CapturedLog log = new CapturedLog(RemotingTls.class.getName())) {
+      second
+          .classicSystem()
+          .actorSelection("akka://ritsem@127.0.0.1:%d/system".formatted(port))
+          .tell(new Identify("it"), ActorRef.noSender());
+
+      await("the failed handshake is logged", () -> !log.lines().isEmpty());
+      assertThat(log.lines().get(0)).contains("127.0.0.1:" + port, "No subject alternative names");
+    } finally {
+      for (ActorSystem<Void> system : List.of(second, first)) {
+        system.terminate();
+        system.getWhenTerminated().toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      }
       loops.close(LIMIT).toCompletableFuture().get();
     }
   }

@@ -3,7 +3,6 @@ package dev.ritsem.cli;
 import dev.ritsem.cli.insight.Diagnosis;
 import dev.ritsem.cli.insight.HealthReport;
 import dev.ritsem.cli.process.LocalNodes;
-import dev.ritsem.cli.tool.AnnouncedWait;
 import dev.ritsem.cli.tool.ConnectionOptions;
 import dev.ritsem.cli.tool.ExitCode;
 import dev.ritsem.cli.tool.OutputOption;
@@ -17,6 +16,7 @@ import dev.ritsem.insight.ClusterState;
 import dev.ritsem.insight.Health;
 import dev.ritsem.insight.Health.Node;
 import dev.ritsem.insight.Health.Status;
+import dev.ritsem.model.SystemClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -46,7 +46,6 @@ import picocli.CommandLine.Parameters;
       "nodes are running and accept connections, whatever the health of their cluster."
     })
 final class HealthCommand extends RitsemCommand {
-  private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(10);
 
   @Mixin private ConnectionOptions connection = new ConnectionOptions();
@@ -70,7 +69,10 @@ final class HealthCommand extends RitsemCommand {
           "Show the node processes on this machine, even if they do not respond. Select them with --data and --node-id. The default --timeout is 10 seconds.")
   private boolean local;
 
-  @Option(names = "--watch", description = "Keep running and print every change.")
+  @Option(
+      names = "--watch",
+      description =
+          "Keep running and print every change. Exits if no node responds for --timeout seconds.")
   private boolean watch;
 
   @Option(
@@ -111,6 +113,11 @@ final class HealthCommand extends RitsemCommand {
       Duration timeout = isGiven("--timeout") ? connection.timeout() : LOCAL_TIMEOUT;
       return localNodes.report(commandLine().getCommandSpec(), timeout, output, out());
     }
+    if (watch) {
+      new HealthWatch(connection, SystemClock.INSTANCE, this::print)
+          .runUntil(health -> exitWhenHealthy && health.isServing());
+      return true;
+    }
     try (ToolCluster cluster = ToolCluster.open(connection)) {
       if (name != null) {
         new Diagnosis(name, output, out()).explain(cluster);
@@ -131,26 +138,19 @@ final class HealthCommand extends RitsemCommand {
   }
 
   private boolean reportCluster(ToolCluster cluster) {
-    Health last = printIfChanged(cluster, null);
-    while (watch && !(exitWhenHealthy && last.isServing())) {
-      AnnouncedWait.pause(INTERVAL);
-      last = printIfChanged(cluster, last);
-    }
-    return exitWhenHealthy || last.status() == Status.HEALTHY;
+    Health health = cluster.await(cluster.monitor().health(cluster.state()));
+    print(health);
+    return health.status() == Status.HEALTHY;
   }
 
-  private Health printIfChanged(ToolCluster cluster, @Nullable Health last) {
-    Health health = cluster.await(cluster.monitor().health(cluster.state()));
-    if (!health.equals(last)) {
-      if (output.isTable()) {
-        table(health);
-      } else if (watch) {
-        output.printEach(health);
-      } else {
-        output.print(health);
-      }
+  private void print(Health health) {
+    if (output.isTable()) {
+      table(health);
+    } else if (watch) {
+      output.printEach(health);
+    } else {
+      output.print(health);
     }
-    return health;
   }
 
   private void table(Health health) {

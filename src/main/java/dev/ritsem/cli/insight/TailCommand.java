@@ -49,7 +49,7 @@ public final class TailCommand extends InsightCommand {
   private static final Pattern AGE = Pattern.compile("(\\d+)([smhd])");
   private static final Duration POLL = Duration.ofMillis(300);
 
-  @Parameters(paramLabel = "TOPIC", description = "The connector name.")
+  @Parameters(paramLabel = "TOPIC", description = "The topic to read.")
   private String topic = "";
 
   @Option(

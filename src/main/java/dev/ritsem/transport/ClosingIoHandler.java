@@ -6,6 +6,7 @@ import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 
 /**
  * Netty's handler of sockets, which closes them in any case when its event loop ends. Netty 4.2
@@ -13,21 +14,26 @@ import io.netty.channel.nio.NioIoHandler;
  * as the process.
  */
 public final class ClosingIoHandler implements IoHandler {
+  private final SingleThreadEventExecutor loop;
   private final IoHandler sockets;
 
-  private ClosingIoHandler(IoHandler sockets) {
+  private ClosingIoHandler(SingleThreadEventExecutor loop, IoHandler sockets) {
+    this.loop = loop;
     this.sockets = sockets;
   }
 
   /** Makes the handlers of event loops. */
   public static IoHandlerFactory factory() {
     IoHandlerFactory sockets = NioIoHandler.newFactory();
-    return executor -> new ClosingIoHandler(sockets.newHandler(executor));
+    return executor ->
+        new ClosingIoHandler((SingleThreadEventExecutor) executor, sockets.newHandler(executor));
   }
 
   @Override
   public void initialize() {
     sockets.initialize();
+    // Closing a socket queues tasks, which the loop rejects by the time of destroy().
+    loop.addShutdownHook(sockets::prepareToDestroy);
   }
 
   @Override

@@ -49,5 +49,6 @@ class EventLoopsTest {
     closed.toCompletableFuture().get(20, TimeUnit.SECONDS);
 
     assertThat(socket.isOpen()).isFalse();
+    assertThat(socket.isRegistered()).as("the tasks that follow a close were rejected").isFalse();
   }
 }

@@ -5,9 +5,7 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.security.access.RequestAccess;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.BufferUnderflowException;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
@@ -36,6 +34,8 @@ public record EnvelopeUser(KafkaPrincipal principal, InetAddress address) {
    * @param sender must be a broker if the request is for another user
    * @throws WireException if it may not send it, or the user cannot be read
    */
+  // Kafka's generated readers throw a plain RuntimeException for malformed fields.
+  @SuppressWarnings("IllegalCatch")
   public static @Nullable EnvelopeUser in(EnvelopeRequestData request, RequestAccess sender) {
     byte[] principal = request.requestPrincipal();
     if (principal == null) {
@@ -45,7 +45,7 @@ public record EnvelopeUser(KafkaPrincipal principal, InetAddress address) {
     try {
       return new EnvelopeUser(
           PRINCIPALS.deserialize(principal), InetAddress.getByAddress(request.clientHostAddress()));
-    } catch (SerializationException | BufferUnderflowException | UnknownHostException e) {
+    } catch (RuntimeException | UnknownHostException e) {
       throw new WireException(
           ErrorCode.INVALID_REQUEST, "The envelope has no valid principal: " + e.getMessage());
     }

@@ -1,6 +1,7 @@
 package dev.ritsem.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.DataInputStream;
@@ -22,6 +23,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -129,6 +131,18 @@ class HostileBytesIT {
       assertThat(KafkaSegmentDump.check(node.logDirectory().resolve("written-0")))
           .isEqualTo(stored.size())
           .isPositive();
+    }
+  }
+
+  /** One flipped bit in an UnregisterBroker request makes it name the node itself. */
+  @Test
+  void theOnlyNodeCannotBeUnregistered(@TempDir Path directory) {
+    assumeFalse(NodeLauncher.isKafka(), "Apache Kafka unregisters any broker");
+    RealNode node = nodes.start(directory, FIXED_HEAP);
+    try (Admin admin = Clients.admin(node)) {
+      assertThatThrownBy(() -> admin.unregisterBroker(1).all().get())
+          .hasCauseInstanceOf(InvalidRequestException.class);
+      assertThat(Clients.answer(admin.describeCluster().nodes())).hasSize(1);
     }
   }
 

@@ -48,6 +48,8 @@ public final class ClusterFeature implements Feature {
         .addAsync(
             RitsemCalls.DESCRIBE_STORAGE,
             (empty, caller) -> CompletableFuture.supplyAsync(storage::read, node.blockingIo()));
+    BrokerId standalone =
+        ClusterSettings.clustered(node.settings(), node.nodeId()) ? null : node.nodeId();
     ChangeVotersHandler voters = new ChangeVotersHandler(node.controller(), node.images());
     Supplier<Map<BrokerId, Endpoint>> controllers =
         () ->
@@ -65,7 +67,7 @@ public final class ClusterFeature implements Feature {
             ApiKeys.LIST_PARTITION_REASSIGNMENTS,
             new ListPartitionReassignmentsHandler(node.images()))
         .add(ApiKeys.UNREGISTER_CONTROLLER, new UnregisterControllerHandler())
-        .add(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(node.controller()))
+        .add(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(node.controller(), standalone))
         .add(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(node.controller()))
         .add(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(node.controller(), controllers))
         .add(ApiKeys.ADD_RAFT_VOTER, voters.adding())

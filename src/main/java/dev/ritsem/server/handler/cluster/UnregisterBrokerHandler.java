@@ -12,6 +12,7 @@ import dev.ritsem.server.handler.ResponseSender;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the registration of a broker that does not return (KIP-700). Its partitions keep its id
@@ -19,8 +20,14 @@ import org.apache.kafka.common.message.UnregisterBrokerResponseData;
  */
 public final class UnregisterBrokerHandler implements RequestHandler<UnregisterBrokerRequestData> {
   private final Controller controller;
+  private final @Nullable BrokerId standaloneNode;
 
-  public UnregisterBrokerHandler(Controller controller) {
+  /**
+   * @param standaloneNode this node, unless it is part of a cluster. A cluster member that is
+   *     unregistered registers again, but a standalone node would stay offline.
+   */
+  public UnregisterBrokerHandler(Controller controller, @Nullable BrokerId standaloneNode) {
+    this.standaloneNode = standaloneNode;
     this.controller = controller;
   }
 
@@ -34,6 +41,14 @@ public final class UnregisterBrokerHandler implements RequestHandler<UnregisterB
               new Refusal(
                   ErrorCode.BROKER_ID_NOT_REGISTERED,
                   "Broker ID %d is not currently registered".formatted(id))));
+      return;
+    }
+    if (new BrokerId(id).equals(standaloneNode)) {
+      reply.send(
+          answer(
+              new Refusal(
+                  ErrorCode.INVALID_REQUEST,
+                  "Broker %d cannot be unregistered, because it is the only node".formatted(id))));
       return;
     }
     ResponseSender.sendWhenDone(

@@ -118,7 +118,7 @@ class ElectLeadersHandlerTest {
 
   @Test
   void aBrokerIsUnregisteredOnce() {
-    UnregisterBrokerHandler unregister = new UnregisterBrokerHandler(controller);
+    UnregisterBrokerHandler unregister = new UnregisterBrokerHandler(controller, null);
 
     assertThat(unregister(unregister, 1).errorCode()).isEqualTo(ErrorCode.NONE.code());
     assertThat(BrokersImage.of(controller.image()).find(new BrokerId(1))).isNull();

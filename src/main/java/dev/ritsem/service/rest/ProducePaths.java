@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +51,7 @@ record ProducePaths(
                 "Produces the body as one record, or one per NDJSON line or CloudEvent.")
             .of("*/*", LINES, CloudEvents.STRUCTURED, CloudEvents.BATCH)
             .option("key", "The record key. Ignored for CloudEvents.")
-            .option(
-                "partition",
-                "The target partition, chosen by key by default. Ignored for CloudEvents.")
+            .option("partition", "The target partition, chosen by key by default.")
             .option(PARTITION_KEY, "If set, uses a CloudEvent's partitionkey attribute as the key.")
             .answerLater(this::writeBody),
         post(prefix + "/topics/{topic}", "Produces records to a topic.")
@@ -76,9 +75,9 @@ record ProducePaths(
   }
 
   private CompletionStage<HttpReply> writeRecords(HttpCall call, @Nullable Integer partition) {
-    List<RecordToWrite> events = events(call);
-    if (!events.isEmpty()) {
-      return writeAll(call, events);
+    Optional<List<RecordToWrite>> events = events(call, partition);
+    if (events.isPresent()) {
+      return writeAll(call, events.get());
     }
     SchemaType schema = EmbeddedFormat.schemaOf(call.header("Content-Type").orElse(""));
     if (schema != null) {
@@ -140,22 +139,22 @@ record ProducePaths(
                     () -> encoder.encode(call.access(), call.owner(), topic.name(), records)));
   }
 
-  private static List<RecordToWrite> events(HttpCall call) {
+  private static Optional<List<RecordToWrite>> events(HttpCall call, @Nullable Integer partition) {
     return CloudEvents.read(
             call.header("Content-Type").orElse(""),
             call.headersBehind(CloudEvents.IN_HTTP),
             call.body(),
             call.parameter(PARTITION_KEY).isPresent())
-        .orElse(List.of());
+        .map(events -> events.stream().map(event -> event.withPartition(partition)).toList());
   }
 
   private CompletionStage<HttpReply> writeBody(HttpCall call) {
-    List<RecordToWrite> events = events(call);
-    if (!events.isEmpty()) {
-      return writeAll(call, events);
+    Integer partition = call.parameter("partition").map(ProducePaths::partition).orElse(null);
+    Optional<List<RecordToWrite>> events = events(call, partition);
+    if (events.isPresent()) {
+      return writeAll(call, events.get());
     }
     ByteBuffer key = call.parameter("key").map(StandardCharsets.UTF_8::encode).orElse(null);
-    Integer partition = call.parameter("partition").map(ProducePaths::partition).orElse(null);
     List<ByteBuffer> values =
         call.header("Content-Type").filter(type -> type.startsWith(LINES)).isPresent()
             ? ProduceBody.lines(call.body())

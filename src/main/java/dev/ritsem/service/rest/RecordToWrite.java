@@ -17,6 +17,10 @@ record RecordToWrite(
     @Nullable ByteBuffer value,
     List<RecordHeader> headers,
     @Nullable Long timestampMs) {
+  RecordToWrite withPartition(@Nullable Integer target) {
+    return new RecordToWrite(target, key, value, headers, timestampMs);
+  }
+
   /** Of key and value. */
   long bytes() {
     return (key == null ? 0L : key.remaining()) + (value == null ? 0 : value.remaining());

@@ -87,6 +87,31 @@ class RestApiTest {
   }
 
   @Test
+  void cloudEventsGoToTheRequestedPartition() throws Exception {
+    rest.cluster().createTopic("placed", 3, 3, Map.of());
+    String event = "{\"id\":\"1\",\"source\":\"/a\",\"specversion\":\"1.0\",\"type\":\"paid\"}";
+
+    for (int partition = 0; partition < 3; partition++) {
+      for (String path :
+          List.of("/topics/placed/partitions/", "/topics/placed/records?partition=")) {
+        assertThat(rest.post(0, path + partition, CloudEvents.STRUCTURED, event).body())
+            .contains("\"partition\":" + partition);
+      }
+    }
+    assertThat(
+            rest.post(0, "/topics/placed/partitions/3", CloudEvents.STRUCTURED, event).statusCode())
+        .isEqualTo(404);
+  }
+
+  @Test
+  void anEmptyBatchOfCloudEventsStoresNothing() throws Exception {
+    rest.cluster().createTopic("no-events", 1, 3, Map.of());
+
+    assertThat(rest.post(0, "/topics/no-events/records", CloudEvents.BATCH, "[]").body())
+        .contains("\"offsets\":[]");
+  }
+
+  @Test
   void aRecordThatIsTooLargeFailsAlone() throws Exception {
     rest.cluster().createTopic("small", 1, 3, Map.of("max.message.bytes", "1000"));
 

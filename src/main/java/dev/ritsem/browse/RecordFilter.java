@@ -1,7 +1,10 @@
 package dev.ritsem.browse;
 
+import java.util.Set;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Conditions that a record has to meet, for example {@code key=42 and (value.total>500 or not
@@ -27,9 +30,17 @@ public final class RecordFilter {
   }
 
   /** The warning for a rejected record of which the filter saw only the beginning. */
-  static String tooLarge(FoundRecord record) {
+  public static String tooLarge(FoundRecord record) {
     return "the record at offset %d of %s-%d is too large to search in full, so the filter may have missed it and other large records"
         .formatted(record.offset(), record.topic(), record.partition());
+  }
+
+  /** The warning for records that the filter saw undecoded; null if there is nothing to report. */
+  public @Nullable String undecoded(TopicPartition partition, Set<Integer> missingSchemas) {
+    return this == ALL || missingSchemas.isEmpty()
+        ? null
+        : "the schema registry is unavailable or slow, so the filter may have missed records of %s that could not be decoded"
+            .formatted(partition);
   }
 
   /** Whether a record meets the conditions. */

@@ -314,7 +314,17 @@ public final class RecordSearch {
         ? CompletableFuture.completedFuture(accept(partition, range, matches))
         : schemas
             .read(unread)
-            .thenApply(read -> accept(partition, range, match(partition, range, records, unread)));
+            .thenApply(read -> accept(partition, range, matchAgain(partition, range, records)));
+  }
+
+  private Matches matchAgain(TopicPartition partition, Range range, MemoryRecords records) {
+    Set<Integer> unread = new HashSet<>();
+    Matches matches = match(partition, range, records, unread);
+    String warning = query.filter().undecoded(partition, unread);
+    if (warning != null && !missing.contains(warning)) {
+      missing.add(warning);
+    }
+    return matches;
   }
 
   private Matches match(

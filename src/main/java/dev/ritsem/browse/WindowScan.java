@@ -153,7 +153,7 @@ final class WindowScan {
 
   /** Why the filter may have missed a match; null if it saw all rejected records in full. */
   @Nullable String warning() {
-    return warning;
+    return warning != null ? warning : query.filter().undecoded(partition, missingSchemas);
   }
 
   long bytes() {

@@ -42,8 +42,14 @@ final class KnownSchemas {
    * A schema, or why there is none and until when this is true.
    *
    * @param length of its texts
+   * @param isUnavailable whether the registry failed to say if the schema exists
    */
-  record Schema(@Nullable ParsedSchema parsed, String problem, long untilNanos, long length) {}
+  record Schema(
+      @Nullable ParsedSchema parsed,
+      String problem,
+      long untilNanos,
+      long length,
+      boolean isUnavailable) {}
 
   private final Source source;
   private final SchemaCache<Integer, Schema> schemas;
@@ -118,19 +124,20 @@ final class KnownSchemas {
   private void read(int id) {
     try {
       SchemaLookup.Parsed read = source.read(id);
-      finish(List.of(id), new Schema(read.schema(), "", 0, read.length()));
+      finish(List.of(id), new Schema(read.schema(), "", 0, read.length(), false));
     } catch (FileNotFoundException e) {
-      finish(List.of(id), failed(reason(e)));
+      finish(List.of(id), failed(reason(e), false));
     } catch (RuntimeException | Error e) {
-      finish(List.of(id), failed("the schema cannot be used: " + reason(e)));
+      finish(List.of(id), failed("the schema cannot be used: " + reason(e), false));
     } catch (IOException | InterruptedException e) {
       // The others would wait for the same.
-      finish(null, failed(reason(e)));
+      finish(null, failed(reason(e), true));
     }
   }
 
-  private Schema failed(String problem) {
-    return new Schema(null, problem, clock.nanoTime() + RETRY_NANOS, problem.length());
+  private Schema failed(String problem, boolean isUnavailable) {
+    return new Schema(
+        null, problem, clock.nanoTime() + RETRY_NANOS, problem.length(), isUnavailable);
   }
 
   /**

@@ -163,7 +163,8 @@ public final class SchemaDecoder {
   /**
    * Decodes a key or value.
    *
-   * @param missing gets the id if the schema has to be read first
+   * @param missing gets the id if the schema has to be read first, or if the registry is
+   *     unavailable
    * @return null if the bytes have no schema
    */
   public @Nullable Decoded decode(@Nullable ByteBuffer bytes, Collection<Integer> missing) {
@@ -179,6 +180,9 @@ public final class SchemaDecoder {
     KnownSchemas.Schema schema = schemas.find(id);
     if (schema == null) {
       return notKnown(id, missing);
+    }
+    if (schema.isUnavailable()) {
+      missing.add(id);
     }
     ParsedSchema parsed = schema.parsed();
     if (parsed == null) {

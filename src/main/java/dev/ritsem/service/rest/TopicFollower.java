@@ -97,6 +97,8 @@ final class TopicFollower {
    */
   record Client(BooleanSupplier mayRead, LongToIntFunction charge) {}
 
+  private record DecodedStep(List<FoundRecord> records, Set<Integer> missingSchemas) {}
+
   TopicFollower(
       Topic topic,
       Client client,
@@ -191,16 +193,18 @@ final class TopicFollower {
   }
 
   /** Decodes records; reads schemas that are not known before. */
-  private CompletionStage<List<FoundRecord>> decode(TopicPartition partition, ReadRecords read) {
-    Set<Integer> missing = new TreeSet<>();
-    List<FoundRecord> found = decode(partition, read, missing);
-    return missing.isEmpty()
-        ? CompletableFuture.completedFuture(found)
-        : topic.schemas().read(missing).thenApply(done -> decode(partition, read, missing));
+  private CompletionStage<DecodedStep> decode(TopicPartition partition, ReadRecords read) {
+    DecodedStep first = decodeNow(partition, read);
+    return first.missingSchemas().isEmpty()
+        ? CompletableFuture.completedFuture(first)
+        : topic
+            .schemas()
+            .read(first.missingSchemas())
+            .thenApply(done -> decodeNow(partition, read));
   }
 
-  private List<FoundRecord> decode(
-      TopicPartition partition, ReadRecords read, Set<Integer> missing) {
+  private DecodedStep decodeNow(TopicPartition partition, ReadRecords read) {
+    Set<Integer> missing = new TreeSet<>();
     List<FoundRecord> found = new ArrayList<>();
     long characters = 0;
     while (found.size() < read.records().size() && characters < STEP_CHARACTERS) {
@@ -209,19 +213,26 @@ final class TopicFollower {
       found.add(one);
       characters += one.characters();
     }
-    return found;
+    return new DecodedStep(found, missing);
   }
 
   private byte[] events(
-      TopicPartition partition, long offset, ReadRecords read, List<FoundRecord> found) {
+      TopicPartition partition, long offset, ReadRecords read, DecodedStep decoded) {
+    List<FoundRecord> found = decoded.records();
     ByteArrayOutputStream events = new ByteArrayOutputStream();
+    String undecoded = topic.filter().undecoded(partition, decoded.missingSchemas());
+    if (undecoded != null) {
+      warn(events, undecoded);
+    }
     long bytes = 0;
     for (int i = 0; i < found.size() && count < topic.max(); i++) {
       ReadRecord one = read.records().get(i);
       position.advance(partition.partition(), one.record().offset() + 1);
       bytes += one.record().bytesInMemory();
-      if (topic.filter().accepts(found.get(i))) {
+      if (topic.filter().accepts(found.get(i)) && (one.isWhole() || !topic.events())) {
         write(events, one, found.get(i));
+      } else if (!one.isWhole()) {
+        warn(events, RecordFilter.tooLarge(found.get(i)));
       }
     }
     if (count == topic.max()) {
@@ -241,9 +252,17 @@ final class TopicFollower {
     return events.toByteArray();
   }
 
+  /** A named event, so that clients do not mistake it for a record. */
+  private static void warn(ByteArrayOutputStream events, String warning) {
+    events.writeBytes(
+        "event: warning\ndata: {\"warning\":%s}\n\n"
+            .formatted(RecordText.quoted(warning))
+            .getBytes(StandardCharsets.UTF_8));
+  }
+
   private void write(ByteArrayOutputStream events, ReadRecord one, FoundRecord found) {
     if (topic.events()) {
-      String event = one.isWhole() ? CloudEvents.json(one.record()) : null;
+      String event = CloudEvents.json(one.record());
       if (event != null) {
         count++;
         events.writeBytes(

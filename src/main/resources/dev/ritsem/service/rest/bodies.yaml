@@ -330,6 +330,7 @@ schemas:
     description: >-
       The `data` of one server-sent event. To resume a stream, send the last event's `id` in the `Last-Event-ID`
       header. If the stream fails, it ends with an event named `fault` whose data has only an `error` field.
+      An event named `warning`, with only a `warning` field, reports that a filter may have missed records.
     type: object
     required: [partition, offset]
     properties:

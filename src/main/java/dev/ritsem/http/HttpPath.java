@@ -143,6 +143,11 @@ public record HttpPath(
       return with(new Body(body.bytesMax(), body.inParts(), List.of(types)));
     }
 
+    /** Accepts a body that has no effect, and omits it from the API description. */
+    public Plan ignoringBody() {
+      return of();
+    }
+
     private Plan with(Body other) {
       return new Plan(method, template, about, options, login, isUnsafeGet, permission, other);
     }

@@ -99,7 +99,7 @@ final class OpenApi {
         .forEach(name -> parameters.add(parameter(name, "path", "A URL-encoded path segment.")));
     path.options().forEach((name, does) -> parameters.add(parameter(name, "query", does)));
     operation.put("parameters", parameters);
-    if (path.body().bytesMax() > 0) {
+    if (path.body().bytesMax() > 0 && !path.body().types().isEmpty()) {
       operation.put(
           "requestBody",
           Map.of(

@@ -85,24 +85,28 @@ public final class ConnectPaths {
 
   private void addChanges() {
     change(HttpMethod.POST, CONNECTORS, "Creates a connector.");
-    change(HttpMethod.DELETE, CONNECTOR, "Deletes a connector.");
+    command(HttpMethod.DELETE, CONNECTOR, "Deletes a connector.");
     change(HttpMethod.PUT, CONNECTOR + "/config", "Creates a connector or replaces its config.");
     change(HttpMethod.PATCH, CONNECTOR + "/config", "Updates part of a connector's config.");
     change(HttpMethod.PATCH, CONNECTOR + "/offsets", "Alters a stopped connector's offsets.");
-    change(HttpMethod.DELETE, CONNECTOR + "/offsets", "Resets a stopped connector's offsets.");
-    change(HttpMethod.PUT, CONNECTOR + "/pause", "Pauses a connector and its tasks.");
-    change(HttpMethod.PUT, CONNECTOR + "/resume", "Resumes a paused or stopped connector.");
-    change(HttpMethod.PUT, CONNECTOR + "/stop", "Stops a connector and shuts down its tasks.");
-    change(
+    command(HttpMethod.DELETE, CONNECTOR + "/offsets", "Resets a stopped connector's offsets.");
+    command(HttpMethod.PUT, CONNECTOR + "/pause", "Pauses a connector and its tasks.");
+    command(HttpMethod.PUT, CONNECTOR + "/resume", "Resumes a paused or stopped connector.");
+    command(HttpMethod.PUT, CONNECTOR + "/stop", "Stops a connector and shuts down its tasks.");
+    command(
         HttpMethod.PUT, CONNECTOR + "/topics/reset", "Clears a connector's list of used topics.");
     add(
         HttpPath.change(
-                HttpMethod.POST, prefix + CONNECTOR + "/restart", "Restarts a connector.", 0)
+                HttpMethod.POST,
+                prefix + CONNECTOR + "/restart",
+                "Restarts a connector.",
+                BODY_BYTES_MAX)
+            .ignoringBody()
             .option("includeTasks", "If true, also restarts the tasks.")
             .option("onlyFailed", "If true, restarts only failed instances.")
             .needs(AclOperation.ALTER)
             .answerLater(call -> forward(HttpMethod.POST, CONNECTOR + "/restart", call)));
-    change(HttpMethod.POST, CONNECTOR + "/tasks/{task}/restart", "Restarts a task.");
+    command(HttpMethod.POST, CONNECTOR + "/tasks/{task}/restart", "Restarts a task.");
     change(HttpMethod.PUT, PLUGIN + "/config/validate", "Validates a connector config.");
     change(HttpMethod.PUT, "/admin/loggers/{logger}", "Sets a logger's level.");
   }
@@ -124,6 +128,15 @@ public final class ConnectPaths {
         HttpPath.get(prefix + path, about)
             .needs(permission)
             .answerLater(call -> forward(HttpMethod.GET, path, call)));
+  }
+
+  /** A change that needs no body. Workers tolerate one, so the node does too. */
+  private void command(HttpMethod method, String path, String about) {
+    add(
+        HttpPath.change(method, prefix + path, about, BODY_BYTES_MAX)
+            .ignoringBody()
+            .needs(AclOperation.ALTER)
+            .answerLater(call -> forward(method, path, call)));
   }
 
   private void change(HttpMethod method, String path, String about) {

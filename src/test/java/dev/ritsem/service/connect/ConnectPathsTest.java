@@ -2,6 +2,8 @@ package dev.ritsem.service.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import dev.ritsem.testkit.FreePorts;
 import dev.ritsem.testkit.StartedNode;
@@ -135,10 +137,15 @@ class ConnectPathsTest {
 
   private HttpResponse<String> call(String user, String method, String path, String body)
       throws IOException, InterruptedException {
+    return send(user, method, URI.create(url + path), body);
+  }
+
+  private HttpResponse<String> send(String user, String method, URI uri, String body)
+      throws IOException, InterruptedException {
     String login =
         Base64.getEncoder().encodeToString((user + ":secret").getBytes(StandardCharsets.UTF_8));
     return client.send(
-        HttpRequest.newBuilder(URI.create(url + path))
+        HttpRequest.newBuilder(uri)
             .header("Authorization", "Basic " + login)
             .method(method, BodyPublishers.ofString(body))
             .build(),
@@ -159,6 +166,31 @@ class ConnectPathsTest {
         .containsEntry("content-type", List.of("application/json"));
     assertThat(received)
         .containsExactly("PUT /connectors/a%2Fb%20%3F/config?x=1%262 false {\"tasks.max\":\"1\"}");
+  }
+
+  @Test
+  void anUnusedBodyIsToleratedButNotAdvertised() throws Exception {
+    name(address());
+    JsonNode paths =
+        new ObjectMapper()
+            .readTree(send("root", "GET", URI.create(url).resolve("/openapi"), "").body())
+            .path("paths");
+    String connector = "/connect/connectors/{connector}";
+
+    assertThat(paths.required(connector + "/config").findValues("requestBody")).hasSize(2);
+    for (String path :
+        List.of(
+            "",
+            "/pause",
+            "/resume",
+            "/stop",
+            "/restart",
+            "/topics/reset",
+            "/tasks/{task}/restart")) {
+      assertThat(paths.required(connector + path).findValues("requestBody")).as(path).isEmpty();
+    }
+    assertThat(call("root", "PUT", "/connectors/shop/pause", "{}").statusCode()).isEqualTo(201);
+    assertThat(call("root", "POST", "/connectors/shop/restart", "{}").statusCode()).isEqualTo(201);
   }
 
   @Test

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** What the brokers refuse, in the words of the console: the reason, and the next step. */
 final class ActionFaults {
   private static final int BAD_REQUEST = 400;
-  private static final int FORBIDDEN = 403;
   private static final int UNAVAILABLE = 503;
 
   /** The next step after an error. */
@@ -55,9 +54,8 @@ final class ActionFaults {
       return new HttpException(fault.status(), sentence(fault));
     }
     if (cause instanceof AuthorizationException) {
-      return new HttpException(
-          FORBIDDEN,
-          permission.explain(call.access(), call.parts().getOrDefault(permission.parameter(), "")));
+      return permission.denial(
+          call.access(), call.parts().getOrDefault(permission.parameter(), ""));
     }
     if (cause instanceof TimeoutException
         || cause instanceof java.util.concurrent.TimeoutException) {

@@ -1,5 +1,6 @@
 package dev.ritsem.service.console.action;
 
+import dev.ritsem.http.HttpException;
 import dev.ritsem.model.ShellWords;
 import dev.ritsem.security.access.RequestAccess;
 import java.util.Locale;
@@ -42,20 +43,17 @@ record Permission(AclOperation operation, ResourceType type, String option) {
                 ? access.allowsOnAny(operation, type)
                     || access.allowsQuietly(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
                 : access.allowsQuietly(operation, type, name);
-    return allowed ? null : explain(access, name);
+    return allowed ? null : denial(access, name).getMessage();
   }
 
   /** Which permission is needed, and who can give it. */
-  String explain(RequestAccess access, String name) {
-    String user = access.request().principal().getName();
-    return "%s may not do this: it needs the %s permission on the %s. An administrator can grant it with: ritsem acls allow %s %s"
-        .formatted(
-            user,
-            SecurityUtils.operationName(operation),
-            parameter(),
-            ShellWords.option("--user", user),
-            type == ResourceType.CLUSTER
-                ? option
-                : ShellWords.option(option, name.isEmpty() ? "NAME" : name));
+  HttpException denial(RequestAccess access, String name) {
+    return HttpException.missingPermission(
+        access,
+        SecurityUtils.operationName(operation),
+        parameter(),
+        type == ResourceType.CLUSTER
+            ? option
+            : ShellWords.option(option, name.isEmpty() ? "NAME" : name));
   }
 }

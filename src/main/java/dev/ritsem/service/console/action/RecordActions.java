@@ -157,7 +157,7 @@ final class RecordActions {
     if (to != null
         && failure instanceof AuthorizationException
         && READ.missing(call.access(), call.part("topic")) == null) {
-      return WRITE.explain(call.access(), to);
+      return String.valueOf(WRITE.denial(call.access(), to).getMessage());
     }
     return failure == null ? "" : String.valueOf(failure.getMessage());
   }

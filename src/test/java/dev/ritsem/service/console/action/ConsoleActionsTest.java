@@ -564,7 +564,7 @@ class ConsoleActionsTest {
   void whatTheUserMayNotDoIsRefusedByTheBrokersWithTheNextStep() throws Exception {
     for (String path : List.of("/api/topics/salaries", "/api/topics/salaries/records")) {
       assertThat(call("ada", "DELETE", path, "", 403).path("error").asText())
-          .contains("ada may not do this", "ritsem acls allow --user ada --delete salaries");
+          .contains("ada is not authorized", "ritsem acls allow --user ada --delete salaries");
     }
     assertThat(call("ada", "POST", "/api/topics", "{\"name\":\"bobs\"}", 403).toString())
         .contains("the Create permission on the topic");
@@ -575,7 +575,7 @@ class ConsoleActionsTest {
   @Test
   void aPageCanKnowBeforeWhatTheUserMayNotDo() throws Exception {
     JsonNode ofSalaries = call("ada", "GET", "/api/permissions?topic=salaries", "", 200);
-    assertThat(ofSalaries.path("delete-topic").asText()).startsWith("ada may not do this");
+    assertThat(ofSalaries.path("delete-topic").asText()).startsWith("ada is not authorized");
     assertThat(call("ada", "GET", "/api/permissions", "", 200).has("create-topic")).isFalse();
     assertThat(call("ada", "GET", "/api/permissions?topic=ada.x", "", 200).has("delete-topic"))
         .isFalse();

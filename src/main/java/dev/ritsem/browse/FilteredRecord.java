@@ -1,31 +1,25 @@
 package dev.ritsem.browse;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A record while a {@link RecordFilter} looks at it. Its value is parsed once, if at all. */
+/** A record while a {@link RecordFilter} looks at it. */
 final class FilteredRecord {
-  /** Numbers keep their digits, so that a search for the text 7.90 finds 7.90. */
-  private static final JsonMapper JSON =
-      JsonMapper.builder()
-          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-          .build();
+  private static final JsonFactory JSON = new JsonFactory();
 
   /** Longer texts are no numbers, so that comparisons stay cheap. */
   private static final int DIGITS_MAX = 100;
 
   private final FoundRecord record;
-  private @Nullable JsonNode json;
 
   /**
    * A part of the record.
@@ -88,38 +82,54 @@ final class FilteredRecord {
         .flatMap(header -> bytes(header.value()));
   }
 
-  /** A member of a value that is JSON; nothing if there is none. */
+  /**
+   * A field of a JSON value, if it exists. The value is streamed, because its tree can take fifty
+   * times as much memory as its text.
+   */
   Stream<Part> field(List<String> path) {
-    JsonNode found = json();
-    for (String name : path) {
-      found =
-          found.isArray()
-                  && !name.isEmpty()
-                  && name.length() < 9
-                  && name.chars().allMatch(Character::isDigit)
-              ? found.path(Integer.parseInt(name))
-              : found.path(name);
-    }
-    if (found.isMissingNode()) {
+    try (JsonParser json = JSON.createParser(record.value().text())) {
+      return json.nextToken() == null ? Stream.empty() : Stream.ofNullable(find(json, path));
+    } catch (IOException e) {
+      // The value is not JSON, so it has no fields.
       return Stream.empty();
     }
-    return Stream.of(
-        new Part(
-            found.isValueNode() ? found.asText() : found.toString(),
-            found.isNumber() ? found.decimalValue() : null));
   }
 
-  private JsonNode json() {
-    JsonNode parsed = json;
-    if (parsed == null) {
-      try {
-        parsed = JSON.readTree(record.value().text());
-      } catch (JsonProcessingException e) {
-        // No JSON: it has no fields.
-        parsed = MissingNode.getInstance();
-      }
-      json = parsed;
+  /** Consumes the parser's current value. If a name is repeated, the last occurrence wins. */
+  private static @Nullable Part find(JsonParser json, List<String> path) throws IOException {
+    JsonToken first = json.currentToken();
+    if (path.isEmpty()) {
+      String text = first.isStructStart() ? compact(json) : json.getText();
+      return new Part(text, first.isNumeric() ? number(text) : null);
     }
-    return parsed;
+    if (!first.isStructStart()) {
+      return null;
+    }
+    Part found = null;
+    for (int index = 0; !json.nextValue().isStructEnd(); index++) {
+      String name = first == JsonToken.START_ARRAY ? Integer.toString(index) : json.currentName();
+      if (name.equals(path.get(0))) {
+        found = find(json, path.subList(1, path.size()));
+      } else {
+        json.skipChildren();
+      }
+    }
+    return found;
+  }
+
+  /** Numbers keep their digits, so that a search for the text 7.90 finds 7.90. */
+  private static String compact(JsonParser json) throws IOException {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator copy = JSON.createGenerator(text)) {
+      copy.copyCurrentEvent(json);
+      while (!copy.getOutputContext().inRoot()) {
+        if (json.nextToken().isNumeric()) {
+          copy.writeNumber(json.getText());
+        } else {
+          copy.copyCurrentEvent(json);
+        }
+      }
+    }
+    return text.toString();
   }
 }

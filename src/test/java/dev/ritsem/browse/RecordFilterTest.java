@@ -3,6 +3,8 @@ package dev.ritsem.browse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -97,6 +99,41 @@ class RecordFilterTest {
     assertThatThrownBy(() -> RecordFilter.parse(conditions))
         .isInstanceOf(InvalidRequestException.class)
         .hasMessageStartingWith("Conditions, position " + message);
+  }
+
+  @Test
+  void aFieldOfALargeValueIsFoundWithoutBuildingATree() {
+    String value = "{\"big\":[%s0],\"a\":1}".formatted("[[[[]]]],".repeat(200_000));
+    FoundRecord record = withValue(value);
+    RecordFilter filter = RecordFilter.parse("value.a=1");
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    assertThat(filter.accepts(record)).isTrue();
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(5L * value.length());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{\"a\":1,\"a\":2} | value.a=2 | true",
+        "{\"a\":{\"b\":1},\"a\":2} | value.a.b=1 | false",
+        "{\"a\":1,\"b\":1e99999999999} | value.a=1 | true",
+        "{\"a\":[ 1.50, {} ]} | value.a~[1.50,{}] | true",
+        "{\"a\":null} | value.a=null | true",
+        "[[0],{\"0\":1}] | value.1.0=1 | true",
+        "{\"a\":1 | value.a=1 | false",
+        "[1 | value.0=1 | false",
+        "'' | value.a=1 | false"
+      })
+  void fieldsOfUnusualJson(String value, String conditions, boolean matches) {
+    assertThat(RecordFilter.parse(conditions).accepts(withValue(value))).isEqualTo(matches);
+  }
+
+  private static FoundRecord withValue(String value) {
+    return new FoundRecord("orders", 0, 0, 0, text(""), text(value), List.of());
   }
 
   @Test

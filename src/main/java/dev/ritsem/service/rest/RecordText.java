@@ -40,7 +40,11 @@ final class RecordText {
         if (parser.nextToken() == null) {
           return null;
         }
-        json.copyCurrentEventExact(parser);
+        if (parser.currentToken().isNumeric()) {
+          json.writeNumber(parser.getText());
+        } else {
+          json.copyCurrentEvent(parser);
+        }
       } while (!json.getOutputContext().inRoot());
       if (parser.nextToken() != null) {
         return null;

@@ -70,6 +70,15 @@ class CloudEventsTest {
   }
 
   @Test
+  void aNumberWithAHugeExponentIsCopiedAsWritten() {
+    String event = EVENT.replace("1.50", "1e99999999999");
+
+    assertThat(
+            CloudEvents.json(stored(read(CloudEvents.STRUCTURED, Map.of(), event, false).get(0))))
+        .isEqualTo(event);
+  }
+
+  @Test
   void eachEventOfABatchIsARecord() {
     assertThat(
             read(

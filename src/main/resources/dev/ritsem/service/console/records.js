@@ -44,6 +44,11 @@ function readPage(topic, parameters, receive) {
 // Why a page may lack records.
 const warningsOf = page => [...page.missing || [], page.warning, page.error, !page.done && 'the search has not finished'].filter(Boolean);
 
+function truncationOf(records) {
+  const truncated = records.filter(record => record.truncated).length;
+  return truncated > 0 ? [plural(truncated, 'record') + ' truncated'] : [];
+}
+
 const isResendable = record => !/ABORTED|PENDING/.test(record.transaction);
 
 // Reads all pages of a search, and calls `receive` once: with { records } reduced by `keep`, or with { error }. Returns a function that cancels it.
@@ -131,13 +136,13 @@ export function RecordBrowser({ topic, partitions }) {
         ${canFollow && html`<button class="plain" onClick=${() => setPaused(!paused)}>${paused ? 'Resume' : 'Pause'}</button>`}
         ${page.done && resendable.length > 0 && (where || !canFollow) && html`<${Resend} records=${resendable} search=${search} label="Resend page" />`}
         <${Display} view=${view} />
-        <button class="plain" disabled=${records.length === 0} onClick=${() => download(topic + '.json', JSON.stringify({ warnings: warningsOf(page), hasOlder: page.hasOlder, hasNewer: page.hasNewer, records }, null, 2))}>Download</button>
+        <button class="plain" disabled=${records.length === 0} onClick=${() => download(topic + '.json', JSON.stringify({ warnings: [...warningsOf(page), ...truncationOf(records)], hasOlder: page.hasOlder, hasNewer: page.hasNewer, records }, null, 2))}>Download</button>
         ${pager()}</div></div>
     ${isSearching && page.total > 0 && html`<progress max=${page.total} value=${page.searched}></progress>`}
     ${page.missing?.length > 0 && html`<p class="bad small">Some records are missing: ${page.missing.slice(0, 5).join('; ')}${page.missing.length > 5 && '; …'}</p>`}
     ${page.warning && html`<p class="warn small">Results may be incomplete: ${page.warning}.</p>`}
     ${!isPageable.current && html`<p class="warn small">This topic has too many partitions to page through all at once. Choose a partition.</p>`}
-    <div class="panel table">${records.length === 0 ? html`<p class="empty">${isSearching ? 'Loading…' : where ? 'No records match the filter.' : 'No records.'}</p>`
+    <div class="panel table">${records.length === 0 ? html`<p class="empty">${isSearching ? 'Loading…' : warningsOf(page).length > 0 ? 'The search is incomplete.' : where ? 'No records match the filter.' : 'No records.'}</p>`
       : html`<${Table} records=${records} view=${view} onOpen=${() => setPaused(true)} />`}</div>
     ${records.length > 10 && html`<div class="status"><span></span><div class="actions">${pager()}</div></div>`}`;
 }

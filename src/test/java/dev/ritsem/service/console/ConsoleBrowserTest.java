@@ -192,9 +192,7 @@ class ConsoleBrowserTest {
     browser.click("← Newer");
     awaitOffsets("1000-981");
 
-    browser.evaluate(
-        "{ const create = URL.createObjectURL; URL.createObjectURL = blob => { blob.text().then(text => window.saved = JSON.parse(text)); return create(blob); }; HTMLAnchorElement.prototype.click = () => {}; }");
-    browser.click("Download");
+    download();
     browser.await("Object.keys(window.saved || {}).join()", "warnings,hasOlder,hasNewer,records");
 
     browser.click("Resend page");
@@ -212,6 +210,33 @@ class ConsoleBrowserTest {
     awaitOffsets("2001-1982");
     assertThat(browser.errors()).singleElement().asString().contains("status of 400");
     browser.forgetErrors();
+  }
+
+  @Test
+  void aDownloadWarnsOfTruncatedRecordsAndAFailedSearchIsNotEmpty() throws Exception {
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", cluster.bootstrapServers()),
+            new StringSerializer(),
+            new StringSerializer())) {
+      producer.send(new ProducerRecord<>("long", "long-key", "x".repeat(30_000))).get();
+    }
+
+    browser.open(url + "/topics/long");
+    browser.awaitText("long-key");
+    download();
+    browser.await("window.saved?.warnings.join()", "1 record truncated");
+
+    browser.open(url + "/topics/long?partition=99");
+    browser.awaitText("has no partition 99");
+    assertThat(browser.text()).doesNotContain("No records");
+  }
+
+  /** Downloads the page into {@code window.saved}. */
+  private void download() {
+    browser.evaluate(
+        "{ const create = URL.createObjectURL; URL.createObjectURL = blob => { blob.text().then(text => window.saved = JSON.parse(text)); return create(blob); }; HTMLAnchorElement.prototype.click = () => {}; }");
+    browser.click("Download");
   }
 
   private void awaitOffsets(String range) {

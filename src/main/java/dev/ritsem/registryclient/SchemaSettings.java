@@ -26,6 +26,10 @@ public final class SchemaSettings {
       Stream.concat(
               Stream.of(
                   Setting.ofList(URL_NAME)
+                      // DescribeConfigs and the console show this setting.
+                      .rule(
+                          "URLs without credentials, which belong in " + PREFIX + USER_INFO,
+                          urls -> urls.stream().noneMatch(url -> url.contains("@")))
                       .documentation(
                           "URLs of an external schema registry from which the console fetches key"
                               + " and value schemas. Default: the built-in registry.")

@@ -9,6 +9,10 @@ final class YamlText {
   private static final Pattern PLAIN =
       Pattern.compile("(?!(?i:true|false|null|yes|no|on|off|y|n)$)[A-Za-z][\\w./-]*");
 
+  /** Characters that JSON leaves unescaped, but that YAML forbids or treats as line breaks. */
+  private static final Pattern SPECIAL =
+      Pattern.compile("[\\x7f-\\x9f\\u2028\\u2029\\ufffe\\uffff]");
+
   private YamlText() {}
 
   static String of(JsonNode value) {
@@ -50,6 +54,10 @@ final class YamlText {
 
   /** A text as it is, or in the quotes of JSON, which YAML understands. */
   private static String scalar(String text) {
-    return PLAIN.matcher(text).matches() ? text : JsonOutput.line(text);
+    return PLAIN.matcher(text).matches()
+        ? text
+        : SPECIAL
+            .matcher(JsonOutput.line(text))
+            .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
   }
 }

@@ -104,7 +104,7 @@ final class RecordFormat {
       out.write(bytes(format.element(json(record))));
       return;
     }
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    List<byte[]> line = new ArrayList<>();
     if (prints("print.timestamp", false)) {
       add(line, timestampName(record.timestampType()) + ":" + record.timestamp());
     }
@@ -123,23 +123,25 @@ final class RecordFormat {
     if (prints("print.value", true)) {
       add(line, decoded(record, record.value(), values));
     }
-    line.writeBytes(bytes(properties.getOrDefault("line.separator", "\n")));
-    line.writeTo(out);
+    line.add(bytes(properties.getOrDefault("line.separator", "\n")));
+    ByteArrayOutputStream joined = new ByteArrayOutputStream();
+    line.forEach(joined::writeBytes);
+    joined.writeTo(out);
   }
 
   private boolean prints(String property, boolean byDefault) {
     return Boolean.parseBoolean(properties.getOrDefault(property, Boolean.toString(byDefault)));
   }
 
-  private void add(ByteArrayOutputStream line, String text) {
+  private void add(List<byte[]> line, String text) {
     add(line, bytes(text));
   }
 
-  private void add(ByteArrayOutputStream line, byte @Nullable [] field) {
-    if (line.size() > 0) {
-      line.writeBytes(bytes(properties.getOrDefault("key.separator", "\t")));
+  private void add(List<byte[]> line, byte @Nullable [] field) {
+    if (!line.isEmpty()) {
+      line.add(bytes(properties.getOrDefault("key.separator", "\t")));
     }
-    line.writeBytes(field == null ? bytes(properties.getOrDefault("null.literal", "null")) : field);
+    line.add(field == null ? bytes(properties.getOrDefault("null.literal", "null")) : field);
   }
 
   private byte @Nullable [] decoded(

@@ -37,6 +37,20 @@ class RecordFormatTest {
   }
 
   @Test
+  void anEmptyKeyKeepsItsSeparator() throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    new RecordFormat(
+            Map.of("print.key", "true"),
+            OutputOption.Format.TABLE,
+            null,
+            new PrintWriter(Writer.nullWriter()))
+        .write(new ConsumerRecord<>("t", 0, 0, bytes(""), bytes("value")), out);
+
+    assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("\tvalue\n");
+  }
+
+  @Test
   void jsonIsOneObjectALine() throws IOException {
     assertThat(format(Map.of(), true))
         .isEqualTo(

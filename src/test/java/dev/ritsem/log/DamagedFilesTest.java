@@ -62,6 +62,8 @@ class DamagedFilesTest {
     Random random = Seeds.random(seed);
     SimulatedDisk disk = new SimulatedDisk();
     LogDirectory directory = open(disk);
+    // Every node has this journal. Without it, each reopening would count as a first start.
+    disk.createDirectories(DATA.resolve("ritsem-decisions"));
     Log log = open(disk, directory, 0);
     write(log, directory, random);
     Content before = content(log);

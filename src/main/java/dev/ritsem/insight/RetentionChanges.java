@@ -37,10 +37,18 @@ public final class RetentionChanges {
     if (name.equals(REMOTE)) {
       return Boolean.parseBoolean(from) && !Boolean.parseBoolean(to);
     }
-    // The policy in force stays if its change is refused.
-    String policy = before.getOrDefault(POLICY, DELETE) + "," + after.getOrDefault(POLICY, "");
-    boolean counts = !name.startsWith("retention.") || members(policy).contains(DELETE);
+    boolean counts = !name.startsWith("retention.") || retentionMayApply(before, after);
     return LIMITS.contains(name) && counts && (to == null || limit(to) < limit(from));
+  }
+
+  /**
+   * A new policy that can delete records may be refused, and then the old policy stays in force.
+   */
+  private static boolean retentionMayApply(Map<String, String> before, Map<String, String> after) {
+    String policy = after.get(POLICY);
+    boolean oldMayStay = deletesRecords(POLICY, policy, before, after);
+    return (policy != null && members(policy).contains(DELETE))
+        || (oldMayStay && members(before.getOrDefault(POLICY, DELETE)).contains(DELETE));
   }
 
   /** Without a limit, the largest number. */

@@ -145,6 +145,17 @@ class PlannerTest {
   }
 
   @Test
+  void retentionShrinksInTheSameChangeThatRemovesTheDeletePolicy() {
+    ModelCluster cluster = cluster(present("t", "cleanup.policy=compact,delete"));
+    String files = topic("t", "config: { cleanup.policy: compact, retention.ms: 1 }");
+
+    Plan plan = plan(cluster, files, nothingAllowed());
+
+    assertThat(plan.refused()).isEmpty();
+    assertThat(plan.changes()).hasSize(1);
+  }
+
+  @Test
   void partitionsAreNeverRemoved() {
     Plan plan =
         plan(cluster(present("t")), topic("t", "partitions: 2"), new PlanOptions(ALL, "a", null));

@@ -234,7 +234,8 @@ class IdlingTest {
     /** A producer that has not seen the last answer. */
     private void repeatLast(ReplicationTestNode node, int partition) {
       int last = known[partition].acknowledged - 1;
-      if (last >= 0) {
+      // Such a producer cannot have sent five more batches, which would make six in flight.
+      if (last >= 0 && known[partition].sent - last <= PIPELINED_MAX) {
         Patience.await(
             "it is acknowledged again",
             () -> {

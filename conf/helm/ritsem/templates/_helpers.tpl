@@ -22,6 +22,6 @@ log.dirs=/var/lib/kafka/data/log
 ritsem.http.address=0.0.0.0:8080
 {{- range $name, $value := .Values.config }}
 {{- /* Without toJson, Helm prints large numbers in scientific notation. */}}
-{{ $name }}={{ if kindIs "string" $value }}{{ replace "\\" "\\\\" $value }}{{ else }}{{ toJson $value }}{{ end }}
+{{ $name }}={{ if or (kindIs "string" $value) (kindIs "slice" $value) }}{{ join "," $value | replace "\\" "\\\\" | replace "\n" "\\n" }}{{ else }}{{ toJson $value }}{{ end }}
 {{- end }}
 {{- end }}

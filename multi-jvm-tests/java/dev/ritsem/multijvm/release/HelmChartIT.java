@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.ritsem.multijvm.Checkout;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Properties;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +84,21 @@ class HelmChartIT {
     assertThat(changed.serverProperties().lines()).contains("log.retention.bytes=10737418240");
     assertThat(changed.statefulSet().path("template"))
         .isNotEqualTo(HelmChart.render().statefulSet().path("template"));
+  }
+
+  @Test
+  void listsAndMultilineSettingsKeepTheirValues(@TempDir Path directory) throws IOException {
+    Path values =
+        Files.writeString(
+            directory.resolve("values.yaml"),
+            "config: {log.cleanup.policy: [compact, delete], ssl.truststore.certificates: \"a\\nb\"}");
+    Properties settings = new Properties();
+
+    settings.load(new StringReader(HelmChart.render("--values=" + values).serverProperties()));
+
+    assertThat(settings)
+        .containsEntry("log.cleanup.policy", "compact,delete")
+        .containsEntry("ssl.truststore.certificates", "a\nb");
   }
 
   @Test

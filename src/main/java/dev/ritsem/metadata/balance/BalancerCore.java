@@ -358,10 +358,7 @@ public final class BalancerCore {
           new BalanceImage(
               state.paused(), state.requested(), settled, state.leaving(), state.moving());
     }
-    if (command == null) {
-      return plan(image.with(BalanceImage.PART, state), settings, settings.scope(), loads, nowMs);
-    }
-    BalanceImage after = BalanceControl.after(state, command);
+    BalanceImage after = command == null ? state : BalanceControl.after(state, command);
     return plan(
         image.with(BalanceImage.PART, after),
         settings,

@@ -286,6 +286,19 @@ class BalancerCoreTest {
   }
 
   @Test
+  void theReportListsTheMovesOfARequestedRebalance() {
+    pass(Duration.ofMinutes(10));
+    for (int i = 0; i < TOPICS; i++) {
+      cluster.assigned("more" + i, 0, 1);
+    }
+    assertThat(core.preview(cluster.image, settings, null, loads(), now).moves()).isEmpty();
+
+    control(Command.START);
+
+    assertThat(core.preview(cluster.image, settings, null, loads(), now).moves()).isNotEmpty();
+  }
+
+  @Test
   void saysWhenALostReplicaCannotBeReplaced() {
     cluster.assigned("everywhere", 0, 1, 2, 3);
     pass(Duration.ofMinutes(10));

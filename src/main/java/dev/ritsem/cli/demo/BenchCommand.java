@@ -48,7 +48,7 @@ import picocli.CommandLine.Option;
       "Without --bootstrap-server, the benchmark starts an embedded node on a free port with a",
       "temporary data directory.",
       "",
-      "Other benchmarks:",
+      "Other benchmarks, available only in a source checkout:",
       "  ritsem bench embedded              startup time of an embedded node",
       "  ritsem bench compare [ARGUMENTS]   compare Ritsem with Apache Kafka",
       "  ritsem bench streams [ARGUMENTS]   compare the streams API with Alpakka Kafka",

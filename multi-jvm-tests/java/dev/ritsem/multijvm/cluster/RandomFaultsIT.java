@@ -1,5 +1,6 @@
 package dev.ritsem.multijvm.cluster;
 
+import dev.ritsem.multijvm.NodeOptions;
 import dev.ritsem.multijvm.RealCluster;
 import dev.ritsem.multijvm.RealNode;
 import dev.ritsem.multijvm.Seed;
@@ -29,7 +30,12 @@ class RandomFaultsIT {
   private static final int LONGEST_MS = 6_000;
   private static final String TOPIC = "random-faults";
 
-  @RegisterExtension final RealCluster cluster = RealCluster.of(3).behindProxies();
+  /** Only the scrubber finds damage in a follower's records, which no consumer reads. */
+  @RegisterExtension
+  final RealCluster cluster =
+      RealCluster.of(3)
+          .behindProxies()
+          .with(NodeOptions.defaults().with("ritsem.scrub.interval.ms", "60000"));
 
   /** What can go wrong with one node. */
   private enum Fault {

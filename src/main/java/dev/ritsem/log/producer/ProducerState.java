@@ -1,6 +1,10 @@
 package dev.ritsem.log.producer;
 
 import dev.ritsem.record.RecordBatch;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of an idempotent producer in a partition: its epoch, its newest batches (at most
@@ -16,6 +20,14 @@ public final class ProducerState {
   static final long NO_OFFSET = -1;
   static final int NO_COORDINATOR_EPOCH = -1;
 
+  private static final int NO_LEADER_EPOCH = -1;
+
+  /** Enough for two leader epochs in quick succession, as at the end of a reassignment. */
+  private static final int EARLIER_BATCHES_MAX = 2 * BATCHES_MAX;
+
+  /** In offsets. Sequences wrap after twice as many records, and then belong to new batches. */
+  private static final int RETRY_DISTANCE_MAX = 1 << 30;
+
   private final long producerId;
   private short epoch = NO_EPOCH;
   private int coordinatorEpoch = NO_COORDINATOR_EPOCH;
@@ -29,6 +41,16 @@ public final class ProducerState {
   private final long[] timestamps = new long[BATCHES_MAX];
   private int oldest;
   private int count;
+
+  /** The leader epoch of the newest batch. Unknown after a snapshot was loaded. */
+  private int leaderEpoch = NO_LEADER_EPOCH;
+
+  /**
+   * The last batches of earlier leaders, newest first; not part of snapshots. Kafka's Java producer
+   * keeps writing to a new leader while it waits for the old one, so it can retry these after any
+   * number of later batches (KAFKA-9199).
+   */
+  private List<ProducerBatch> ofEarlierLeaders = List.of();
 
   ProducerState(long producerId) {
     this.producerId = producerId;
@@ -47,6 +69,8 @@ public final class ProducerState {
     System.arraycopy(timestamps, 0, copy.timestamps, 0, BATCHES_MAX);
     copy.oldest = oldest;
     copy.count = count;
+    copy.leaderEpoch = leaderEpoch;
+    copy.ofEarlierLeaders = ofEarlierLeaders;
     return copy;
   }
 
@@ -112,20 +136,29 @@ public final class ProducerState {
         timestamps[at]);
   }
 
-  /** The position of the same batch among the known ones, or -1. */
-  int findDuplicate(RecordBatch batch) {
+  /** The known batch that this one repeats, or null. */
+  @Nullable ProducerBatch findDuplicate(RecordBatch batch) {
     if (batch.producerEpoch() != epoch) {
-      return -1;
+      return null;
     }
     int lastSequence = batch.lastSequence();
     int offsetDelta = batch.lastOffsetDelta();
     for (int i = 0; i < count; i++) {
       int at = (oldest + i) % BATCHES_MAX;
       if (lastSequences[at] == lastSequence && offsetDeltas[at] == offsetDelta) {
-        return i;
+        return batch(i);
       }
     }
-    return -1;
+    if (isNext(batch.baseSequence())) {
+      return null;
+    }
+    return ofEarlierLeaders.stream()
+        .filter(
+            one ->
+                one.firstSequence() == batch.baseSequence() && one.lastSequence() == lastSequence)
+        .filter(one -> lastOffset() - one.lastOffset() < RETRY_DISTANCE_MAX)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Whether a sequence follows the newest one; they wrap from the largest int to 0. */
@@ -138,6 +171,7 @@ public final class ProducerState {
   /** Adds an appended batch of records. */
   void add(RecordBatch batch) {
     moveToEpoch(batch.producerEpoch());
+    moveToLeaderEpoch(batch.partitionLeaderEpoch());
     add(batch.lastSequence(), batch.lastOffset(), batch.lastOffsetDelta(), batch.maxTimestamp());
     if (batch.isTransactional() && !hasOpenTransaction()) {
       transactionFirstOffset = batch.baseOffset();
@@ -209,7 +243,21 @@ public final class ProducerState {
       epoch = newEpoch;
       oldest = 0;
       count = 0;
+      ofEarlierLeaders = List.of();
     }
+  }
+
+  private void moveToLeaderEpoch(int newEpoch) {
+    if (newEpoch != leaderEpoch && leaderEpoch != NO_LEADER_EPOCH) {
+      Stream<ProducerBatch> newestFirst =
+          IntStream.range(0, count).mapToObj(age -> batch(count - 1 - age));
+      ofEarlierLeaders =
+          Stream.concat(newestFirst, ofEarlierLeaders.stream())
+              .distinct()
+              .limit(EARLIER_BATCHES_MAX)
+              .toList();
+    }
+    leaderEpoch = newEpoch;
   }
 
   private int newest() {

@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  * log's writer touches this.
  */
 public final class ProducerStates {
-  /** Each takes some 250 bytes, and a client can use a new id for each record. */
+  /**
+   * Each takes some 250 bytes, or up to 700 after leader changes, and a client can use a new id for
+   * each record.
+   */
   static final int PRODUCERS_MAX = 100_000;
 
   /** Idle producers are removed earlier if there are many; their clients gave up long before. */
@@ -149,9 +152,9 @@ public final class ProducerStates {
     RecordBatch first = RecordBatch.at(batches, batches.position());
     if (first.hasProducerId() && !first.isControl() && hasSequence(first)) {
       ProducerState known = producers.get(first.producerId());
-      int duplicate = known == null ? -1 : known.findDuplicate(first);
-      if (known != null && duplicate >= 0) {
-        return known.batch(duplicate);
+      ProducerBatch duplicate = known == null ? null : known.findDuplicate(first);
+      if (duplicate != null) {
+        return duplicate;
       }
     }
     if (first.sizeInBytes() != batches.remaining()) {

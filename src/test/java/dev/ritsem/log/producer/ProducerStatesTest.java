@@ -29,6 +29,7 @@ class ProducerStatesTest {
 
   private final ProducerStates producers = new ProducerStates(new TopicPartition("t", 0));
   private long nextOffset;
+  private int leaderEpoch;
 
   private static ByteBuffer batch(int epoch, int sequence, int records) {
     return TestBatches.idempotent(PRODUCER, epoch, sequence, NOW_MS, records).buffer();
@@ -40,7 +41,7 @@ class ProducerStatesTest {
 
   private void append(ByteBuffer buffer, TransactionTerms terms) {
     RecordBatch batch = RecordBatch.at(buffer, buffer.position());
-    batch.assign(nextOffset, 0);
+    batch.assign(nextOffset, leaderEpoch);
     assertThat(producers.check(buffer, terms)).as("not a repeat").isNull();
     producers.update(batch, null);
     nextOffset = batch.nextOffset();
@@ -78,6 +79,45 @@ class ProducerStatesTest {
     assertThat(producers.expire(NOW_MS + 3_000_000, 86_400_000))
         .isEqualTo(ProducerStates.PRODUCERS_MAX - 1);
     append(another);
+  }
+
+  /** Ten batches of one record from each leader. */
+  private void appendUnderLeaders(int leaders) {
+    for (int sequence = 0; sequence < 10 * leaders; sequence++) {
+      leaderEpoch = sequence / 10;
+      append(batch(0, sequence, 1));
+    }
+  }
+
+  @Test
+  void theLastBatchesOfTwoEarlierLeadersAreRecognized() {
+    appendUnderLeaders(4);
+
+    for (int sequence : new int[] {15, 19, 25, 29, 35, 39}) {
+      assertThat(check(batch(0, sequence, 1)))
+          .isEqualTo(new ProducerBatch(sequence, sequence, sequence, sequence, NOW_MS));
+    }
+    for (int sequence : new int[] {9, 14, 24, 34}) {
+      assertRefused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> check(batch(0, sequence, 1)));
+    }
+    assertRefused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> check(batch(0, 28, 2)));
+  }
+
+  @Test
+  void aNewProducerEpochDoesNotRepeatTheBatchesOfAnEarlierLeader() {
+    appendUnderLeaders(2);
+    append(batch(1, 0, 1));
+
+    assertRefused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> check(batch(1, 9, 1)));
+  }
+
+  @Test
+  void theBatchesOfAnEarlierLeaderAreForgottenBeforeSequencesCanWrap() {
+    appendUnderLeaders(2);
+    nextOffset += 1 << 30;
+    append(batch(0, 20, 1));
+
+    assertRefused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, () -> check(batch(0, 9, 1)));
   }
 
   private void appendAtSecondTry(ByteBuffer buffer) {

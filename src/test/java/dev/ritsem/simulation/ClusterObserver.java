@@ -341,12 +341,6 @@ final class ClusterObserver {
     }
   }
 
-  boolean isCommitted(TopicIdPartition id, long producerId, int baseSequence) {
-    return Objects.requireNonNull(partitions.get(id)).log().batches().stream()
-        .anyMatch(
-            batch -> batch.producerId() == producerId && batch.baseSequence() == baseSequence);
-  }
-
   /**
    * Whether the log has accepted an old batch of a producer again, after all its records were
    * deleted. It then refuses the next one, and a Kafka client begins a new epoch (KIP-360).

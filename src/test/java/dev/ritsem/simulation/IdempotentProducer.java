@@ -61,19 +61,10 @@ final class IdempotentProducer implements SimulatedProducer {
             lastError);
   }
 
-  /**
-   * Whether everything is in the log. Usually it is acknowledged then; but a broker that starts
-   * again knows only the newest batch of a producer, as Kafka's does, and cannot say of the one
-   * before it that it is there.
-   */
   @Override
   public boolean isDone() {
     return stopped
-        && (observer.hasRepeatedSequence(client.partition(), producerId)
-            || outstanding.stream()
-                .allMatch(
-                    batch ->
-                        observer.isCommitted(client.partition(), producerId, batch.sequence())));
+        && (outstanding.isEmpty() || observer.hasRepeatedSequence(client.partition(), producerId));
   }
 
   private void produce() {
@@ -117,22 +108,12 @@ final class IdempotentProducer implements SimulatedProducer {
       // The answer to an earlier attempt is as much of a promise as the first one.
       observer.acknowledged(client.partition(), batch.produced.storedAs(result));
       onAcknowledged(batch);
-    } else if (result.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER
-        || isForgotten(batch, result.error())) {
+    } else if (result.error() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
       onAcknowledged(batch);
     } else {
       lastError = result.error();
       sendAgainLater(batch);
     }
-  }
-
-  /**
-   * A committed batch that the broker no longer recognizes must not block the batches behind it.
-   */
-  private boolean isForgotten(Batch batch, ErrorCode error) {
-    return error == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
-        && !client.isObsolete()
-        && observer.isCommitted(client.partition(), producerId, batch.sequence());
   }
 
   private void onAcknowledged(Batch batch) {

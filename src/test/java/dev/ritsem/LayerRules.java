@@ -174,7 +174,7 @@ class LayerRules {
                 TOOLS,
                 ASSEMBLY));
 
-    assertThat(all).hasSizeGreaterThan(10).allMatch(known::test);
+    assertThat(all).hasSizeGreaterThan(10).allMatch(known);
   }
 
   private static ArchRule usesOnly(String packages, DescribedPredicate<JavaClass> allowed) {

@@ -220,15 +220,18 @@ final class GroupMember implements AutoCloseable {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
       assignments.incrementAndGet();
-      // The coordinator returns the start offset, which may not be lower than an acknowledged
-      // commit.
-      for (TopicPartition partition : partitions) {
-        long least = ledger.committed(partition);
-        try {
-          ledger.told(name, partition, consumer.position(partition, COMMIT_LIMIT), least);
-        } catch (KafkaException e) {
-          // No response yet; the next poll retries.
-        }
+      // The first position() fetches the offsets of all partitions, so read the ledger before it.
+      Map<TopicPartition, Long> acknowledged = new HashMap<>();
+      partitions.forEach(partition -> acknowledged.put(partition, ledger.committed(partition)));
+      acknowledged.forEach(this::checkStart);
+    }
+
+    /** The start offset may not be lower than a commit that was acknowledged before its fetch. */
+    private void checkStart(TopicPartition partition, long least) {
+      try {
+        ledger.told(name, partition, consumer.position(partition, COMMIT_LIMIT), least);
+      } catch (KafkaException e) {
+        // No response yet; the next poll retries.
       }
     }
 

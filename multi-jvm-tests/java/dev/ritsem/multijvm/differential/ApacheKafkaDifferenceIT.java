@@ -82,6 +82,9 @@ class ApacheKafkaDifferenceIT {
 
   private static final String SCENARIOS = "ritsem.differential.scenarios";
 
+  /** To replay findings: the numbers of their scenarios, separated by commas. */
+  private static final String ONLY = System.getProperty("ritsem.differential.only", "");
+
   @RegisterExtension static final RealNodes NODES = new RealNodes();
   @TempDir static Path directory;
 
@@ -197,6 +200,11 @@ class ApacheKafkaDifferenceIT {
     List<String> findings = new ArrayList<>();
     int next = 0;
     while (next < all.size() && findings.size() < FINDINGS_SHOWN) {
+      if (!ONLY.isEmpty()
+          && !List.of(ONLY.split(",", -1)).contains(Long.toString(Seed.chosen() + next))) {
+        next++;
+        continue;
+      }
       List<ScenarioWriter.Call> some =
           all.subList(next, Math.min(all.size(), next + CALLS_PER_SCENARIO));
       Scenario scenario = author.write(Seed.chosen() + next, "s1" + next + "-", some);
@@ -210,6 +218,8 @@ class ApacheKafkaDifferenceIT {
       }
       if (!outcome.isEqual()) {
         findings.add(outcome.toString());
+        System.out.println("Steps of scenario " + scenario.seed());
+        outcome.scenario().steps().subList(0, outcome.played()).forEach(System.out::println);
       } else if (outcome.played() <= beginning) {
         findings.add("no call was compared, because the beginning has another outcome" + outcome);
       }

@@ -98,20 +98,20 @@ final class Duel {
    */
   Outcome play(Scenario scenario, Duration answerLimit) throws IOException {
     try (Opponent left = new Opponent(kafka, answerLimit);
-        Opponent permission = new Opponent(ritsem, answerLimit)) {
-      Outcome outcome = play(scenario, left, permission);
+        Opponent right = new Opponent(ritsem, answerLimit)) {
+      Outcome outcome = play(scenario, left, right);
       left.deleteTopics(scenario.names());
-      permission.deleteTopics(scenario.names());
+      right.deleteTopics(scenario.names());
       return outcome;
     }
   }
 
-  private Outcome play(Scenario scenario, Opponent left, Opponent permission) throws IOException {
+  private Outcome play(Scenario scenario, Opponent left, Opponent right) throws IOException {
     for (int i = 0; i < scenario.steps().size(); i++) {
       Step step = scenario.steps().get(i);
-      List<Difference> all = play(step, scenario.names(), left, permission);
+      List<Difference> all = play(step, scenario.names(), left, right);
       if (CHANGING_TOPICS.contains(step.api())) {
-        settle(scenario.names(), left, permission);
+        settle(scenario.names(), left, right);
       }
       List<Difference> unknown = unknown(all);
       if (!unknown.isEmpty() || (!READING.contains(step.api()) && isInState(all))) {
@@ -125,14 +125,14 @@ final class Duel {
    * Apache Kafka responds before its broker has applied a change: repeats a request to both until
    * the responses are equal.
    */
-  private static void settle(Names names, Opponent left, Opponent permission) throws IOException {
+  private static void settle(Names names, Opponent left, Opponent right) throws IOException {
     Step topics = Beginning.allTopics();
     for (int i = 1; i <= TRIES; i++) {
       left.send(topics);
-      permission.send(topics);
+      right.send(topics);
       JsonNode leftAnswer = left.receive(topics);
-      JsonNode rightAnswer = permission.receive(topics);
-      if (compare(topics, names, left, leftAnswer, permission, rightAnswer).isEmpty()) {
+      JsonNode rightAnswer = right.receive(topics);
+      if (compare(topics, names, left, leftAnswer, right, rightAnswer).isEmpty()) {
         return;
       }
       LockSupport.parkNanos(PAUSE_NANOS * i);
@@ -149,13 +149,13 @@ final class Duel {
         : differences.stream().filter(isKnown.negate()).toList();
   }
 
-  private List<Difference> play(Step step, Names names, Opponent left, Opponent permission)
+  private List<Difference> play(Step step, Names names, Opponent left, Opponent right)
       throws IOException {
     left.send(step);
-    permission.send(step);
+    right.send(step);
     JsonNode leftAnswer = left.receive(step);
-    JsonNode rightAnswer = permission.receive(step);
-    List<Difference> differences = compare(step, names, left, leftAnswer, permission, rightAnswer);
+    JsonNode rightAnswer = right.receive(step);
+    List<Difference> differences = compare(step, names, left, leftAnswer, right, rightAnswer);
     for (int i = 1; i < TRIES && !unknown(differences).isEmpty(); i++) {
       boolean isReading = isReading(step);
       boolean againLeft = isReading || isPassing(leftAnswer);
@@ -169,10 +169,10 @@ final class Duel {
         leftAnswer = left.receive(step);
       }
       if (againRight) {
-        permission.send(step);
-        rightAnswer = permission.receive(step);
+        right.send(step);
+        rightAnswer = right.receive(step);
       }
-      differences = compare(step, names, left, leftAnswer, permission, rightAnswer);
+      differences = compare(step, names, left, leftAnswer, right, rightAnswer);
     }
     return differences;
   }
@@ -182,10 +182,10 @@ final class Duel {
       Names names,
       Opponent left,
       JsonNode leftAnswer,
-      Opponent permission,
+      Opponent right,
       JsonNode rightAnswer) {
     return Difference.between(
-        step.name(), left.comparable(leftAnswer, names), permission.comparable(rightAnswer, names));
+        step.name(), left.comparable(leftAnswer, names), right.comparable(rightAnswer, names));
   }
 
   /** Whether the step can be repeated; a fetch request can if it has no session. */

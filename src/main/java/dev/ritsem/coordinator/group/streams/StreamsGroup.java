@@ -88,8 +88,14 @@ public final class StreamsGroup extends ModernGroup<StreamsMember, StreamsGroupS
   @Override
   public void replace(
       GroupRequest request, GroupProtocol other, StateMachineOutput<GroupEvent> output) {
-    boolean joins = request instanceof StreamsHeartbeat heartbeat && heartbeat.joins();
-    if (!joins || other.hasMembers() || !other.listing().type().equals(ClassicGroup.TYPE)) {
+    if (!(request instanceof StreamsHeartbeat heartbeat)) {
+      throw notAStreamsGroup();
+    }
+    // A request can no longer be rejected once the other group's removal is appended.
+    StreamsHeartbeatChecks.check(heartbeat);
+    if (!heartbeat.joins()
+        || other.hasMembers()
+        || !other.listing().type().equals(ClassicGroup.TYPE)) {
       throw notAStreamsGroup();
     }
     if (other.isPresent()) {

@@ -9,6 +9,7 @@ import dev.ritsem.coordinator.group.classic.Heartbeat;
 import dev.ritsem.coordinator.group.classic.LeaveGroup;
 import dev.ritsem.coordinator.group.classic.LeaveGroupResult;
 import dev.ritsem.coordinator.group.record.AssignedTasks;
+import dev.ritsem.coordinator.group.record.ClassicGroupEvent.ClassicGroupMetadata;
 import dev.ritsem.coordinator.group.record.StreamsTopology;
 import dev.ritsem.coordinator.group.record.StreamsTopology.Subtopology;
 import dev.ritsem.coordinator.group.streams.StreamsGroupDriver.Beat;
@@ -182,6 +183,17 @@ class StreamsGroupChangesTest {
         .extracting(LeaveGroupResult.Left::error)
         .containsExactly(ErrorCode.UNKNOWN_MEMBER_ID);
     assertThat(group.describe().group().members()).hasSize(1);
+  }
+
+  @Test
+  void anInvalidJoinOfAnEmptyClassicGroupGetsItsOwnError() {
+    group
+        .log
+        .machine()
+        .replay(new ClassicGroupMetadata(GROUP, "consumer", 1, null, null, 0, List.of()), -1);
+
+    assertThat(group.refusal(Beat.join("m", "m").running(null)))
+        .isEqualTo(ErrorCode.INVALID_REQUEST);
   }
 
   /** Forms a group of one member with all tasks, and returns its epoch. */

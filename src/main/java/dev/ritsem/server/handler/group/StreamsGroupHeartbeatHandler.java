@@ -259,8 +259,10 @@ public final class StreamsGroupHeartbeatHandler
     }
     GroupLimits.checkCount(offsets, GroupLimits.SUBSCRIPTION_MAX, "tasks");
     Map<TaskId, Long> byTask = new HashMap<>();
-    offsets.forEach(
-        task -> byTask.put(taskId(task.subtopologyId(), task.partition()), task.offset()));
+    // As in Kafka, the offset of a task that cannot exist is not an error.
+    offsets.stream()
+        .filter(task -> task.partition() >= 0)
+        .forEach(task -> byTask.put(taskId(task.subtopologyId(), task.partition()), task.offset()));
     return byTask;
   }
 

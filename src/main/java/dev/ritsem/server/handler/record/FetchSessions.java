@@ -85,7 +85,7 @@ final class FetchSessions implements MetricsSource {
   synchronized @Nullable FetchSession create(
       boolean usesTopicIds, Map<FetchedPartition.Key, FetchedPartition> partitions, long nowMs) {
     int size = partitions.size();
-    if (size == 0 || sessionsMax == 0 || !hasRoomFor(size, nowMs)) {
+    if (sessionsMax == 0 || !hasRoomFor(size, nowMs)) {
       return null;
     }
     if (sessions.size() >= sessionsMax && !evict(size, nowMs)) {

@@ -46,7 +46,9 @@ public final class ShareAcknowledgeHandler implements RequestHandler<ShareAcknow
   @Override
   public void handle(ShareAcknowledgeRequestData request, RequestContext context, Reply reply) {
     version.require();
-    ShareVersion.requireId("GroupId", request.groupId());
+    if (request.groupId() == null) {
+      throw new WireException(ErrorCode.INVALID_REQUEST, "GroupId must be set.");
+    }
     context.access().require(AclOperation.READ, ResourceType.GROUP, request.groupId());
     ShareVersion.requireMemberId(request.memberId());
     int epoch = request.shareSessionEpoch();

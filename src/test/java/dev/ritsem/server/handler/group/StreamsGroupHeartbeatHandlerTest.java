@@ -34,11 +34,15 @@ class StreamsGroupHeartbeatHandlerTest {
           () -> true);
 
   @Test
-  void tasksOfNegativePartitionsAreRefused() {
+  void offsetsOfNegativePartitionsAreIgnored() {
+    answer(null);
     TaskOffset offset = new TaskOffset().setSubtopologyId("0").setPartition(-1);
-    assertThat(errorOf(beat().setTaskOffsets(List.of(offset))))
-        .isEqualTo(ErrorCode.INVALID_REQUEST);
+    assertThat(errorOf(beat().setInstanceId("static").setTaskOffsets(List.of(offset))))
+        .isEqualTo(ErrorCode.NONE);
+  }
 
+  @Test
+  void tasksOfNegativePartitionsAreRefused() {
     TaskIds task = new TaskIds().setSubtopologyId("0").setPartitions(List.of(0, -1));
     assertThat(errorOf(beat().setActiveTasks(List.of(task)))).isEqualTo(ErrorCode.INVALID_REQUEST);
   }

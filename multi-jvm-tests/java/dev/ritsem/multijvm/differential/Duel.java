@@ -190,12 +190,14 @@ final class Duel {
 
   /** Whether the step can be repeated; a fetch request can if it has no session. */
   private static boolean isReading(Step step) {
+    JsonNode session = step.body().path("sessionId");
     return READING.contains(step.api())
-        || (step.api() == ApiKeys.FETCH && step.body().path("sessionId").asInt(-1) == 0);
+        || (step.api() == ApiKeys.FETCH && (session.isMissingNode() || session.asInt(-1) == 0));
   }
 
   private static boolean isPassing(JsonNode answer) {
-    if (answer.has("errorCode") && PASSING.contains(answer.get("errorCode").shortValue())) {
+    if (PASSING.contains(answer.path("errorCode").shortValue())
+        || PASSING.contains(answer.path("partitionErrorCode").shortValue())) {
       return true;
     }
     for (JsonNode inner : answer) {

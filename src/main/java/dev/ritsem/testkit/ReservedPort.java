@@ -39,7 +39,11 @@ final class ReservedPort implements AutoCloseable {
   static ReservedPort next() {
     SplittableRandom random = new SplittableRandom();
     for (int i = 0; i < TRIES; i++) {
-      int port = FIRST + 2 * random.nextInt(PAIRS);
+      // A JVM that has used up its own part continues in the others.
+      int port =
+          i < TRIES / 2
+              ? FIRST + 2 * random.nextInt(PAIRS)
+              : LOWEST + 2 * random.nextInt(PAIRS * PARTS);
       ServerSocket guard = listen(port + 1);
       if (guard != null && isFree(port)) {
         return new ReservedPort(port, guard);

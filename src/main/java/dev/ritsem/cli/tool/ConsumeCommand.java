@@ -42,6 +42,7 @@ import picocli.CommandLine.Option;
       "print.headers (true or false), key.separator, line.separator, headers.separator,",
       "null.literal; key.deserializer and value.deserializer (Kafka deserializer classes); and",
       "schema registry settings such as schema.registry.url and basic.auth.user.info.",
+      "With --output json or yaml, bytes that are not valid UTF-8 appear in a base64 field.",
       "Unless you set a limit, the consumer runs until you press Ctrl-C.",
       "",
       "Examples:",

@@ -10,6 +10,8 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a record is written, by the property names of Kafka's console consumer, and in its order:
  * timestamp, partition, offset, headers, key, value. Without a deserializer, keys and values go out
- * as the bytes they are; in JSON, one object a line, as UTF-8 text.
+ * as the bytes they are; in JSON, one object a line, as UTF-8 text or Base64.
  */
 final class RecordFormat {
 
@@ -178,8 +180,15 @@ final class RecordFormat {
     return bytes(decoded.json());
   }
 
-  private static @Nullable String textOf(byte @Nullable [] field) {
-    return field == null ? null : text(field);
+  /** A string, or an object with the Base64 form of bytes that are not valid UTF-8. */
+  private static @Nullable Object jsonValue(byte @Nullable [] field) {
+    if (field == null) {
+      return null;
+    }
+    String text = text(field);
+    return Arrays.equals(bytes(text), field)
+        ? text
+        : new JsonObject().with("base64", Base64.getEncoder().encodeToString(field));
   }
 
   private String headers(ConsumerRecord<byte[], byte[]> record) {
@@ -196,7 +205,8 @@ final class RecordFormat {
   private JsonObject json(ConsumerRecord<byte[], byte[]> record) {
     List<JsonObject> headers = new ArrayList<>();
     for (Header header : record.headers()) {
-      headers.add(new JsonObject().with("key", header.key()).with("value", textOf(header.value())));
+      headers.add(
+          new JsonObject().with("key", header.key()).with("value", jsonValue(header.value())));
     }
     return new JsonObject()
         .with("topic", record.topic())
@@ -204,8 +214,8 @@ final class RecordFormat {
         .with("offset", record.offset())
         .with("timestamp", record.timestamp())
         .with("timestampType", timestampName(record.timestampType()))
-        .with("key", textOf(decoded(record, record.key(), keys)))
-        .with("value", textOf(decoded(record, record.value(), values)))
+        .with("key", jsonValue(decoded(record, record.key(), keys)))
+        .with("value", jsonValue(decoded(record, record.value(), values)))
         .with("headers", headers);
   }
 

@@ -60,6 +60,21 @@ class RecordFormatTest {
   }
 
   @Test
+  void jsonPreservesBytesThatAreNotText() throws IOException {
+    byte[] binary = {(byte) 0xff, 0, 1};
+    ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>("t", 0, 0, bytes("é"), binary);
+    record.headers().add("h", binary);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    new RecordFormat(Map.of(), OutputOption.Format.JSON, null, new PrintWriter(Writer.nullWriter()))
+        .write(record, out);
+
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .contains("\"key\":\"é\",\"value\":{\"base64\":\"/wAB\"}")
+        .contains("{\"key\":\"h\",\"value\":{\"base64\":\"/wAB\"}}");
+  }
+
+  @Test
   void anUnknownPropertyIsRefused() {
     assertThatThrownBy(() -> format(Map.of("print.colour", "true"), false))
         .isInstanceOf(ToolException.class)

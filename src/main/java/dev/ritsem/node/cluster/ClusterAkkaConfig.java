@@ -99,6 +99,8 @@ public final class ClusterAkkaConfig {
         shard-start-timeout = 5 s
         shard-failure-backoff = 1 s
         rebalance-interval = 1 h
+        # A stopping node waits one interval, although no other node can take over its coordinator.
+        coordinator-singleton.hand-over-retry-interval = 50 ms
         distributed-data {
           durable.keys = []
           delta-crdt.enabled = off

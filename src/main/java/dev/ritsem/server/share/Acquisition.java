@@ -3,6 +3,7 @@ package dev.ritsem.server.share;
 import dev.ritsem.coordinator.share.DeliveryState;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One request of a member for records: acquires them until its limits are reached. */
 final class Acquisition {
@@ -14,6 +15,9 @@ final class Acquisition {
   private long count;
   private boolean isComplete;
 
+  /** The latest acquired range, if it may contain a poison record. */
+  private @Nullable InFlightRange suspect;
+
   Acquisition(InFlightRecords records, ShareLimits limits, AcquireRequest request, long nowMs) {
     this.records = records;
     this.limits = limits;
@@ -21,8 +25,15 @@ final class Acquisition {
     this.nowMs = nowMs;
   }
 
-  /** What was acquired, in order. */
-  List<AcquiredRange> acquired() {
+  /** Returns what was acquired, in order. */
+  List<AcquiredRange> finish() {
+    for (AcquiredRange delivery : acquired) {
+      if (delivery.deliveryCount() == 1) {
+        records
+            .within(delivery.firstOffset(), delivery.lastOffset())
+            .forEach(range -> range.firstDelivery = delivery);
+      }
+    }
     return acquired;
   }
 
@@ -39,7 +50,9 @@ final class Acquisition {
         return;
       }
       InFlightRange range = records.at(next);
-      if (range == null) {
+      if (suspect != null && !failedTogether(suspect, range)) {
+        isComplete = true;
+      } else if (range == null) {
         long end = Math.min(last, records.nextRangeFrom(next) - 1);
         next = takeNew(next, end);
       } else {
@@ -95,20 +108,32 @@ final class Acquisition {
    * consumers fail: it is delivered in smaller and smaller parts, separately from others.
    */
   private long takeAgain(InFlightRange range, long first, long last, long batchSize) {
-    long size = last - first + 1;
-    long part = Math.min(size, partOf(batchSize, range.deliveryCount));
-    if (part < size || isSuspicious(range.deliveryCount)) {
-      isComplete = true;
-      if (count > 0) {
+    long end = last;
+    boolean isSuspect = isSuspicious(range.deliveryCount);
+    if (isSuspect) {
+      if (count > 0 && suspect == null) {
+        isComplete = true;
         return first;
       }
+      AcquiredRange whole = range.firstDelivery;
+      long size = whole == null ? batchSize : whole.lastOffset() - whole.firstOffset() + 1;
+      long endOfPart = first + partOf(size, range.deliveryCount) - count - 1;
+      isComplete = endOfPart <= last;
+      end = Math.min(last, endOfPart);
     }
-    long end = first + part - 1;
     if (request.isStrict()) {
       end = Math.min(end, first + request.maxRecords() - count - 1);
     }
     records.within(first, end).forEach(this::take);
+    suspect = isSuspect ? records.at(end) : null;
     return end + 1;
+  }
+
+  private static boolean failedTogether(InFlightRange acquired, @Nullable InFlightRange next) {
+    return next != null
+        && next.firstDelivery != null
+        && next.firstDelivery.equals(acquired.firstDelivery)
+        && next.deliveryCount == acquired.deliveryCount - 1;
   }
 
   private void take(InFlightRange range) {
@@ -145,9 +170,6 @@ final class Acquisition {
   }
 
   private long partOf(long size, int deliveryCount) {
-    if (!isSuspicious(deliveryCount)) {
-      return size;
-    }
     boolean isLastDelivery =
         limits.deliveryCountLimit() > 2 && deliveryCount >= limits.deliveryCountLimit() - 1;
     return isLastDelivery ? 1 : Math.max(1, size >> (deliveryCount - suspiciousCount() + 1));

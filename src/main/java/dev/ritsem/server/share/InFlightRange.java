@@ -13,6 +13,9 @@ final class InFlightRange {
   DeliveryState state;
   short deliveryCount;
 
+  /** The records that these were first delivered with; null unless this leader delivered them. */
+  @Nullable AcquiredRange firstDelivery;
+
   /**
    * The member that holds the records; after it accepted or rejected them, until that is stored.
    */
@@ -62,6 +65,7 @@ final class InFlightRange {
   /** The part from an offset on. */
   InFlightRange tail(long from) {
     InFlightRange tail = new InFlightRange(from, last, state, deliveryCount);
+    tail.firstDelivery = firstDelivery;
     tail.memberId = memberId;
     tail.lockedUntilMs = lockedUntilMs;
     tail.isRejected = isRejected;

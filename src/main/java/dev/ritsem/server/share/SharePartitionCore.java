@@ -160,7 +160,7 @@ final class SharePartitionCore {
       }
       next = batch.lastOffset() + 1;
     }
-    return acquisition.acquired();
+    return acquisition.finish();
   }
 
   /** Adds the records of a batch to the queues of their keys, unless that was done before. */

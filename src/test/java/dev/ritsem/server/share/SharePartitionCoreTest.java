@@ -127,6 +127,23 @@ class SharePartitionCoreTest {
         .isEqualTo(ErrorCode.INVALID_RECORD_STATE);
   }
 
+  /** Kafka 4.4.0 delivers the same sequence. */
+  @Test
+  void failingRecordsAreHalvedAsFirstDeliveredAndNotAsProduced() {
+    SharePartitionCore patient =
+        core(new ShareLimits(LOCK_MS, 10, IN_FLIGHT_MAX, false, false), List.of());
+
+    for (int size : new int[] {16, 16, 16, 16, 16, 8, 4, 2, 1, 1, 1, 1, 2, 1, 1, 1, 1, 4, 2, 1}) {
+      List<AcquiredRange> acquired = acquire(patient, "a", 0, Log.of(0, 2, 3, 9, 10, 15));
+
+      assertThat(acquired).hasSize(1);
+      long first = acquired.get(0).firstOffset();
+      long last = acquired.get(0).lastOffset();
+      assertThat(last - first + 1).isEqualTo(size);
+      patient.acknowledge("a", List.of(all(first, last, AcknowledgeType.RELEASE)), 0);
+    }
+  }
+
   @Test
   void theLastDeliveryIsTheLast() {
     for (short delivery = 1; delivery <= 2; delivery++) {

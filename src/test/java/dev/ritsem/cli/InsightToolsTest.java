@@ -154,7 +154,7 @@ class InsightToolsTest {
       for (String line :
           List.of(
               "groups --list", "groups --describe --all-groups", "find eve", "find eve -o json")) {
-        String[] words = line.split(" ");
+        String[] words = line.split(" ", -1);
         ToolRun run = client(words[0], Arrays.copyOfRange(words, 1, words.length));
         assertThat(run.out() + run.err())
             .as(line)

@@ -54,7 +54,7 @@ final class ClusterObserver {
   private final Map<TopicIdPartition, ObservedPartition> partitions = new LinkedHashMap<>();
 
   /** The logs of the replicas that were leaders after their last action. */
-  private final Map<PartitionHandle, Log> leading = new IdentityHashMap<>();
+  private final IdentityHashMap<PartitionHandle, Log> leading = new IdentityHashMap<>();
 
   private ClusterImage image = ClusterImage.EMPTY;
   private final List<ClusterImage> images = new ArrayList<>();

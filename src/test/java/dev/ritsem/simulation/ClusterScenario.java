@@ -68,7 +68,7 @@ record ClusterScenario(
   static ClusterScenario of(Random random) {
     ClusterScenario drawn = draw(random);
     return ONLY.isEmpty() && random.nextInt(ONE_IN_FOCUSED) == 0
-        ? Focus.values()[random.nextInt(Focus.values().length)].narrow(drawn, random)
+        ? List.of(Focus.values()).get(random.nextInt(Focus.values().length)).narrow(drawn, random)
         : drawn;
   }
 

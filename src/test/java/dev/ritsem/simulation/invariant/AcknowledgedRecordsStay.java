@@ -3,6 +3,7 @@ package dev.ritsem.simulation.invariant;
 import dev.ritsem.model.TopicIdPartition;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
@@ -11,7 +12,7 @@ import java.util.TreeMap;
  */
 public final class AcknowledgedRecordsStay implements Invariant {
   /** Per partition and leader epoch, the end of what was acknowledged in that epoch. */
-  private final Map<TopicIdPartition, TreeMap<Integer, Long>> ends = new HashMap<>();
+  private final Map<TopicIdPartition, NavigableMap<Integer, Long>> ends = new HashMap<>();
 
   @Override
   public void acknowledged(CommittedLog log, StoredBatch batch) {
@@ -41,7 +42,7 @@ public final class AcknowledgedRecordsStay implements Invariant {
     endsOf(log).replaceAll((epoch, end) -> Math.min(end, log.endOffset()));
   }
 
-  private TreeMap<Integer, Long> endsOf(CommittedLog log) {
+  private NavigableMap<Integer, Long> endsOf(CommittedLog log) {
     return ends.computeIfAbsent(log.partition(), partition -> new TreeMap<>());
   }
 

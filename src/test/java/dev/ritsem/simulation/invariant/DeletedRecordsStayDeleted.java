@@ -3,12 +3,13 @@ package dev.ritsem.simulation.invariant;
 import dev.ritsem.model.TopicIdPartition;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** After DeleteRecords was confirmed, no later leader offers those records to consumers. */
 public final class DeletedRecordsStayDeleted implements Invariant {
   /** Per partition and leader epoch, the highest offset that was confirmed in that epoch. */
-  private final Map<TopicIdPartition, TreeMap<Integer, Long>> confirmed = new HashMap<>();
+  private final Map<TopicIdPartition, NavigableMap<Integer, Long>> confirmed = new HashMap<>();
 
   @Override
   public void deleted(CommittedLog log, long beforeOffset, int leaderEpoch) {
@@ -30,7 +31,7 @@ public final class DeletedRecordsStayDeleted implements Invariant {
             });
   }
 
-  private TreeMap<Integer, Long> confirmedOf(CommittedLog log) {
+  private NavigableMap<Integer, Long> confirmedOf(CommittedLog log) {
     return confirmed.computeIfAbsent(log.partition(), partition -> new TreeMap<>());
   }
 }

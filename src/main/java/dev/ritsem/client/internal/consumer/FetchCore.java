@@ -146,6 +146,11 @@ public final class FetchCore implements ClientCore {
     return reader == null ? -1 : reader.lag();
   }
 
+  public ReadProgress progress(TopicPartition partition) {
+    PartitionReader reader = readers.get(partition);
+    return reader == null ? ReadProgress.UNKNOWN : reader.progress();
+  }
+
   /** A partition whose records are all delivered; once for each end. */
   public @Nullable PartitionEnd takeEnd() {
     return responses.takeEnd();

@@ -198,7 +198,9 @@ final class FetchResponses {
       reader.requested(false);
       boolean stable = limits.readCommitted() && data.lastStableOffset() >= 0;
       reader.onHighWatermark(stable ? data.lastStableOffset() : data.highWatermark());
+      long fetchedFrom = reader.fetchPosition();
       take(reader, data);
+      reader.onResponse(fetchedFrom, data.highWatermark(), nowMs);
       perhapsAtEnd.add(reader);
     } else if (error == ErrorCode.OFFSET_OUT_OF_RANGE && reader.bufferedBytes() == 0) {
       reader.requested(false);

@@ -27,6 +27,8 @@ final class PartitionReader implements PartitionAssignment {
   private long fetchPosition = UNKNOWN;
   private long deliveredPosition = UNKNOWN;
   private long highWatermark = UNKNOWN;
+  private long endOffset = UNKNOWN;
+  private long caughtUpAtMs = UNKNOWN;
   private final Queue<FetchedRecords> fetched = new ArrayDeque<>();
   private long bufferedBytes;
   private boolean requested;
@@ -233,6 +235,20 @@ final class PartitionReader implements PartitionAssignment {
 
   void onHighWatermark(long offset) {
     highWatermark = offset;
+  }
+
+  /**
+   * Notes a successful response to a fetch at an offset. The end offset includes open transactions.
+   */
+  void onResponse(long fetchedFrom, long end, long nowMs) {
+    endOffset = end;
+    if (fetchPosition >= (fetchPosition > fetchedFrom ? highWatermark : end)) {
+      caughtUpAtMs = nowMs;
+    }
+  }
+
+  ReadProgress progress() {
+    return new ReadProgress(deliveredPosition, endOffset, caughtUpAtMs);
   }
 
   /** Whether a request for this partition is in flight. */

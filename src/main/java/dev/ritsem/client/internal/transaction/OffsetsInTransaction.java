@@ -14,12 +14,14 @@ final class OffsetsInTransaction {
   /** The offsets of one group. */
   static final class OfGroup {
     final Map<TopicIdPartition, Long> offsets;
+    final String metadata;
     private GroupMemberIdentity member;
     private boolean stale;
     private boolean registered;
 
     private OfGroup(TransactionOffsets given) {
       this.offsets = given.offsets();
+      this.metadata = given.metadata();
       this.member = given.member();
     }
 

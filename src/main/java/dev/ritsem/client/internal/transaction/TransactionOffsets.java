@@ -9,9 +9,15 @@ import org.apache.kafka.common.TopicIdPartition;
  *
  * @param member the member on whose behalf they are committed (KIP-447)
  * @param offsets that of the next record to read in each partition
+ * @param metadata stored with each offset
  */
-public record TransactionOffsets(GroupMemberIdentity member, Map<TopicIdPartition, Long> offsets) {
+public record TransactionOffsets(
+    GroupMemberIdentity member, Map<TopicIdPartition, Long> offsets, String metadata) {
   public TransactionOffsets {
     offsets = Map.copyOf(offsets);
+  }
+
+  public TransactionOffsets(GroupMemberIdentity member, Map<TopicIdPartition, Long> offsets) {
+    this(member, offsets, "");
   }
 }

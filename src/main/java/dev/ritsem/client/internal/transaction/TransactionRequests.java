@@ -117,7 +117,7 @@ final class TransactionRequests {
                     new TxnOffsetCommitRequestPartition()
                         .setPartitionIndex(partition.partition())
                         .setCommittedOffset(offset)
-                        .setCommittedMetadata("")));
+                        .setCommittedMetadata(group.metadata)));
     ProducerIdAndEpoch producer = scope.producer();
     GroupMemberIdentity member = group.member();
     return request(

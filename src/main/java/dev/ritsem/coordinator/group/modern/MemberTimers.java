@@ -77,7 +77,8 @@ public final class MemberTimers {
   /** The member's connection was closed. Static and classic members may return. */
   public void disconnected(ModernMember member, StateMachineOutput<GroupEvent> output) {
     if (member.instanceId() == null && !member.isClassic()) {
-      long withinMs = (long) INTERVALS_WITHOUT_CONNECTION * heartbeatIntervalMs.getAsInt();
+      long withinMs =
+          (long) INTERVALS_WITHOUT_CONNECTION * member.heartbeatIntervalMs(heartbeatIntervalMs());
       output.schedule(session(member.id()), Math.min(sessionMs(member), withinMs));
     }
   }

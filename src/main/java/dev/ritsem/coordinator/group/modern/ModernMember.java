@@ -62,4 +62,9 @@ public interface ModernMember {
   default int sessionTimeoutMs(int ofGroup) {
     return ofGroup;
   }
+
+  /** The longest time between the member's heartbeats. */
+  default int heartbeatIntervalMs(int ofGroup) {
+    return ofGroup;
+  }
 }

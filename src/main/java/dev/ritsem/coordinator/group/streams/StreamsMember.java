@@ -4,6 +4,7 @@ import dev.ritsem.coordinator.group.modern.ModernMember;
 import dev.ritsem.coordinator.group.record.AssignedTasks;
 import dev.ritsem.coordinator.group.record.StreamsGroupEvent.StreamsGroupCurrentMemberAssignment;
 import dev.ritsem.coordinator.group.record.StreamsGroupEvent.StreamsGroupMemberMetadata;
+import dev.ritsem.model.ClientTags;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,15 @@ public record StreamsMember(
     return current.pendingRevocation().isEmpty()
         ? current.assigned()
         : current.assigned().plus(current.pendingRevocation());
+  }
+
+  @Override
+  public int heartbeatIntervalMs(int ofGroup) {
+    String promised =
+        requireMetadata().clientTags().getOrDefault(ClientTags.HEARTBEAT_INTERVAL_MS, "");
+    return promised.matches("[1-9]\\d{0,8}")
+        ? Math.min(ofGroup, Integer.parseInt(promised))
+        : ofGroup;
   }
 
   @Override

@@ -76,6 +76,7 @@ class ConcurrencyRules {
           // Exception: required by an interface or an object of Akka, the JDK, a library or a
           // plugin.
           "cli/tool/LogOutput",
+          "client/internal/store/RocksStores",
           "liveness/membership/MemberDetector",
           "node/akka/TicklessScheduler",
           "node/feature/QuotaFeature",

@@ -86,7 +86,7 @@ public final class ConnectionKeys {
           .addTo(DECLARED);
 
   /** These, and Kafka's {@code security.protocol}, {@code ssl.*} and {@code sasl.*}. */
-  static final List<Setting<?>> ALL =
+  public static final List<Setting<?>> ALL =
       Stream.concat(DECLARED.stream(), PropertiesConnector.SETTINGS.stream()).toList();
 
   private ConnectionKeys() {}

@@ -1,0 +1,148 @@
+package dev.ritsem.client.internal.state;
+
+import akka.NotUsed;
+import akka.stream.Attributes;
+import akka.stream.Materializer;
+import akka.stream.javadsl.RunnableGraph;
+import dev.ritsem.client.internal.store.Store;
+import dev.ritsem.client.state.State;
+import dev.ritsem.client.state.Topic;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One materialization of an application's graphs, for one batch. The stages find it in their
+ * attributes. When all of them have completed, no record is left inside the graphs, and the result
+ * can be committed.
+ */
+public final class GraphRun implements Attributes.Attribute {
+  private final Blueprint application;
+  private final TaskBatch batch;
+  private final Map<String, Store> globalTables;
+  private final CompletableFuture<BatchResult> result = new CompletableFuture<>();
+
+  /** The only thread that may change the fields below; null once materialization is over. */
+  private volatile @Nullable Thread materializing = Thread.currentThread();
+
+  private final Set<GraphPartStage<?, ?, ?>> stages = new HashSet<>();
+  private final Set<String> claimed = new HashSet<>();
+  private final List<CompletableFuture<BatchResult>> outcomes = new ArrayList<>();
+  private int sinks;
+
+  GraphRun(Blueprint application, TaskBatch batch, Map<String, Store> globalTables) {
+    this.application = application;
+    this.batch = batch;
+    this.globalTables = globalTables;
+  }
+
+  CompletionStage<BatchResult> start(
+      List<RunnableGraph<?>> graphs,
+      List<GraphPartStage<?, ?, ?>> declared,
+      Attributes attributes,
+      Materializer materializer) {
+    try {
+      graphs.forEach(graph -> start(graph.addAttributes(attributes.and(this)), materializer));
+      for (GraphPartStage<?, ?, ?> stage : declared) {
+        if (!stages.contains(stage)) {
+          throw misplaced(stage);
+        }
+      }
+      var unused =
+          CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
+              .thenRun(
+                  () ->
+                      result.complete(
+                          BatchResult.merge(
+                              outcomes.stream().map(CompletableFuture::join).toList())));
+    } catch (RuntimeException e) {
+      result.completeExceptionally(e);
+    }
+    materializing = null;
+    return result;
+  }
+
+  private void start(RunnableGraph<?> graph, Materializer materializer) {
+    sinks = 0;
+    Object materialized = graph.run(materializer);
+    if (sinks == 0 && !(materialized instanceof CompletionStage)) {
+      throw new IllegalStateException(
+          "A transaction cannot tell when this graph has finished. End it in Topology.sink, or keep the CompletionStage of its sink with toMat(sink, Keep.right()).");
+    }
+    alsoAwait(materialized);
+  }
+
+  /** Delays the result until a materialized value has completed, if it is a future. */
+  public NotUsed alsoAwait(Object materialized) {
+    if (materialized instanceof CompletionStage<?> done) {
+      await(done.toCompletableFuture().thenApply(any -> BatchResult.of(List.of())));
+    }
+    return NotUsed.notUsed();
+  }
+
+  /** Returns the future that a stage completes with its outcome. */
+  CompletableFuture<BatchResult> register(GraphPartStage<?, ?, ?> stage) {
+    if (!Thread.currentThread().equals(materializing)) {
+      result.completeExceptionally(misplaced(stage));
+      throw misplaced(stage);
+    }
+    stages.add(stage);
+    CompletableFuture<BatchResult> outcome = new CompletableFuture<>();
+    await(outcome);
+    return outcome;
+  }
+
+  private void await(CompletableFuture<BatchResult> outcome) {
+    outcomes.add(outcome);
+    var unused =
+        outcome.whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(failure);
+              }
+            });
+  }
+
+  private static IllegalStateException misplaced(GraphPartStage<?, ?, ?> stage) {
+    return new IllegalStateException(
+        "The %s must be part of a graph passed to Topology.add, outside of substreams and of lazy or restarting operators."
+            .formatted(stage));
+  }
+
+  <K, S> KeyedState<K, S> open(State<K, S> state, String definition) {
+    claim("operator '" + state.name() + "'");
+    return new KeyedState<>(state, definition, application, batch);
+  }
+
+  <K, V> SinkPart<K, V> open(Topic<K, V> sink) {
+    sinks++;
+    return new SinkPart<>(sink);
+  }
+
+  <K, V> SinkPart<K, V> openRepartition(Topic<K, V> topic) {
+    claim("repartition topic " + topic.name());
+    return new SinkPart<>(topic);
+  }
+
+  /** A second copy of an operator or a repartition step would process every record twice. */
+  private void claim(String part) {
+    if (!claimed.add(part)) {
+      throw new IllegalStateException(
+          "The %s appears twice in the application. Share its output with alsoTo.".formatted(part));
+    }
+  }
+
+  TaskBatch batch() {
+    return batch;
+  }
+
+  Store globalTable(String topic) {
+    return Objects.requireNonNull(globalTables.get(topic));
+  }
+}

@@ -1,0 +1,73 @@
+package dev.ritsem.client.internal.task;
+
+import dev.ritsem.client.internal.state.ApplicationTopics;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.CopartitionGroup;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
+
+/**
+ * The description of an application for its streams group (KIP-1071), from which the broker creates
+ * the internal topics.
+ */
+final class GroupTopology {
+  /** The whole application is one subtopology. */
+  static final String SUBTOPOLOGY = "0";
+
+  /** Small segments, because only closed segments are compacted or deleted. */
+  private static final String SEGMENT_BYTES = Integer.toString(64 * 1024 * 1024);
+
+  private static final Map<String, String> CHANGELOG = Map.of("cleanup.policy", "compact");
+  private static final Map<String, String> REPARTITION =
+      Map.of(
+          "cleanup.policy",
+          "delete",
+          "retention.ms",
+          "-1",
+          "retention.bytes",
+          "-1",
+          "message.timestamp.type",
+          "CreateTime");
+  private static final Map<String, String> QUERIES =
+      Map.of("cleanup.policy", "delete", "retention.ms", "60000", "segment.ms", "600000");
+
+  private GroupTopology() {}
+
+  static StreamsGroupHeartbeatRequestData.Topology of(ApplicationTopics topics) {
+    Subtopology all =
+        new Subtopology()
+            .setSubtopologyId(SUBTOPOLOGY)
+            .setSourceTopics(topics.sources())
+            .setRepartitionSinkTopics(List.copyOf(topics.repartitions()))
+            .setRepartitionSourceTopics(
+                topics.repartitions().stream().map(name -> topic(name, REPARTITION)).toList())
+            .setStateChangelogTopics(
+                List.of(topic(topics.changelog(), CHANGELOG), topic(topics.queries(), QUERIES)));
+    // With a repartition step, different partition counts can be intended. Operators check every
+    // key in any case.
+    if (topics.repartitions().isEmpty()) {
+      all.copartitionGroups()
+          .add(
+              new CopartitionGroup()
+                  .setSourceTopics(
+                      IntStream.range(0, topics.sources().size())
+                          .mapToObj(index -> (short) index)
+                          .toList()));
+    }
+    return new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of(all));
+  }
+
+  private static TopicInfo topic(String name, Map<String, String> configs) {
+    Map<String, String> sorted = new TreeMap<>(configs);
+    sorted.put("segment.bytes", SEGMENT_BYTES);
+    TopicInfo topic = new TopicInfo().setName(name);
+    sorted.forEach(
+        (key, value) -> topic.topicConfigs().add(new KeyValue().setKey(key).setValue(value)));
+    return topic;
+  }
+}

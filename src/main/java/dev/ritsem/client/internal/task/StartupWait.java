@@ -1,0 +1,50 @@
+package dev.ritsem.client.internal.task;
+
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A bounded wait of an instance that cannot get tasks yet, which tells the user what it is waiting
+ * for.
+ */
+final class StartupWait {
+  private static final Logger LOG = LoggerFactory.getLogger(StartupWait.class);
+  private static final long FIRST_REPORT_MS = 1_000;
+  private static final long REPORT_INTERVAL_MS = 10_000;
+
+  private final String applicationId;
+  private final long timeoutMs;
+  private @Nullable String reason;
+  private long sinceMs;
+  private long reportAtMs;
+
+  StartupWait(CoreFactory cores) {
+    this.applicationId = cores.topics().applicationId();
+    this.timeoutMs = cores.maxBlockMs();
+  }
+
+  /**
+   * Notes the current obstacle, or null if there is none.
+   *
+   * @throws TimeoutException if it has not changed for {@code max.block.ms}
+   */
+  void update(@Nullable String current, long nowMs) {
+    if (reason == null) {
+      reportAtMs = nowMs + FIRST_REPORT_MS;
+    }
+    if (current == null || !current.equals(reason)) {
+      reason = current;
+      sinceMs = nowMs;
+    }
+    if (nowMs - sinceMs > timeoutMs) {
+      throw new TimeoutException(
+          "The application %s gave up after %d ms: %s".formatted(applicationId, timeoutMs, reason));
+    }
+    if (reason != null && nowMs >= reportAtMs) {
+      LOG.warn("The application {} is waiting: {}", applicationId, reason);
+      reportAtMs = nowMs + REPORT_INTERVAL_MS;
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package dev.ritsem.client.state;
+
+import java.time.Duration;
+
+/**
+ * Windows of a fixed size that start at multiples of the advance since 1970.
+ *
+ * @param grace how long a window accepts out-of-order records after its end
+ */
+public record TimeWindows(Duration size, Duration advance, Duration grace) {
+  public TimeWindows {
+    StateArguments.checkDuration("window size", size, 1);
+    StateArguments.checkDuration("advance", advance, 1, size.toMillis());
+    StateArguments.checkDuration("grace period", grace, 0);
+  }
+
+  /** Windows that do not overlap. */
+  public static TimeWindows tumbling(Duration size, Duration grace) {
+    return new TimeWindows(size, size, grace);
+  }
+
+  /** Windows that overlap: each record is in {@code size / advance} of them. */
+  public static TimeWindows hopping(Duration size, Duration advance, Duration grace) {
+    return new TimeWindows(size, advance, grace);
+  }
+}

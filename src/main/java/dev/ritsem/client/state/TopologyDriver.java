@@ -1,0 +1,164 @@
+package dev.ritsem.client.state;
+
+import akka.actor.ClassicActorSystemProvider;
+import akka.stream.Attributes;
+import akka.stream.Materializer;
+import dev.ritsem.client.internal.state.ApplicationTopics;
+import dev.ritsem.client.internal.state.BatchResult;
+import dev.ritsem.client.internal.state.Blueprint;
+import dev.ritsem.client.internal.state.RawRecord;
+import dev.ritsem.client.internal.state.SourcePart;
+import dev.ritsem.client.internal.state.TaskBatch;
+import dev.ritsem.client.internal.store.HeapStore;
+import dev.ritsem.client.internal.store.Store;
+import dev.ritsem.client.internal.store.StoreChanges;
+import dev.ritsem.record.LogRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A test driver that runs an application as one task, without a node and with a manual clock, like
+ * Kafka Streams' {@code TopologyTestDriver}. Its methods block. Not thread-safe.
+ */
+public final class TopologyDriver {
+  private static final long TIMEOUT_SECONDS = 30;
+
+  /** Ends an application that feeds its own input forever. */
+  private static final int TRANSACTIONS_PER_COMMIT_MAX = 10_000;
+
+  private final Blueprint blueprint;
+  private final ApplicationTopics topics;
+  private final Materializer materializer;
+  private final long startMs;
+  private final Store store = new HeapStore();
+  private final Map<String, Store> globalTables = new HashMap<>();
+  private final Map<String, List<LogRecord>> logs = new HashMap<>();
+  private Map<String, List<LogRecord>> unprocessed = new HashMap<>();
+  private long elapsedMs;
+  private long nextTimerMs = Long.MAX_VALUE;
+
+  /**
+   * Builds an application.
+   *
+   * @param settings only the application id and the idle timeout matter here
+   * @param now the initial time of the clock
+   */
+  public TopologyDriver(
+      StateSettings settings,
+      Consumer<Topology> application,
+      Instant now,
+      ClassicActorSystemProvider system) {
+    this.blueprint = Topology.build(settings, application);
+    this.topics = blueprint.topics();
+    this.materializer = Materializer.matFromSystem(system);
+    this.startMs = now.toEpochMilli();
+    topics.globalTables().forEach(topic -> globalTables.put(topic, new HeapStore()));
+  }
+
+  /** Adds a record to the next transaction. A null value is a tombstone. */
+  @SuppressWarnings("NullAway") // A type parameter cannot say that it allows null.
+  public <K, V> void send(Topic<K, V> topic, K key, @Nullable V value, long timestampMs) {
+    send(topic, new Keyed<>(key, value, timestampMs));
+  }
+
+  /**
+   * Adds a record to the next transaction. A global table is updated immediately.
+   *
+   * @throws IllegalArgumentException if the application does not read the topic
+   */
+  public <K, V> void send(Topic<K, V> topic, Keyed<K, V> record) {
+    if (!topics.inputs().contains(topic.name()) && !globalTables.containsKey(topic.name())) {
+      throw new IllegalArgumentException("The application does not read the topic " + topic.name());
+    }
+    append(withSchemas(() -> RawRecord.of(topic, record)));
+  }
+
+  /**
+   * Processes the records that were sent, including those that pass a repartition step. A
+   * transaction that fails changes nothing, and the next call repeats it.
+   *
+   * @throws CompletionException if the graph fails or takes more than 30 seconds
+   */
+  public void commit() {
+    for (int i = 0; i < TRANSACTIONS_PER_COMMIT_MAX; i++) {
+      TaskBatch batch = new TaskBatch(0, 1, unprocessed, store, startMs + elapsedMs, elapsedMs);
+      BatchResult result =
+          await(blueprint.run(batch, globalTables, Attributes.none(), materializer));
+      store.apply(result.changes());
+      nextTimerMs = result.nextTimerMs();
+      unprocessed = new HashMap<>();
+      result.output().forEach(this::append);
+      if (unprocessed.isEmpty() && nextTimerMs > elapsedMs) {
+        return;
+      }
+    }
+    throw new IllegalStateException(
+        "The application is still busy after %d transactions"
+            .formatted(TRANSACTIONS_PER_COMMIT_MAX));
+  }
+
+  /**
+   * Commits, then advances the clock without input. After the idle timeout, this closes windows and
+   * fires timers.
+   */
+  public void advance(Duration time) {
+    StateArguments.checkDuration("time", time, 0);
+    long untilMs = elapsedMs + time.toMillis();
+    commit();
+    while (nextTimerMs <= untilMs) {
+      elapsedMs = nextTimerMs;
+      commit();
+    }
+    elapsedMs = untilMs;
+  }
+
+  /** Returns all records of a topic so far. */
+  public <K, V> List<Keyed<K, V>> output(Topic<K, V> topic) {
+    List<LogRecord> log = logs.getOrDefault(topic.name(), List.of());
+    return withSchemas(
+        () -> log.stream().map(record -> SourcePart.deserialize(topic, record)).toList());
+  }
+
+  /** Returns the committed state. */
+  public QueryableState state() {
+    return new QueryableState(
+        blueprint, query -> CompletableFuture.completedFuture(query.answer(store)), Runnable::run);
+  }
+
+  private void append(RawRecord record) {
+    List<LogRecord> log = logs.computeIfAbsent(record.topic(), any -> new ArrayList<>());
+    LogRecord appended = record.at(log.size());
+    log.add(appended);
+    if (topics.inputs().contains(record.topic())) {
+      unprocessed.computeIfAbsent(record.topic(), any -> new ArrayList<>()).add(appended);
+    }
+    Store table = globalTables.get(record.topic());
+    if (table != null) {
+      StoreChanges row = new StoreChanges();
+      row.put(Objects.requireNonNull(record.key(), "A row of a table needs a key"), record.value());
+      table.apply(row);
+    }
+  }
+
+  private <T> T withSchemas(Supplier<T> call) {
+    return await(
+        Blueprint.withSchemas(
+            () -> CompletableFuture.completedFuture(call.get()), materializer.executionContext()));
+  }
+
+  private static <T> T await(CompletionStage<T> result) {
+    return result.toCompletableFuture().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+  }
+}

@@ -1,0 +1,268 @@
+package dev.ritsem.client.state;
+
+import static dev.ritsem.client.state.StateTestApplication.SUMS;
+import static dev.ritsem.client.state.StateTestApplication.assertFails;
+import static dev.ritsem.client.state.StateTestApplication.awaitTasks;
+import static dev.ritsem.client.state.StateTestApplication.get;
+import static dev.ritsem.client.state.TaskStatus.Phase.RUNNING;
+import static dev.ritsem.client.state.TaskStatus.Phase.STANDBY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.client.internal.store.RocksStores;
+import dev.ritsem.client.internal.task.TaskStores;
+import dev.ritsem.routing.KeyPartitioner;
+import dev.ritsem.testkit.RitsemCluster;
+import dev.ritsem.testkit.RitsemTest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@RitsemTest(
+    settings = {
+      "group.streams.initial.rebalance.delay.ms=0",
+      "group.streams.assignment.interval.ms=0",
+      "group.streams.num.standby.replicas=1"
+    })
+class StatefulApplicationTest {
+  private RitsemCluster cluster;
+  private StateTestApplication test;
+
+  @BeforeEach
+  void createTopics(RitsemCluster shared) {
+    cluster = shared;
+    test = new StateTestApplication(cluster, 2);
+  }
+
+  @AfterEach
+  void stopInstances() {
+    test.close();
+  }
+
+  @Test
+  void everyInstanceAnswersQueriesAndAStandbyTakesOver() {
+    List<String> keys = List.of("a", "b", "c", "d", "e", "f");
+    List<Keyed<String, Long>> ones = keys.stream().map(key -> new Keyed<>(key, 1L, 1)).toList();
+    test.send(test.in, ones);
+    StatefulApplication first = test.start();
+    test.results(keys.size());
+    StatefulApplication second = test.start();
+    awaitTasks(first, RUNNING, STANDBY);
+    awaitTasks(second, RUNNING, STANDBY);
+    for (StatefulApplication instance : List.of(first, second)) {
+      keys.forEach(key -> assertThat(get(instance.state().get(SUMS, key))).contains(1L));
+      assertThat(get(instance.state().get(SUMS, "unknown"))).isEmpty();
+    }
+
+    get(first.shutdown());
+    test.send(test.in, ones);
+
+    assertThat(test.results(12).subList(6, 12)).allMatch(result -> result.endsWith("=2"));
+    assertThatThrownBy(() -> get(first.state().get(SUMS, "a"))).hasMessageContaining("has stopped");
+  }
+
+  @Test
+  void aStaleCopyOnDiskCatchesUp(@TempDir Path directory) {
+    StateSettings onDisk = test.settings.with(StateKeys.STATE_DIR, directory.toString());
+    assertThat(runOnce(onDisk, 1)).isEqualTo("a=1");
+    assertThat(runOnce(test.settings, 2)).isEqualTo("a=2");
+    assertThat(runOnce(onDisk, 3)).isEqualTo("a=3");
+  }
+
+  @Test
+  void aCopyOnDiskThatMissedATombstoneIsRebuilt(@TempDir Path directory) {
+    StateSettings onDisk = test.settings.with(StateKeys.STATE_DIR, directory.toString());
+    runOnce(onDisk, 1);
+    try (RocksStores stores = new RocksStores(directory.resolve(onDisk.applicationId()), 1 << 20)) {
+      // The store and its checksum agree with each other, but not with the changelog.
+      TaskStores.addEntry(stores, partitionOfA(), new byte[] {'x'});
+    }
+
+    assertThat(runOnce(onDisk, 2)).isEqualTo("a=2");
+
+    try (RocksStores stores = new RocksStores(directory.resolve(onDisk.applicationId()), 1 << 20)) {
+      assertThat(stores.open("task/" + partitionOfA()).get(new byte[] {'x'})).isNull();
+    }
+  }
+
+  @Test
+  void aRekeyedStreamIsJoinedAndItsWindowClosesOnAQuietTopic() {
+    Topic<String, Long> factors = test.topic(3);
+    Topic<String, Long> bonuses = test.topic(3);
+    test.send(factors, List.of(new Keyed<>("a", 10L, 0), new Keyed<>("d", 100L, 0)));
+    test.send(bonuses, List.of(new Keyed<>("all", 1L, 0)));
+    test.send("a", 1);
+    test.send("d", 2);
+    TimeWindows windows = TimeWindows.tumbling(Duration.ofMillis(10), Duration.ZERO);
+    test.start(
+        test.settings.with(StateKeys.IDLE_TIMEOUT_MS, 2_000L),
+        app ->
+            app.add(
+                app.source(test.in)
+                    .via(
+                        app.joinGlobalTable(
+                            factors,
+                            (key, value) -> key,
+                            (value, factor) -> value * factor.orElseThrow()))
+                    .map(record -> record.withKey("all"))
+                    .via(app.repartition("all", test.in.keys(), test.in.values()))
+                    .via(
+                        app.joinTable(
+                            State.json("bonuses", Long.class),
+                            app.source(bonuses),
+                            (value, bonus) -> value + bonus.orElseThrow()))
+                    .via(app.aggregate(SUMS, windows, () -> 0L, Long::sum, app.sink(test.out)))
+                    .map(window -> window.withValue(window.value().result()))
+                    .to(app.sink(test.out))));
+
+    // A task that starts late makes its record late, which sends it to the same topic.
+    List<String> first = test.results(1);
+    assertThat(first.contains("all=212") ? first : test.results(2).stream().sorted().toList())
+        .isIn(List.of("all=212"), List.of("all=11", "all=201"));
+  }
+
+  @Test
+  void aFencedOwnerRepeatsItsBatchOnce() {
+    test.start();
+    test.send("a", 1);
+    test.results(1);
+
+    get(
+        cluster
+            .admin()
+            .terminateTransaction(test.settings.applicationId() + "-task-" + partitionOfA()));
+    test.send("a", 10);
+    test.send("a", 100);
+
+    assertThat(test.results(3)).containsExactly("a=1", "a=11", "a=111");
+  }
+
+  @Test
+  void offsetsSurviveTheGroupAndAResetIsHonored() {
+    runOnce(test.settings, 1);
+    get(cluster.admin().deleteConsumerGroup(test.settings.applicationId()));
+    runOnce(test.settings, 2);
+    test.send("a", 100);
+    get(
+        cluster
+            .admin()
+            .alterConsumerGroupOffsets(
+                test.settings.applicationId(),
+                Map.of(
+                    new TopicPartition(test.in.name(), partitionOfA()), new OffsetAndMetadata(3))));
+    test.send("a", 10);
+
+    test.start();
+
+    assertThat(test.results(3)).containsExactly("a=1", "a=2", "a=12");
+  }
+
+  @Test
+  void aDeletedChangelogIsAnError() {
+    runOnce(test.settings, 1);
+    get(cluster.admin().deleteTopic(test.changelog()));
+
+    assertFails(test.start(), "the changelog was deleted or truncated");
+  }
+
+  @Test
+  void aForeignRecordInTheChangelogIsAnError() {
+    runOnce(test.settings, 1);
+    test.send(Topic.json(test.changelog(), Long.class), List.of(new Keyed<>("a", 1L, 1)));
+
+    assertFails(test.start(), "does not match its checksum");
+  }
+
+  @Test
+  void inputThatWasDeletedUnreadIsAnError() {
+    runOnce(test.settings, 1);
+    test.send("a", 1);
+    get(
+        cluster
+            .admin()
+            .deleteRecords(Map.of(new TopicPartition(test.in.name(), partitionOfA()), 2L)));
+
+    assertFails(test.start(), "no longer exists", "reset the offsets");
+  }
+
+  @Test
+  void addedPartitionsAreAnErrorEvenIfTheInternalTopicsGrowToo() {
+    runOnce(test.settings, 1);
+    get(cluster.admin().createPartitions(test.in.name(), 3));
+    assertFails(test.start(), "expected 3, found 2", "choose a new application id");
+
+    get(cluster.admin().createPartitions(test.changelog(), 3));
+    get(cluster.admin().createPartitions(test.changelog().replace("changelog", "queries"), 3));
+    assertFails(test.start(), "written for 2 partitions, but there are now 3");
+  }
+
+  @Test
+  void inputsWithDifferentPartitionCountsAreAnError() {
+    Topic<String, Long> table = test.topic(3);
+
+    assertFails(
+        test.start(
+            test.settings,
+            app ->
+                app.add(
+                    app.source(test.in)
+                        .via(app.joinTable(SUMS, app.source(table), (value, row) -> value))
+                        .to(app.sink(test.out)))),
+        "not co-partitioned",
+        table.name());
+  }
+
+  @Test
+  void aChangedKeyWithoutRepartitioningIsAnError() {
+    test.send("a", 1);
+    test.send("d", 1);
+
+    assertFails(
+        test.start(
+            test.settings,
+            app ->
+                app.add(
+                    app.source(test.in)
+                        .map(record -> record.withKey("all"))
+                        .via(app.aggregate(SUMS, () -> 0L, Long::sum))
+                        .to(app.sink(test.out)))),
+        "the key all arrived in partition",
+        "Topology.repartition");
+  }
+
+  @Test
+  void aCallThatNeverCompletesIsAnError() {
+    test.send("a", 1);
+
+    assertFails(
+        test.start(
+            test.settings.with(StateKeys.BATCH_TIMEOUT_MS, 200),
+            app ->
+                app.add(
+                    app.source(test.in)
+                        .mapAsync(1, record -> new CompletableFuture<Keyed<String, Long>>())
+                        .to(app.sink(test.out)))),
+        "batch.timeout.ms (200)");
+  }
+
+  /** Adds one to the key "a" with a new instance, and returns the result with this number. */
+  private String runOnce(StateSettings settings, int number) {
+    test.send("a", 1);
+    StatefulApplication instance = test.start(settings, test::sums);
+    String result = test.results(number).get(number - 1);
+    get(instance.shutdown());
+    return result;
+  }
+
+  private static int partitionOfA() {
+    return KeyPartitioner.partitionOf(new byte[] {'a'}, 2);
+  }
+}

@@ -1,5 +1,8 @@
 package dev.ritsem.client;
 
+import akka.actor.ClassicActorSystemProvider;
+import com.typesafe.config.Config;
+import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.transport.Connector;
 import dev.ritsem.config.Setting;
@@ -30,6 +33,26 @@ public final class AdminSettings {
    */
   public static AdminSettings create(Map<String, String> properties) {
     return new AdminSettings(ClientConfig.of(AdminKeys.ALL, properties));
+  }
+
+  /**
+   * Settings from {@code ritsem.client} and its {@code admin} section in the actor system's
+   * configuration, usually {@code application.conf}.
+   *
+   * @throws SettingsException if a name is unknown or a value is invalid
+   */
+  public static AdminSettings create(ClassicActorSystemProvider system) {
+    return create(ClientBlock.of(system));
+  }
+
+  /**
+   * Settings from a block with the layout of {@code ritsem.client}, for example for a second
+   * cluster.
+   *
+   * @throws SettingsException if a name is unknown or a value is invalid
+   */
+  public static AdminSettings create(Config block) {
+    return new AdminSettings(ClientConfig.of(block, "admin", AdminKeys.ALL));
   }
 
   /** The brokers to connect to first: {@code host:port}, with commas between them. */

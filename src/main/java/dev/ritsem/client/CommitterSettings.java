@@ -1,5 +1,9 @@
 package dev.ritsem.client;
 
+import akka.actor.ClassicActorSystemProvider;
+import com.typesafe.config.Config;
+import dev.ritsem.client.internal.ClientBlock;
+import dev.ritsem.config.SettingsException;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -53,6 +57,26 @@ public record CommitterSettings(
         CommitOrder.CONTIGUOUS,
         CommitFailurePolicy.FAIL_UNLESS_LATE,
         failure -> {});
+  }
+
+  /**
+   * Settings from {@code ritsem.client.committer} in the actor system's configuration, usually
+   * {@code application.conf}.
+   *
+   * @throws SettingsException if a name is unknown or a value is invalid
+   */
+  public static CommitterSettings create(ClassicActorSystemProvider system) {
+    return create(ClientBlock.of(system));
+  }
+
+  /**
+   * Settings from a block with the layout of {@code ritsem.client}, for example for a second
+   * cluster.
+   *
+   * @throws SettingsException if a name is unknown or a value is invalid
+   */
+  public static CommitterSettings create(Config block) {
+    return CommitterSection.read(block);
   }
 
   /** The number of records that triggers a commit, at least 1. */

@@ -1,5 +1,8 @@
 package dev.ritsem.client;
 
+import akka.actor.ClassicActorSystemProvider;
+import com.typesafe.config.Config;
+import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.source.ConsumerConfig;
 import dev.ritsem.client.transport.Connector;
@@ -56,6 +59,31 @@ public final class ConsumerSettings<K, V> {
     return new ConsumerSettings<>(
         new ConsumerConfig<>(
             ClientConfig.of(ConsumerKeys.ALL, properties), keyDeserializer, valueDeserializer));
+  }
+
+  /**
+   * Settings from {@code ritsem.client} and its {@code consumer} section in the actor system's
+   * configuration, usually {@code application.conf}.
+   *
+   * @throws SettingsException if a name is unknown or a value is invalid
+   */
+  public static <K, V> ConsumerSettings<K, V> create(
+      ClassicActorSystemProvider system,
+      Deserializer<K> keyDeserializer,
+      Deserializer<V> valueDeserializer) {
+    return create(ClientBlock.of(system), keyDeserializer, valueDeserializer);
+  }
+
+  /**
+   * Settings from a block with the layout of {@code ritsem.client}, for example for a second
+   * cluster.
+   *
+   * @throws SettingsException if a name is unknown or a value is invalid
+   */
+  public static <K, V> ConsumerSettings<K, V> create(
+      Config block, Deserializer<K> keyDeserializer, Deserializer<V> valueDeserializer) {
+    return create(keyDeserializer, valueDeserializer)
+        .copy(ClientConfig.of(block, "consumer", ConsumerKeys.ALL));
   }
 
   /** The bootstrap servers, as a comma-separated list of {@code host:port} pairs. */

@@ -1,5 +1,8 @@
 package dev.ritsem.client;
 
+import akka.actor.ClassicActorSystemProvider;
+import com.typesafe.config.Config;
+import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.sink.ProducerConfig;
 import dev.ritsem.client.transport.Connector;
@@ -46,6 +49,31 @@ public final class ProducerSettings<K, V> {
             valueSerializer,
             null,
             null));
+  }
+
+  /**
+   * Settings from {@code ritsem.client} and its {@code producer} section in the actor system's
+   * configuration, usually {@code application.conf}.
+   *
+   * @throws SettingsException if a name is unknown or a value is invalid
+   */
+  public static <K, V> ProducerSettings<K, V> create(
+      ClassicActorSystemProvider system,
+      Serializer<K> keySerializer,
+      Serializer<V> valueSerializer) {
+    return create(ClientBlock.of(system), keySerializer, valueSerializer);
+  }
+
+  /**
+   * Settings from a block with the layout of {@code ritsem.client}, for example for a second
+   * cluster.
+   *
+   * @throws SettingsException if a name is unknown or a value is invalid
+   */
+  public static <K, V> ProducerSettings<K, V> create(
+      Config block, Serializer<K> keySerializer, Serializer<V> valueSerializer) {
+    return create(keySerializer, valueSerializer)
+        .copy(ClientConfig.of(block, "producer", ProducerKeys.ALL));
   }
 
   /** The bootstrap servers, as a comma-separated list of {@code host:port} pairs. */

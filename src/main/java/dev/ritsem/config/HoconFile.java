@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * lost beside {@code max.connections.per.ip}. Such names are looked up again in the text without
  * the longer ones.
  */
-final class HoconFile {
+public final class HoconFile {
   private static final ConfigParseOptions OPTIONS =
       ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF).setAllowMissing(false);
 
@@ -101,7 +101,8 @@ final class HoconFile {
     return new Settings.Given(text(value), source);
   }
 
-  private static String text(ConfigValue value) {
+  /** Returns a value as it would be written in a properties file. */
+  public static String text(ConfigValue value) {
     if (value.unwrapped() instanceof List<?> members) {
       return members.stream().map(String::valueOf).collect(Collectors.joining(","));
     }

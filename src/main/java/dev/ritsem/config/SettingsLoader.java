@@ -113,7 +113,8 @@ public final class SettingsLoader {
         .values(declared)
         .forEach(
             (key, value) -> {
-              if (!isAkka(key)) {
+              // An application that embeds a node can configure its clients in the same file.
+              if (!isAkka(key) && !key.startsWith("ritsem.client.")) {
                 add(key, value);
               }
             });

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal;
 
+import com.typesafe.config.Config;
 import dev.ritsem.client.ConnectionKeys;
 import dev.ritsem.client.internal.cluster.MetadataLimits;
 import dev.ritsem.client.transport.Connector;
@@ -71,6 +72,20 @@ public final class ClientConfig {
             given.put(name, new Settings.Given(text, SOURCE));
           }
         });
+    return validated(declared, given);
+  }
+
+  /**
+   * The configuration in one section of a {@link ClientBlock}.
+   *
+   * @throws SettingsException if a name is unknown or a value is invalid
+   */
+  public static ClientConfig of(Config block, String section, List<Setting<?>> declared) {
+    return validated(declared, ClientBlock.values(block, section, declared));
+  }
+
+  private static ClientConfig validated(
+      List<Setting<?>> declared, Map<String, Settings.Given> given) {
     return new ClientConfig(
         declared, given, Settings.of(declared, given), null, event -> {}, SystemClock.INSTANCE);
   }
@@ -150,7 +165,7 @@ public final class ClientConfig {
 
   private static boolean hasEffect(List<Setting<?>> declared, String name, String text) {
     return declared.stream().anyMatch(setting -> setting.name().equals(name))
-        || !KafkaOnlyProperties.isHarmless(name, text);
+        || !KafkaOnlyProperties.isHarmless(name, new Settings.Given(text, SOURCE));
   }
 
   private Map<String, String> security() {

@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal;
 
+import dev.ritsem.config.Settings;
 import dev.ritsem.config.SettingsException;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -77,14 +78,15 @@ final class KafkaOnlyProperties {
    *
    * @throws SettingsException if Kafka has the property, and this value would have an effect there
    */
-  static boolean isHarmless(String name, String value) {
+  static boolean isHarmless(String name, Settings.Given value) {
     Rule rule = RULES.get(name);
     if (rule == null) {
       return false;
     }
-    if (!rule.isHarmless().test(value.strip())) {
+    if (!rule.isHarmless().test(value.text().strip())) {
       throw new SettingsException(
-          "%s=%s is not supported: %s".formatted(name, value, rule.advice()));
+          "%s=%s is not supported: %s (%s)"
+              .formatted(name, value.text(), rule.advice(), value.source()));
     }
     if (LOGGED.add(name)) {
       log.info("The client property {} has no effect", name);

@@ -26,6 +26,7 @@ class SnippetsTest {
       strings = {
         "../../README.md",
         "develop/add-the-library.md",
+        "develop/configure.md",
         "develop/produce.md",
         "develop/consume.md",
         "develop/exactly-once.md",

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigValue;
 import dev.ritsem.client.AdminKeys;
 import dev.ritsem.client.ConsumerKeys;
 import dev.ritsem.client.ProducerKeys;
+import dev.ritsem.client.state.StateKeys;
 import dev.ritsem.config.HoconFile;
 import dev.ritsem.config.NearestName;
 import dev.ritsem.config.Setting;
@@ -28,11 +29,12 @@ import java.util.stream.Stream;
 public final class ClientBlock {
   private static final String PATH = "ritsem.client";
   private static final String PREFIX = PATH + ".";
-  private static final Set<String> SECTIONS = Set.of("producer", "consumer", "admin", "committer");
+  private static final Set<String> SECTIONS =
+      Set.of("producer", "consumer", "admin", "committer", "stateful");
 
   private static final Map<String, Setting<?>> TOP_LEVEL =
       byKey(
-          Stream.of(ProducerKeys.ALL, ConsumerKeys.ALL, AdminKeys.ALL)
+          Stream.of(ProducerKeys.ALL, ConsumerKeys.ALL, AdminKeys.ALL, StateKeys.ALL)
               .flatMap(List::stream)
               .toList());
 

@@ -1,6 +1,9 @@
 package dev.ritsem.client.state;
 
+import akka.actor.ClassicActorSystemProvider;
+import com.typesafe.config.Config;
 import dev.ritsem.client.ConnectionKeys;
+import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.transport.Connector;
 import dev.ritsem.config.Setting;
@@ -39,6 +42,25 @@ public final class StateSettings {
    */
   public static StateSettings create(String applicationId, Map<String, String> properties) {
     return new StateSettings(applicationId, ClientConfig.of(StateKeys.ALL, properties));
+  }
+
+  /**
+   * Settings from {@code ritsem.client} and its {@code stateful} section in the actor system's
+   * configuration, usually {@code application.conf}.
+   *
+   * @throws SettingsException if a name is unknown or a value is invalid
+   */
+  public static StateSettings create(String applicationId, ClassicActorSystemProvider system) {
+    return create(applicationId, ClientBlock.of(system));
+  }
+
+  /**
+   * Settings from a block with the layout of {@code ritsem.client}.
+   *
+   * @throws SettingsException if a name is unknown or a value is invalid
+   */
+  public static StateSettings create(String applicationId, Config block) {
+    return new StateSettings(applicationId, ClientConfig.of(block, "stateful", StateKeys.ALL));
   }
 
   /** Sets the brokers to connect to first, as comma-separated {@code host:port} pairs. */

@@ -9,6 +9,7 @@ import static dev.ritsem.client.state.TaskStatus.Phase.STANDBY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.stream.javadsl.Sink;
 import dev.ritsem.client.internal.store.RocksStores;
 import dev.ritsem.client.internal.task.TaskStores;
 import dev.ritsem.routing.KeyPartitioner;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
@@ -163,6 +165,42 @@ class StatefulApplicationTest {
     test.start();
 
     assertThat(test.results(3)).containsExactly("a=1", "a=2", "a=12");
+  }
+
+  @Test
+  void anotherInputNeedsANewGroupButKeepsTheState() {
+    runOnce(test.settings, 1);
+    Topic<String, Long> more = test.topic(2);
+    test.send(more, List.of(new Keyed<>("a", 10L, 1)));
+    Consumer<Topology> both =
+        app ->
+            app.add(
+                app.source(test.in)
+                    .merge(app.source(more))
+                    .via(app.aggregate(SUMS, () -> 0L, Long::sum))
+                    .to(app.sink(test.out)));
+    assertFails(test.start(test.settings, both), "delete the group");
+
+    get(cluster.admin().deleteConsumerGroup(test.settings.applicationId()));
+    test.start(test.settings, both);
+
+    assertThat(test.results(2)).containsExactly("a=1", "a=11");
+  }
+
+  @Test
+  void theStateOfAnotherKindOfOperatorIsAnError() {
+    runOnce(test.settings, 1);
+    TimeWindows windows = TimeWindows.tumbling(Duration.ofMinutes(1), Duration.ZERO);
+
+    assertFails(
+        test.start(
+            test.settings,
+            app ->
+                app.add(
+                    app.source(test.in)
+                        .via(app.aggregate(SUMS, windows, () -> 0L, Long::sum, app.sink(test.out)))
+                        .to(Sink.ignore()))),
+        "choose a new state name");
   }
 
   @Test

@@ -24,13 +24,13 @@ import org.junit.jupiter.api.Test;
 
 class TopologyTest {
   private static final ActorSystem SYSTEM = ActorSystem.create();
-  private static final Instant NOW = Instant.ofEpochSecond(1_000);
-  private static final Topic<String, Long> IN = numbers("in");
+  static final StateSettings SETTINGS =
+      StateSettings.create("test").with(StateKeys.IDLE_TIMEOUT_MS, 1L);
+  static final Instant NOW = Instant.ofEpochSecond(1_000);
+  static final Topic<String, Long> IN = numbers("in");
   private static final Topic<String, Long> LATE = numbers("late");
-  private static final Topic<String, String> OUT =
-      new Topic<>("out", Serdes.String(), Serdes.String());
-  private static final State<String, Long> SUMS =
-      new State<>("sums", Serdes.String(), Serdes.Long());
+  static final Topic<String, String> OUT = new Topic<>("out", Serdes.String(), Serdes.String());
+  static final State<String, Long> SUMS = new State<>("sums", Serdes.String(), Serdes.Long());
   private static final TimeWindows TUMBLING =
       TimeWindows.tumbling(Duration.ofMillis(10), Duration.ofMillis(5));
 
@@ -187,13 +187,12 @@ class TopologyTest {
         "%d-%d=%d".formatted(window.startMs(), window.endMs(), window.result()));
   }
 
-  private static List<String> results(TopologyDriver driver) {
+  static List<String> results(TopologyDriver driver) {
     return driver.output(OUT).stream().map(record -> record.key() + " " + record.value()).toList();
   }
 
   private static TopologyDriver driver(Consumer<Topology> application) {
-    return new TopologyDriver(
-        StateSettings.create("test").with(StateKeys.IDLE_TIMEOUT_MS, 1L), application, NOW, SYSTEM);
+    return new TopologyDriver(SETTINGS, application, NOW, SYSTEM);
   }
 
   private static Topic<String, Long> numbers(String name) {

@@ -26,16 +26,17 @@ public final class StreamJoinOperator<K, L, R>
 
   private final long differenceMs;
   private final long graceMs;
-  private final Topic<K, L> lefts;
-  private final Topic<K, R> rights;
+  private final Topic<K, L> leftFormat;
+  private final Topic<K, R> rightFormat;
 
   public StreamJoinOperator(
-      KeyedState<K, byte[]> state, JoinWindow window, Serde<L> lefts, Serde<R> rights) {
+      KeyedState<K, byte[]> state, JoinWindow window, Serde<L> leftFormat, Serde<R> rightFormat) {
     super(state);
     this.differenceMs = window.difference().toMillis();
     this.graceMs = window.grace().toMillis();
-    this.lefts = new Topic<>(state.format.name() + "-left", state.format.keys(), lefts);
-    this.rights = new Topic<>(state.format.name() + "-right", state.format.keys(), rights);
+    this.leftFormat = new Topic<>(state.format.name() + "-left", state.format.keys(), leftFormat);
+    this.rightFormat =
+        new Topic<>(state.format.name() + "-right", state.format.keys(), rightFormat);
   }
 
   @Override
@@ -90,11 +91,13 @@ public final class StreamJoinOperator<K, L, R>
 
   private byte[] serialize(Joined<L, R> own) {
     return own.left()
-        .map(value -> lefts.values().serializer().serialize(lefts.name(), value))
+        .map(value -> leftFormat.values().serializer().serialize(leftFormat.name(), value))
         .or(
             () ->
                 own.right()
-                    .map(value -> rights.values().serializer().serialize(rights.name(), value)))
+                    .map(
+                        value ->
+                            rightFormat.values().serializer().serialize(rightFormat.name(), value)))
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
@@ -107,11 +110,12 @@ public final class StreamJoinOperator<K, L, R>
     byte[] value = Arrays.copyOfRange(stored, 1, stored.length);
     return slot.startMs() < RIGHT
         ? new Joined<>(
-            Optional.of(lefts.values().deserializer().deserialize(lefts.name(), value)),
+            Optional.of(leftFormat.values().deserializer().deserialize(leftFormat.name(), value)),
             Optional.empty())
         : new Joined<>(
             Optional.empty(),
-            Optional.of(rights.values().deserializer().deserialize(rights.name(), value)));
+            Optional.of(
+                rightFormat.values().deserializer().deserialize(rightFormat.name(), value)));
   }
 
   private byte[] stored(StateSlot slot) {

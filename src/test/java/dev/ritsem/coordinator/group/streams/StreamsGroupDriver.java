@@ -188,6 +188,7 @@ final class StreamsGroupDriver {
     private @Nullable Map<TaskId, Long> offsets;
     private @Nullable Map<TaskId, Long> endOffsets;
     private boolean endsAll;
+    private Map<String, String> tags = Map.of();
 
     private Beat(String memberId, int epoch) {
       this.memberId = memberId;
@@ -238,6 +239,11 @@ final class StreamsGroupDriver {
       return this;
     }
 
+    Beat tagged(String name, String value) {
+      tags = Map.of(name, value);
+      return this;
+    }
+
     Beat endingAll() {
       endsAll = true;
       return this;
@@ -254,7 +260,7 @@ final class StreamsGroupDriver {
           topology,
           processId,
           endpoint,
-          epoch == 0 ? new TreeMap<>() : null,
+          epoch == 0 ? new TreeMap<>(tags) : null,
           owned,
           offsets,
           endOffsets,

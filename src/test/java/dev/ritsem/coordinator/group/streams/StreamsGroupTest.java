@@ -16,6 +16,8 @@ import dev.ritsem.coordinator.group.streams.StreamsGroupDriver.Beat;
 import dev.ritsem.coordinator.group.streams.StreamsHeartbeatResult.EndpointPartitions;
 import dev.ritsem.coordinator.group.streams.StreamsStatus.Code;
 import dev.ritsem.coordinator.group.type.CommitterIdentity;
+import dev.ritsem.coordinator.group.type.MemberDisconnected;
+import dev.ritsem.model.ClientTags;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.model.TopicId;
@@ -24,6 +26,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The answers of a streams group, as Apache Kafka 4.3 gives them. */
 class StreamsGroupTest {
@@ -248,6 +252,18 @@ class StreamsGroupTest {
     single("m");
     group.log.advanceMs(StreamsGroupDriver.SESSION_MS + 1);
     assertThat(group.describe().state()).isEqualTo("Empty");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"500, 1500", "60000, 15000", "0, 15000", "soon, 15000"})
+  void aDisconnectedMemberIsRemovedAfterThreeOfItsOwnIntervals(
+      String promised, int removedAfterMs) {
+    group.tell(Beat.join("m", "m").tagged(ClientTags.HEARTBEAT_INTERVAL_MS, promised));
+    group.log.tell(new MemberDisconnected(GROUP, "m"));
+    group.log.advanceMs(removedAfterMs - 1);
+    assertThat(group.describe().group().members()).hasSize(1);
+    group.log.advanceMs(2);
+    assertThat(group.describe().group().members()).isEmpty();
   }
 
   /** Forms a group of one member with all tasks, and returns its epoch. */

@@ -25,11 +25,18 @@ class ExamplesIT {
   /** The end of what each example prints. */
   private static final Map<String, String> RESULTS =
       Map.of(
-          "word-count", "3 it",
-          "sessions", "anna: 3 clicks in 2700 s",
-          "file-tail", "offset 1: the second line",
-          "exactly-once-copy", "3000 copies of 3000 records",
-          "job-queue", "dead letter: hopeless");
+          "revenue",
+          "closed: {\"customer\":\"Anna\",\"cents\":350}",
+          "word-count",
+          "3 it",
+          "sessions",
+          "anna: 3 clicks in 2700 s",
+          "file-tail",
+          "offset 1: the second line",
+          "exactly-once-copy",
+          "3000 copies of 3000 records",
+          "job-queue",
+          "dead letter: hopeless");
 
   private final Path root = Checkout.root();
 

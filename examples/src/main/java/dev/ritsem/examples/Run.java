@@ -11,6 +11,10 @@ import dev.ritsem.client.Consumer;
 import dev.ritsem.client.DrainingControl;
 import dev.ritsem.client.Producer;
 import dev.ritsem.client.Subscriptions;
+import dev.ritsem.client.state.State;
+import dev.ritsem.client.state.StateSettings;
+import dev.ritsem.client.state.StatefulApplication;
+import dev.ritsem.client.state.Topology;
 import dev.ritsem.testkit.RitsemCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,11 +42,18 @@ public final class Run {
   private static final Map<String, Example> EXAMPLES =
       new TreeMap<>(
           Map.of(
-              "word-count", Run::wordCount,
-              "sessions", Run::sessions,
-              "file-tail", Run::fileTail,
-              "exactly-once-copy", Run::exactlyOnceCopy,
-              "job-queue", Run::jobQueue));
+              "revenue",
+              Run::revenue,
+              "word-count",
+              Run::wordCount,
+              "sessions",
+              Run::sessions,
+              "file-tail",
+              Run::fileTail,
+              "exactly-once-copy",
+              Run::exactlyOnceCopy,
+              "job-queue",
+              Run::jobQueue));
 
   private interface Example {
     void run(RitsemCluster cluster) throws Exception;
@@ -62,21 +73,35 @@ public final class Run {
     }
   }
 
+  private static void revenue(RitsemCluster cluster) throws Exception {
+    List.of("customers", "orders", "revenue")
+        .forEach(topic -> cluster.createTopic(topic, 2, 1, Map.of()));
+    write(
+        cluster,
+        List.of(
+            new ProducerRecord<>("customers", null, 0L, "c1", "{\"name\":\"Anna\"}"),
+            new ProducerRecord<>("orders", null, 10_000L, "c1", "{\"cents\":250}"),
+            new ProducerRecord<>("orders", null, 50_000L, "c1", "{\"cents\":100}"),
+            new ProducerRecord<>("orders", null, 69_000L, "c1", "{\"cents\":900}")));
+    StatefulApplication running = start(cluster, "revenue", Revenue::topology);
+    System.out.println("No more orders arrive. Waiting about 8 s for the first minute to close...");
+    System.out.println("closed: " + read(cluster, "revenue", 1).get(0).value());
+    System.out.println(
+        "open: " + get(running.state().windows(State.json("sums", Revenue.Sales.class), "c1")));
+    get(running.shutdown());
+  }
+
   private static void wordCount(RitsemCluster cluster) throws Exception {
     List<String> lines =
         List.of("It was the best of times,", "it was the worst of times,", "it was a long time");
     cluster.createTopic("lines", 1, 1, Map.of());
     cluster.createTopic("counts", 1, 1, Map.of("cleanup.policy", "compact"));
-    WordCount wordCount =
-        new WordCount(cluster.system(), cluster.bootstrapServers(), "lines", "counts");
-    DrainingControl<Done> running = get(wordCount.start());
+    StatefulApplication running = start(cluster, "word-count", WordCount::topology);
     write(cluster, lines.stream().map(line -> record("lines", line)).toList());
-    long words = lines.stream().mapToLong(line -> WordCount.words(line).size()).sum();
-    Map<String, Long> counted = Map.of();
-    while (counted.values().stream().mapToLong(Long::longValue).sum() < words) {
-      counted = get(wordCount.counted());
-    }
-    get(running.drainAndShutdown(cluster.system().executionContext()));
+    Map<String, Long> counted = new TreeMap<>();
+    read(cluster, "counts", (int) lines.stream().flatMap(WordCount::words).count())
+        .forEach(count -> counted.put(count.key(), Long.valueOf(count.value())));
+    get(running.shutdown());
     counted.entrySet().stream()
         .sorted(
             Map.Entry.<String, Long>comparingByValue()
@@ -88,9 +113,7 @@ public final class Run {
   private static void sessions(RitsemCluster cluster) throws Exception {
     cluster.createTopic("clicks", 1, 1, Map.of());
     cluster.createTopic("sessions", 1, 1, Map.of());
-    DrainingControl<Done> running =
-        new Sessions("clicks", "sessions", Duration.ofMinutes(30))
-            .start(cluster.system(), cluster.bootstrapServers());
+    StatefulApplication running = start(cluster, "sessions", Sessions::topology);
     // Anna clicks in these minutes; the pause before the last one ends her first session.
     write(
         cluster,
@@ -102,7 +125,7 @@ public final class Run {
             .toList());
     ConsumerRecord<String, String> session = read(cluster, "sessions", 1).get(0);
     System.out.println(session.key() + ": " + session.value());
-    get(running.drainAndShutdown(cluster.system().executionContext()));
+    get(running.shutdown());
   }
 
   private static void fileTail(RitsemCluster cluster) throws Exception {
@@ -180,11 +203,19 @@ public final class Run {
                     new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET))));
   }
 
+  static StatefulApplication start(
+      RitsemCluster cluster, String id, java.util.function.Consumer<Topology> topology) {
+    return StatefulApplication.start(
+        StateSettings.create(id).withBootstrapServers(cluster.bootstrapServers()),
+        topology,
+        cluster.system());
+  }
+
   private static ProducerRecord<String, String> record(String topic, String value) {
     return new ProducerRecord<>(topic, value);
   }
 
-  private static void write(RitsemCluster cluster, List<ProducerRecord<String, String>> records)
+  static void write(RitsemCluster cluster, List<ProducerRecord<String, String>> records)
       throws Exception {
     get(
         Source.from(records)
@@ -195,8 +226,8 @@ public final class Run {
   }
 
   /** Waits for the first records of a topic that are committed. */
-  private static List<ConsumerRecord<String, String>> read(
-      RitsemCluster cluster, String topic, int count) throws Exception {
+  static List<ConsumerRecord<String, String>> read(RitsemCluster cluster, String topic, int count)
+      throws Exception {
     return get(
         Consumer.plainSource(
                 cluster
@@ -207,7 +238,7 @@ public final class Run {
             .runWith(Sink.seq(), cluster.system()));
   }
 
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
+  static <T> T get(CompletionStage<T> stage) throws Exception {
     return stage.toCompletableFuture().get(2, TimeUnit.MINUTES);
   }
 }

@@ -1,109 +1,32 @@
 package dev.ritsem.examples;
 
-import akka.Done;
-import akka.actor.typed.ActorSystem;
-import akka.stream.javadsl.Sink;
-import dev.ritsem.client.CommitterSettings;
-import dev.ritsem.client.Consumer;
-import dev.ritsem.client.ConsumerMessage.CommittableMessage;
-import dev.ritsem.client.ConsumerMessage.CommittableOffset;
-import dev.ritsem.client.ConsumerSettings;
-import dev.ritsem.client.DrainingControl;
-import dev.ritsem.client.Producer;
-import dev.ritsem.client.ProducerEnvelope;
-import dev.ritsem.client.ProducerSettings;
-import dev.ritsem.client.StartAt;
-import dev.ritsem.client.StopAt;
-import dev.ritsem.client.Subscriptions;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
+import dev.ritsem.client.state.State;
+import dev.ritsem.client.state.Topic;
+import dev.ritsem.client.state.Topology;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.LongDeserializer;
-import org.apache.kafka.common.serialization.LongSerializer;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
+import java.util.stream.Stream;
+import org.apache.kafka.common.serialization.Serdes;
 
-/**
- * Counts the words of a topic of lines. Every line becomes one record per word in a compacted
- * topic, the word as its key and how often it was seen so far as its value; the line counts as read
- * when all of them are stored. A new start takes the counts up from that topic.
- */
+/** Counts the words in a topic of lines, exactly once, across any number of instances. */
 public final class WordCount {
-  private final ActorSystem<?> system;
-  private final String servers;
-  private final String lines;
-  private final String counts;
+  static final Topic<String, String> LINES = new Topic<>("lines", Serdes.String(), Serdes.String());
+  static final Topic<String, Long> COUNTS = Topic.json("counts", Long.class);
+  static final State<String, Long> WORDS = State.json("words", Long.class);
 
-  /**
-   * @param counts compacted; one partition, so that one member of the group counts
-   */
-  public WordCount(ActorSystem<?> system, String servers, String lines, String counts) {
-    this.system = system;
-    this.servers = servers;
-    this.lines = lines;
-    this.counts = counts;
+  private WordCount() {}
+
+  public static void topology(Topology app) {
+    app.add(
+        app.source(LINES)
+            .mapConcat(
+                line -> words(line.value()).map(word -> line.withKey(word).withValue(1L)).toList())
+            .via(app.repartition("words", Serdes.String(), Serdes.Long()))
+            .via(app.aggregate(WORDS, () -> 0L, Long::sum))
+            .to(app.sink(COUNTS)));
   }
 
-  /** Begins to count, where the last run has ended. */
-  public CompletionStage<DrainingControl<Done>> start() {
-    return counted().thenApply(this::countOn);
-  }
-
-  /** What has been counted so far. */
-  public CompletionStage<Map<String, Long>> counted() {
-    return Consumer.plainSource(
-            ConsumerSettings.create(new StringDeserializer(), new LongDeserializer())
-                .withBootstrapServers(servers),
-            Subscriptions.topics(counts)
-                .startingAt(StartAt.earliest())
-                .stoppingAt(StopAt.endAsOfNow()))
-        .runWith(
-            Sink.fold(
-                new HashMap<>(),
-                (seen, record) -> {
-                  seen.put(record.key(), record.value());
-                  return seen;
-                }),
-            system);
-  }
-
-  private DrainingControl<Done> countOn(Map<String, Long> before) {
-    return Consumer.committableSource(
-            ConsumerSettings.create(new StringDeserializer(), new StringDeserializer())
-                .withBootstrapServers(servers)
-                .withGroupId("word-count")
-                .withAutoOffsetReset("earliest"),
-            Subscriptions.topics(lines))
-        .statefulMapConcat(
-            () -> {
-              Map<String, Long> counting = new HashMap<>(before);
-              return message -> List.of(count(message, counting));
-            })
-        .toMat(
-            Producer.committableSink(
-                ProducerSettings.create(new StringSerializer(), new LongSerializer())
-                    .withBootstrapServers(servers),
-                CommitterSettings.create()),
-            DrainingControl::create)
-        .run(system);
-  }
-
-  private ProducerEnvelope<String, Long, CommittableOffset> count(
-      CommittableMessage<String, String> message, Map<String, Long> counting) {
-    List<ProducerRecord<String, Long>> records = new ArrayList<>();
-    for (String word : words(message.record().value())) {
-      records.add(new ProducerRecord<>(counts, word, counting.merge(word, 1L, Long::sum)));
-    }
-    return ProducerEnvelope.multi(records, message.committableOffset());
-  }
-
-  static List<String> words(String line) {
-    return List.of(line.toLowerCase(Locale.ROOT).split("[^\\p{L}\\p{N}]+")).stream()
-        .filter(word -> !word.isEmpty())
-        .toList();
+  static Stream<String> words(String line) {
+    return Stream.of(line.toLowerCase(Locale.ROOT).split("[^\\p{L}\\p{N}]+"))
+        .filter(word -> !word.isEmpty());
   }
 }

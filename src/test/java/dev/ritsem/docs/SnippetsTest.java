@@ -34,6 +34,8 @@ class SnippetsTest {
         "develop/embed-a-node.md",
         "develop/test.md",
         "develop/queues.md",
+        "develop/state.md",
+        "develop/state-operators.md",
         "migrate/from-alpakka-kafka.md"
       })
   void everySnippetIsPartOfARunningTest(String guide) throws IOException {

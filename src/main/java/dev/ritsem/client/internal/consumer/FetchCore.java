@@ -353,8 +353,9 @@ public final class FetchCore implements ClientCore {
     if (request.context() == metadata) {
       metadata.onResponse(request, response, nowMs);
     } else if (response instanceof FetchResponseData fetched) {
-      release(request);
+      long bytesBefore = bytesFetched();
       responses.onFetched(requests.requested(request), fetched, nowMs);
+      release(request, bytesFetched() == bytesBefore);
     } else {
       responses.onListed(requests.requested(request), (ListOffsetsResponseData) response, nowMs);
     }
@@ -373,12 +374,12 @@ public final class FetchCore implements ClientCore {
       failure = cause instanceof RuntimeException runtime ? runtime : new ApiException(cause);
     }
     if (request.purpose() != ConnectionPurpose.REQUESTS) {
-      release(request);
+      release(request, /* wasEmpty= */ false);
     }
     requests.requested(request).values().forEach(reader -> responses.tryLater(reader, nowMs));
   }
 
-  private void release(OutgoingRequest request) {
-    credit.giveBack(request.broker(), request.purpose(), requests.maxBytes(request));
+  private void release(OutgoingRequest request, boolean wasEmpty) {
+    credit.giveBack(request.broker(), request.purpose(), requests.maxBytes(request), wasEmpty);
   }
 }

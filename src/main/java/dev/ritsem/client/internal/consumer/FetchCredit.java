@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * started, get no credit of the last quarter ({@link #beyondShares}).
  *
  * <p>Each broker has one long poll in flight, and a short fetch beside it for partitions that can
- * take more meanwhile.
+ * take more meanwhile. After an empty long poll, the next one waits for the short fetch and
+ * includes its partitions, which would otherwise stay in short fetches forever.
  */
 final class FetchCredit {
   /** Longest wait of the short fetch at the broker: other partitions may wait for its end. */
@@ -34,6 +35,10 @@ final class FetchCredit {
 
   private final FetchLimits limits;
   private final Map<BrokerAddress, Set<ConnectionPurpose>> busy = new HashMap<>();
+
+  /** The brokers whose next long poll is waiting for the short fetch. */
+  private final Set<BrokerAddress> merging = new HashSet<>();
+
   private long bufferedBytes;
   private long askedBytes;
 
@@ -90,7 +95,7 @@ final class FetchCredit {
             ? ConnectionPurpose.CATCH_UP
             : ConnectionPurpose.LONG_POLL;
     long left = limits.prefetchBytes() - bufferedBytes - askedBytes;
-    if (purposes.contains(purpose) || left <= 0) {
+    if (purposes.contains(purpose) || merging.contains(leader) || left <= 0) {
       return null;
     }
     long share = Math.max(1, limits.prefetchBytes() / Math.max(1, brokers) / ONE_FETCH_PART);
@@ -105,11 +110,15 @@ final class FetchCredit {
   }
 
   /** Ends a fetch. */
-  void giveBack(BrokerAddress leader, ConnectionPurpose purpose, int maxBytes) {
+  void giveBack(BrokerAddress leader, ConnectionPurpose purpose, int maxBytes, boolean wasEmpty) {
     askedBytes -= maxBytes;
+    merging.remove(leader);
     Set<ConnectionPurpose> purposes = busy.get(leader);
     if (purposes != null) {
       purposes.remove(purpose);
+      if (wasEmpty && purposes.contains(ConnectionPurpose.CATCH_UP)) {
+        merging.add(leader);
+      }
     }
   }
 

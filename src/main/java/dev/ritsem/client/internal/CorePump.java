@@ -165,10 +165,10 @@ public final class CorePump<C extends ClientCore> {
   }
 
   private CompletableFuture<Void> answers(List<OutgoingRequest> requests) {
-    CompletableFuture<Void> answered = new CompletableFuture<>();
+    // Not a timer of the event loops, which drop their timers when the actor system terminates.
+    CompletableFuture<Void> answered =
+        new CompletableFuture<Void>().completeOnTimeout(null, LAST_WAIT_MS, TimeUnit.MILLISECONDS);
     try {
-      var timer =
-          timers.schedule(() -> answered.complete(null), LAST_WAIT_MS, TimeUnit.MILLISECONDS);
       var unused =
           CompletableFuture.allOf(
                   requests.stream()
@@ -178,11 +178,7 @@ public final class CorePump<C extends ClientCore> {
                                   last.broker(), last.purpose(), last.api(), last.body()))
                       .map(answer -> answer.toCompletableFuture())
                       .toArray(CompletableFuture<?>[]::new))
-              .whenComplete(
-                  (done, failure) -> {
-                    timer.cancel(false);
-                    answered.complete(null);
-                  });
+              .whenComplete((done, failure) -> answered.complete(null));
     } catch (RejectedExecutionException e) {
       // The threads have ended; the session will.
       answered.complete(null);

@@ -35,6 +35,8 @@ final class TaskAssignment {
     active = partitions(response.activeTasks());
     standby = partitions(response.standbyTasks());
     warmup = partitions(response.warmupTasks());
+    // Only a task that exists can report the end of its revocation.
+    owned.retainAll(statuses.keySet());
     owned.addAll(active);
   }
 

@@ -73,7 +73,9 @@ final class ActiveTask extends CompositeCore {
     this.committed = start;
     this.graph = graph;
     this.inputs = new TaskInputs(cores, partition, start, nowMs);
-    this.purge = new RepartitionPurge(cores.topics().repartitions(), inputs.metadata(), nowMs);
+    this.purge =
+        new RepartitionPurge(
+            cores.topics().repartitions(), inputs.metadata(), start.offsets(), nowMs);
     this.limit = new BatchLimit(cores.config().get(StateKeys.BATCH_INITIAL_RECORDS));
     this.commitIntervalMs = cores.config().get(StateKeys.COMMIT_INTERVAL_MS);
     this.batchTimeoutMs = cores.config().get(StateKeys.BATCH_TIMEOUT_MS);
@@ -119,6 +121,7 @@ final class ActiveTask extends CompositeCore {
     }
     poll.accept(inputs);
     poll.accept(purge);
+    inputs.gap().ifPresent(gap -> writer.abort(gap, nowMs));
   }
 
   private void startBatch(long nowMs) {
@@ -172,6 +175,7 @@ final class ActiveTask extends CompositeCore {
   private void onCommitted(Committing done) {
     committed = done.checkpoint();
     store.apply(done.changes(), committed.checksum(), writer.lastOffset() + 1);
+    inputs.onCommitted(committed.caughtUpMs());
     purge.onCommitted(committed.offsets());
     hasCommitted = true;
     step = null;

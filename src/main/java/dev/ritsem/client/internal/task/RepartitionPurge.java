@@ -20,7 +20,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes the processed records of a task's repartition topics, which have unlimited retention. */
+/**
+ * Deletes the processed records of a task's repartition topics, which have unlimited retention. It
+ * asks again in every interval, which covers failures and earlier owners.
+ */
 final class RepartitionPurge implements ClientCore {
   private static final Logger LOG = LoggerFactory.getLogger(RepartitionPurge.class);
   private static final long INTERVAL_MS = 30_000;
@@ -30,12 +33,17 @@ final class RepartitionPurge implements ClientCore {
 
   private final Set<String> topics;
   private final MetadataCore metadata;
-  private Map<TopicIdPartition, Long> processed = Map.of();
+  private Map<TopicIdPartition, Long> processed;
   private long dueMs;
 
-  RepartitionPurge(Set<String> topics, MetadataCore metadata, long nowMs) {
+  RepartitionPurge(
+      Set<String> topics,
+      MetadataCore metadata,
+      Map<TopicIdPartition, Long> processed,
+      long nowMs) {
     this.topics = topics;
     this.metadata = metadata;
+    this.processed = processed;
     this.dueMs = nowMs + INTERVAL_MS;
   }
 
@@ -74,7 +82,6 @@ final class RepartitionPurge implements ClientCore {
                     input.topicPartition()));
           }
         });
-    processed = Map.of();
   }
 
   @Override
@@ -100,7 +107,7 @@ final class RepartitionPurge implements ClientCore {
   @Override
   public void onFailure(OutgoingRequest request, Throwable failure, long nowMs) {
     LOG.debug(
-        "Deleting the processed records of {} failed; a later commit repeats it",
+        "Deleting the processed records of {} failed; the next interval repeats it",
         request.context(),
         failure);
   }

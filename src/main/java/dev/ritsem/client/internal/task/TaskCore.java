@@ -5,9 +5,13 @@ import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.state.StateQuery;
 import dev.ritsem.client.internal.store.Store;
 import dev.ritsem.client.state.TaskStatus;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -44,6 +48,9 @@ final class TaskCore extends CompositeCore {
 
   /** Since the last commit. */
   private int failures;
+
+  /** The last offset of each input that was found deleted. */
+  private final Map<TopicPartition, Long> gaps = new HashMap<>();
 
   TaskCore(
       CoreFactory cores, int partition, Store store, ActiveTask.BatchProcessor graph, long nowMs) {
@@ -122,7 +129,9 @@ final class TaskCore extends CompositeCore {
     boolean graphIsDone = active == null || !active.isProcessing();
     if (graphIsDone && (failure != null || (!assigned && !owner.isWriting()))) {
       becomeStandby(nowMs);
-      if (failure != null) {
+      if (failure instanceof OffsetOutOfRangeException gap) {
+        onGap(gap);
+      } else if (failure != null) {
         onWriteFailed(failure);
       }
     }
@@ -136,6 +145,23 @@ final class TaskCore extends CompositeCore {
     writer = null;
     takeover = null;
     active = null;
+  }
+
+  /**
+   * A newer owner may have processed the deleted records, so they are lost only if the next
+   * takeover starts there again.
+   */
+  private void onGap(OffsetOutOfRangeException gap) {
+    Map<TopicPartition, Long> offsets = gap.offsetOutOfRangePartitions();
+    if (gaps.entrySet().containsAll(offsets.entrySet())) {
+      throw gap;
+    }
+    gaps.putAll(offsets);
+    LOG.warn(
+        "Task {} of {} returns to its last commit: the input at {} no longer exists",
+        partition,
+        cores.topics().applicationId(),
+        offsets);
   }
 
   private void onWriteFailed(RuntimeException failure) {

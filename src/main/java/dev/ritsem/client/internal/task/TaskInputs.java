@@ -159,6 +159,14 @@ final class TaskInputs extends CompositeCore {
     lastCaughtUpAtMs = atMs;
   }
 
+  /**
+   * Discounts the time that a slow batch took, because its records for repartition topics were held
+   * up meanwhile.
+   */
+  void onCommitted(long batchCaughtUpMs) {
+    caughtUpMs = Math.min(caughtUpMs, batchCaughtUpMs + CAUGHT_UP_STEP_MAX_MS);
+  }
+
   boolean isFull(int recordsMax) {
     return records >= recordsMax || bytes >= bytesMax;
   }
@@ -200,12 +208,20 @@ final class TaskInputs extends CompositeCore {
   @Override
   void advance(long nowMs, Consumer<ClientCore> poll) {
     poll.accept(fetch);
-    if (fetch.failure() instanceof OffsetOutOfRangeException lost) {
-      throw new OffsetOutOfRangeException(
-          "The input at %s no longer exists, so the state would miss records. To continue anyway, stop all instances and reset the offsets of group %s."
-              .formatted(lost.offsetOutOfRangePartitions(), applicationId),
-          lost.offsetOutOfRangePartitions());
+    if (gap().isEmpty()) {
+      rethrow(fetch.failure());
     }
-    rethrow(fetch.failure());
+  }
+
+  /** Present once the next records of an input have turned out to be deleted. */
+  Optional<OffsetOutOfRangeException> gap() {
+    if (fetch.failure() instanceof OffsetOutOfRangeException lost) {
+      return Optional.of(
+          new OffsetOutOfRangeException(
+              "The input at %s no longer exists, so the state would miss records. To continue anyway, stop all instances and reset the offsets of group %s."
+                  .formatted(lost.offsetOutOfRangePartitions(), applicationId),
+              lost.offsetOutOfRangePartitions()));
+    }
+    return Optional.empty();
   }
 }

@@ -96,7 +96,7 @@ final class TaskWriter extends CompositeCore {
     }
   }
 
-  void abort(ApiException cause, long nowMs) {
+  void abort(RuntimeException cause, long nowMs) {
     unsent.clear();
     transactions.abort(cause, nowMs);
   }

@@ -83,6 +83,20 @@ final class ChildGuard {
     return guard.outputWriter(StandardCharsets.UTF_8);
   }
 
+  static void signal(long pid, String name) {
+    try {
+      int exit = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start().waitFor();
+      if (exit != 0) {
+        throw new IllegalStateException("kill -" + name + " ended with " + exit);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", e);
+    }
+  }
+
   static String javaCommand() {
     return Path.of(System.getProperty("java.home"), "bin", "java").toString();
   }

@@ -145,13 +145,13 @@ public final class RealNode implements Reachable {
 
   /** {@code SIGSTOP}: the process keeps its sockets and answers nothing until {@link #resume}. */
   public void pause() {
-    signal("STOP");
+    ChildGuard.signal(pid(), "STOP");
     isPaused = true;
   }
 
   /** {@code SIGCONT}. */
   public void resume() {
-    signal("CONT");
+    ChildGuard.signal(pid(), "CONT");
     isPaused = false;
   }
 
@@ -307,20 +307,6 @@ public final class RealNode implements Reachable {
       DataInputStream in = new DataInputStream(socket.getInputStream());
       int length = in.readInt();
       return length > 6 && in.readInt() == correlationId && in.readShort() == 0;
-    }
-  }
-
-  private void signal(String name) {
-    try {
-      int exit = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start().waitFor();
-      if (exit != 0) {
-        throw new IllegalStateException("kill -" + name + " ended with " + exit);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
     }
   }
 

@@ -120,6 +120,16 @@ public final class RunningProgram {
     kill();
   }
 
+  /** {@code SIGSTOP}. */
+  public void pause() {
+    ChildGuard.signal(process.pid(), "STOP");
+  }
+
+  /** {@code SIGCONT}. */
+  public void resume() {
+    ChildGuard.signal(process.pid(), "CONT");
+  }
+
   /** {@code kill -9}, if it still runs. */
   public void kill() {
     ChildGuard.end(process);

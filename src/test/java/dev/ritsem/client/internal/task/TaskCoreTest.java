@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -187,12 +188,12 @@ class TaskCoreTest {
 
   private long startOffset(String topic) {
     TopicPartition partition = new TopicPartition(topic, 0);
-    return cluster
-        .admin()
-        .listOffsets(Map.of(partition, OffsetQuery.earliest()))
-        .toCompletableFuture()
-        .join()
-        .get(partition)
-        .offset();
+    var offsets =
+        cluster
+            .admin()
+            .listOffsets(Map.of(partition, OffsetQuery.earliest()))
+            .toCompletableFuture()
+            .join();
+    return Objects.requireNonNull(offsets.get(partition)).offset();
   }
 }

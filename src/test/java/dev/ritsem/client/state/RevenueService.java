@@ -1,0 +1,94 @@
+package dev.ritsem.client.state;
+
+import akka.NotUsed;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ritsem.client.ConnectionKeys;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The application of the fault tests: it joins orders with a table of customers, writes an invoice
+ * for each, and sums them per customer and minute.
+ *
+ * @param rekeyed whether orders are keyed by their id, and so must be repartitioned
+ */
+public record RevenueService(String id, boolean rekeyed) {
+  public static final int PARTITIONS = 3;
+  static final Duration WINDOW = Duration.ofMinutes(1);
+
+  record Order(long id, String customer, long units) {}
+
+  record Customer(long centsPerUnit) {}
+
+  record Invoice(long order, long cents) {}
+
+  Topic<String, Order> orders() {
+    return Topic.json(id + "-orders", Order.class);
+  }
+
+  Topic<String, Customer> customers() {
+    return Topic.json(id + "-customers", Customer.class);
+  }
+
+  Topic<String, Invoice> invoices() {
+    return Topic.json(id + "-invoices", Invoice.class);
+  }
+
+  Topic<String, Long> revenue() {
+    return Topic.json(id + "-revenue", Long.class);
+  }
+
+  String changelog() {
+    return id + "-state-changelog";
+  }
+
+  /** The topics that must exist before an instance starts. */
+  public List<String> topics() {
+    return List.of(orders().name(), customers().name(), invoices().name(), revenue().name());
+  }
+
+  /** No order is ever late. Repartitioned orders are out of order by as long as a task was down. */
+  Duration grace() {
+    return rekeyed ? Duration.ofDays(30) : Duration.ofMinutes(10);
+  }
+
+  /** Settings for quick failovers, with which only orders close windows. */
+  public StateSettings settings() {
+    return StateSettings.create(id)
+        .with(StateKeys.HEARTBEAT_INTERVAL_MS, 200)
+        .with(StateKeys.IDLE_TIMEOUT_MS, Duration.ofDays(1).toMillis())
+        .with(StateKeys.DISK_CACHE_BYTES, 4L << 20)
+        .with(ConnectionKeys.RETRY_BACKOFF_MS, 20L);
+  }
+
+  public void define(Topology app) {
+    Source<Keyed<String, Order>, NotUsed> orders = app.source(orders());
+    if (rekeyed) {
+      orders =
+          orders
+              .map(order -> order.withKey(order.value().customer()))
+              .via(app.repartition("by-customer", orders().keys(), orders().values()));
+    }
+    app.add(
+        orders
+            .via(
+                app.joinTable(
+                    State.json("customers", Customer.class),
+                    app.source(customers()),
+                    (order, customer) ->
+                        new Invoice(
+                            order.id(),
+                            order.units() * customer.map(Customer::centsPerUnit).orElse(0L))))
+            .alsoTo(app.sink(invoices()))
+            .via(
+                app.aggregate(
+                    State.json("revenue", Long.class),
+                    TimeWindows.tumbling(WINDOW, grace()),
+                    () -> 0L,
+                    (Long sum, Invoice invoice) -> sum + invoice.cents(),
+                    Sink.ignore()))
+            .map(window -> window.withValue(window.value().result()))
+            .to(app.sink(revenue())));
+  }
+}

@@ -1,5 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Kafka Streams with static members of streams groups, and with the positions that warm-up tasks need. -->
+<!--
+  Kafka Streams with static members of streams groups, and with the positions that warm-up tasks need.
+  Also the reference for the results and the speed of Ritsem's stateful streams.
+-->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.ritsem.external</groupId>
@@ -10,6 +13,11 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams</artifactId>
+      <version>4.4.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams-test-utils</artifactId>
       <version>4.4.0</version>
     </dependency>
     <dependency>

@@ -223,6 +223,9 @@ public final class Topology {
    * timestamps, and every record that has no partner when its window closes. Filter the results for
    * an inner or left join. Tombstones are an error.
    *
+   * <p>As in Kafka Streams, a partner that is out of order by more than the grace period can still
+   * pair with a record that was already emitted alone.
+   *
    * @param state has the format of the left stream
    * @param late receives a record whose window has closed
    */

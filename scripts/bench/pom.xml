@@ -25,10 +25,16 @@
       <artifactId>xchart</artifactId>
       <version>3.8.8</version>
     </dependency>
-    <!-- For the streams alone, whose libraries bring it along. -->
+    <!-- For the streams and journal benchmarks, whose libraries supply Akka at run time. -->
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-stream_2.13</artifactId>
+      <version>2.8.5</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-persistence-typed_2.13</artifactId>
       <version>2.8.5</version>
       <scope>provided</scope>
     </dependency>

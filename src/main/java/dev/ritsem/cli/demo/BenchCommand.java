@@ -52,6 +52,8 @@ import picocli.CommandLine.Option;
       "  ritsem bench embedded              startup time of an embedded node",
       "  ritsem bench compare [ARGUMENTS]   compare Ritsem with Apache Kafka",
       "  ritsem bench streams [ARGUMENTS]   compare the streams API with Alpakka Kafka",
+      "  ritsem bench state [ARGUMENTS]     compare stateful streams with Kafka Streams",
+      "  ritsem bench journal [ARGUMENTS]   compare the journal with akka-persistence-jdbc",
       "  ritsem bench jmh [ARGUMENTS]       the microbenchmarks",
       "",
       "Examples:",

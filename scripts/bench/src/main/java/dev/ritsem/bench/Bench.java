@@ -18,7 +18,7 @@ import java.util.Map;
  */
 public final class Bench {
   private static final String USAGE =
-      "scenarios: produce consume e2e small rawproduce startup failover wide topics groups commits transactions share tiers http schemas warm machine | ready | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
+      "scenarios: produce consume e2e small rawproduce startup failover wide topics groups commits transactions share tiers http schemas aggregate standby warm machine | ready | charts RESULTS DIRECTORY THEIRS OURS | verdict TARGETS RESULTS [THEIRS OURS]";
   private static final int READY_LIMIT_S = 60;
 
   private Bench() {}
@@ -108,6 +108,8 @@ public final class Bench {
       case "tiers" -> TiersScenario.run(parameters, measurement);
       case "http" -> HttpProduceScenario.run(parameters, measurement);
       case "schemas" -> SchemasScenario.run(parameters, measurement);
+      case "aggregate" -> StateScenario.aggregate(parameters, measurement);
+      case "standby" -> StateScenario.standby(parameters, measurement);
       default -> throw new IllegalArgumentException("unknown scenario " + scenario + "; " + USAGE);
     }
   }
@@ -127,6 +129,13 @@ public final class Bench {
             "mb_per_s",
             "records_per_s",
             "cpu_us_per_record",
+            "records_per_cpu_s",
+            "gap_before_kill_s",
+            "gap_after_kill_s",
+            "events_per_s",
+            "cpu_us_per_event",
+            "recovery_p99_ms",
+            MeasuredProcess.APPLICATION_COMPILER_SHARE,
             "requests_per_s",
             "e2e_p99_ms",
             "broker_cpu_s_per_gb",

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
@@ -23,6 +24,9 @@ import javax.management.remote.JMXServiceURL;
 final class MeasuredProcess {
   /** The fraction of the broker's CPU time that its JIT compiler threads used. */
   static final String COMPILER_SHARE = "broker_compiler_share";
+
+  /** The same fraction for an application whose library is being measured. */
+  static final String APPLICATION_COMPILER_SHARE = "application_compiler_share";
 
   private static final double TICKS_PER_S =
       Double.parseDouble(Parameters.environment("CLK_TCK", "100"));
@@ -165,6 +169,63 @@ final class MeasuredProcess {
         / 1e9;
   }
 
+  private static <K> double increase(Map<K, Double> before, Map<K, Double> after) {
+    return after.entrySet().stream()
+        .mapToDouble(each -> each.getValue() - before.getOrDefault(each.getKey(), 0.0))
+        .sum();
+  }
+
+  /**
+   * A {@link Window} that also measures the JVM of an application, and the server including its
+   * child processes, in which PostgreSQL does its work.
+   */
+  static final class ApplicationWindow {
+    private final ProcessHandle application;
+    private final Map<Path, Double> compilers;
+    private final Map<Long, Double> children = serverChildren();
+    private final double cpu;
+    private final Window window = new Window();
+
+    ApplicationWindow(ProcessHandle application) throws IOException {
+      this.application = application;
+      this.compilers = compilers();
+      this.cpu = seconds(application);
+    }
+
+    /** Ends the window and returns its length in seconds. */
+    double close(Measurement measurement) throws IOException {
+      double wall = window.close(measurement);
+      double used = seconds(application) - cpu;
+      double usedByChildren = increase(children, serverChildren());
+      measurement.put("application_cpu_s", used);
+      measurement.put("total_cpu_s", used + usedByChildren + measurement.get("broker_cpu_s"));
+      measurement.put(APPLICATION_COMPILER_SHARE, increase(compilers, compilers()) / used);
+      double notOther = usedByChildren + (application.equals(ProcessHandle.current()) ? 0 : used);
+      measurement.put("other_cores", Math.max(0, measurement.get("other_cores") - notOther / wall));
+      return wall;
+    }
+
+    private Map<Path, Double> compilers() throws IOException {
+      Map<Path, Double> seconds = new HashMap<>();
+      try (Stream<Path> threads = Files.list(Path.of("/proc/" + application.pid() + "/task"))) {
+        threads.forEach(thread -> addIfCompiler(thread, seconds));
+      }
+      return seconds;
+    }
+
+    private static Map<Long, Double> serverChildren() throws IOException {
+      long server = Long.parseLong(process(pidFiles()[0]).getFileName().toString());
+      return ProcessHandle.of(server)
+          .orElseThrow()
+          .children()
+          .collect(Collectors.toMap(ProcessHandle::pid, ApplicationWindow::seconds));
+    }
+
+    private static double seconds(ProcessHandle process) {
+      return process.info().totalCpuDuration().map(time -> time.toNanos() / 1e9).orElse(0.0);
+    }
+  }
+
   /** A measured stretch of time: wall clock, CPU of the broker, of this client, of all others. */
   static final class Window {
     private final Map<Path, Double> compilers = compilerThreads();
@@ -191,11 +252,7 @@ final class MeasuredProcess {
       double others = machineNow[0] - machine[0] - user - system - client;
       measurement.put("other_cores", Math.max(0, others) / wall);
       measurement.put("steal_s", machineNow[1] - machine[1]);
-      double compiling =
-          compilerThreads().entrySet().stream()
-              .mapToDouble(each -> each.getValue() - compilers.getOrDefault(each.getKey(), 0.0))
-              .sum();
-      measurement.put(COMPILER_SHARE, compiling / (user + system));
+      measurement.put(COMPILER_SHARE, increase(compilers, compilerThreads()) / (user + system));
       return wall;
     }
   }

@@ -17,6 +17,8 @@ record Results(List<JsonNode> lines) {
           "kafka", "Apache Kafka",
           "ritsem", "Ritsem",
           "ritsem-other", "other Ritsem",
+          "kafka-streams", "Kafka Streams",
+          "jdbc", "JDBC, PostgreSQL",
           "alpakka", "Alpakka Kafka",
           "ritsem-in-process", "Ritsem in-process");
 

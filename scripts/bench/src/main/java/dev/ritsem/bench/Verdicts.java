@@ -14,6 +14,7 @@ import java.util.Locale;
 final class Verdicts {
   private static final String DURABLE = "ritsem-durable";
   private static final double NOISY_CORES = 0.3;
+  private static final double WARM_COMPILER_SHARE = 0.1;
 
   /** What the bound limits, as the targets file writes it. */
   private enum Limit {
@@ -117,7 +118,25 @@ final class Verdicts {
           "NOT WARM: the CPU per GB of %s was not stable in alternation %s. Raise --warm.%n",
           line.get("label").asText(), line.get("rep"));
     }
-    return isAllMet && failed == 0 && unstable.isEmpty();
+    return checkApplicationsWarm(results) && isAllMet && failed == 0 && unstable.isEmpty();
+  }
+
+  private static boolean checkApplicationsWarm(Results results) {
+    boolean areWarm = true;
+    for (JsonNode line : results.lines()) {
+      double share =
+          line.get("figures").path(MeasuredProcess.APPLICATION_COMPILER_SHARE).asDouble(0);
+      if (share > WARM_COMPILER_SHARE) {
+        areWarm = false;
+        System.out.printf(
+            "NOT WARM: the JIT compiler used %.0f%% of the CPU time of %s in %s %s. Raise warmup.%n",
+            100 * share,
+            line.get("label").asText(),
+            line.get("scenario").asText(),
+            line.get("parameters"));
+      }
+    }
+    return areWarm;
   }
 
   private void printColdAndWarm(Results results) {

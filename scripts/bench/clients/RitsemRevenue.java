@@ -1,0 +1,60 @@
+import akka.actor.ActorSystem;
+import akka.stream.javadsl.Sink;
+import ch.qos.logback.classic.Level;
+import dev.ritsem.bench.Revenue;
+import dev.ritsem.cli.tool.LogOutput;
+import dev.ritsem.client.state.State;
+import dev.ritsem.client.state.StateKeys;
+import dev.ritsem.client.state.StateSettings;
+import dev.ritsem.client.state.StatefulApplication;
+import dev.ritsem.client.state.TimeWindows;
+import dev.ritsem.client.state.Topic;
+import dev.ritsem.client.state.Topology;
+import java.io.IOException;
+import java.time.Duration;
+import org.apache.kafka.common.serialization.Serdes;
+
+/**
+ * Ritsem's application for {@code scripts/bench/state}: {@code ID STORE DIRECTORY COMMIT_MS}. Runs
+ * until its standard input ends.
+ */
+final class RitsemRevenue {
+  public static void main(String[] arguments) throws IOException {
+    LogOutput.toConsole(Level.WARN);
+    String id = arguments[0];
+    StateSettings settings =
+        StateSettings.create(id)
+            .withBootstrapServers(System.getenv("BOOTSTRAP"))
+            .with(StateKeys.STATE_DIR, arguments[1].equals("heap") ? "" : arguments[2])
+            .with(StateKeys.COMMIT_INTERVAL_MS, Integer.parseInt(arguments[3]))
+            // As in Kafka Streams, only records close windows.
+            .with(StateKeys.IDLE_TIMEOUT_MS, Duration.ofDays(1).toMillis());
+    StatefulApplication instance =
+        StatefulApplication.start(settings, app -> define(app, id), ActorSystem.create("revenue"));
+    instance
+        .completion()
+        .exceptionally(
+            failure -> {
+              failure.printStackTrace();
+              Runtime.getRuntime().halt(1);
+              return null;
+            });
+    System.in.readAllBytes();
+    instance.shutdown().toCompletableFuture().join();
+    System.exit(0);
+  }
+
+  private static void define(Topology app, String id) {
+    app.add(
+        app.source(new Topic<>(id + "-in", Serdes.String(), Revenue.ORDERS))
+            .via(
+                app.aggregate(
+                    new State<>("totals", Serdes.String(), Revenue.TOTALS),
+                    TimeWindows.tumbling(Revenue.WINDOW, Duration.ZERO),
+                    () -> Revenue.NONE,
+                    Revenue.Total::plus,
+                    Sink.ignore()))
+            .map(record -> record.withValue(record.value().result()))
+            .to(app.sink(new Topic<>(id + "-out", Serdes.String(), Revenue.TOTALS))));
+  }
+}

@@ -64,6 +64,10 @@ public final class RitsemCalls {
       new RitsemCall<>(
           "ExplainAccess", 0, DESCRIBE_CONFIGS, AccessRequest.class, AccessDecision.class);
 
+  /** The committed records of one key, from the leader. It requires Read on the topic. */
+  public static final RitsemCall<KeyRead, KeyPage> READ_KEY =
+      new RitsemCall<>("ReadKey", 0, AclOperation.READ, KeyRead.class, KeyPage.class);
+
   /** A message without fields. */
   public record Empty() {}
 

@@ -5,6 +5,7 @@ import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 
 import dev.ritsem.calls.MeasuredLoads.Traffic;
+import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
 import java.net.InetAddress;
@@ -67,6 +68,18 @@ public final class RitsemCalls {
   /** The committed records of one key, from the leader. It requires Read on the topic. */
   public static final RitsemCall<KeyRead, KeyPage> READ_KEY =
       new RitsemCall<>("ReadKey", 0, AclOperation.READ, KeyRead.class, KeyPage.class);
+
+  /** From a leader to a follower: succeeds if the follower is still in the leader's epoch. */
+  public static final RitsemCall<LeaderQuestion, Empty> CONFIRM_LEADER =
+      new RitsemCall<>(
+          "ConfirmLeader", 0, AclOperation.CLUSTER_ACTION, LeaderQuestion.class, Empty.class);
+
+  /** The request of {@link #CONFIRM_LEADER}. */
+  public record LeaderQuestion(TopicId topicId, int partition, int leaderEpoch) {
+    public LeaderQuestion {
+      Objects.requireNonNull(topicId);
+    }
+  }
 
   /** A message without fields. */
   public record Empty() {}

@@ -4,6 +4,7 @@ import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.key.KeyRuns;
 import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.log.producer.TransactionTerms;
@@ -65,6 +66,7 @@ public final class Log implements Checkpointed {
   private final LogTruncation truncation;
   private final LeaderEpochFile epochs;
   private final LogIntegrity integrity;
+  private final @Nullable KeyIndex keyIndex;
 
   private volatile Path directory;
   private volatile LogConfig config;
@@ -91,7 +93,8 @@ public final class Log implements Checkpointed {
       LogConfig config,
       Clock clock,
       OpenState state,
-      LoadedLog loaded) {
+      LoadedLog loaded,
+      @Nullable KeyRuns keyRuns) {
     this.disk = disk;
     this.directory = directory;
     this.id = id;
@@ -130,6 +133,7 @@ public final class Log implements Checkpointed {
     producers.logStartsAt(logStartOffset);
     producers.highWatermarkMoved(highWatermark);
     this.view = newView();
+    this.keyIndex = keyRuns == null ? null : new KeyIndex(this, keyRuns);
   }
 
   /**
@@ -149,7 +153,11 @@ public final class Log implements Checkpointed {
       LoadedLog loaded =
           new LogLoader(disk, directory, id.topicPartition(), config, state, clock.nowMs()).load();
       PartitionMetadataFile.ensure(disk, directory, id);
-      return new Log(disk, directory, id, config, clock, state, loaded);
+      KeyRuns keyRuns =
+          config.hasKeyIndex()
+              ? KeyRuns.open(disk, directory, loaded.logEndOffset(), loaded.epochs()::epochAt)
+              : null;
+      return new Log(disk, directory, id, config, clock, state, loaded, keyRuns);
     } catch (IOException e) {
       throw new LogIoException("open the log in", directory, e);
     }
@@ -201,6 +209,11 @@ public final class Log implements Checkpointed {
   /** Whether the log has what it must have. */
   public LogIntegrity integrity() {
     return integrity;
+  }
+
+  /** Null unless the topic has a key index. */
+  public @Nullable KeyIndex keyIndex() {
+    return keyIndex;
   }
 
   /** False after the log was closed, abandoned or deleted. Any thread. */
@@ -480,6 +493,11 @@ public final class Log implements Checkpointed {
     return producers.expectedSequence(batch.producerId(), batch.producerEpoch());
   }
 
+  /** Whether an idempotent producer has appended this batch before. For the writer's thread. */
+  public boolean isDuplicate(RecordBatch batch) {
+    return producers.findDuplicate(batch) != null;
+  }
+
   /** The idempotent producers that this log remembers. For the writer's thread. */
   public List<ProducerListing> producers() {
     return producers.listing();
@@ -584,6 +602,9 @@ public final class Log implements Checkpointed {
 
   private void releaseSegments() {
     closed = true;
+    if (keyIndex != null) {
+      keyIndex.close();
+    }
     cleaning.interrupt();
     chain.releaseSegments();
   }

@@ -95,6 +95,10 @@ final class LogTruncation {
   private void truncate(long firstRemoved, long nextLogStartOffset, FileChange change) {
     try {
       log.hideFrom(firstRemoved);
+      KeyIndex keys = log.keyIndex();
+      if (keys != null) {
+        keys.truncateTo(firstRemoved);
+      }
       long endOffset = change.run();
       flusher.truncated(endOffset, chain.firstBase());
       epochs.truncateTo(endOffset);

@@ -153,6 +153,17 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
     }
   }
 
+  /** Skips records without parsing them, until the next one has this index in the batch. */
+  public void skipTo(int nextIndex) {
+    try {
+      for (; index < Math.min(nextIndex, count); index++) {
+        records.skip(records.readVarint());
+      }
+    } catch (MalformedRecordsException | UncheckedIOException e) {
+      throw corrupt(batch, e.getMessage());
+    }
+  }
+
   @Override
   public void close() {
     if (stream != null) {

@@ -2,6 +2,7 @@ package dev.ritsem.replication;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.TimerScheduler;
+import dev.ritsem.log.KeyIndex;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.LogConfig;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
 final class CurrentRole implements ReplicaRole.Owner {
   private static final Logger logger = LoggerFactory.getLogger(CurrentRole.class);
 
+  /** How often the appends that wait for the key index are checked for timeouts. */
+  private static final Duration KEY_TIMER = Duration.ofMillis(100);
+
   private final PartitionActor actor;
   private final PartitionActor.Parts parts;
   private final PartitionHandle partition;
@@ -40,6 +44,12 @@ final class CurrentRole implements ReplicaRole.Owner {
 
   /** Null without a leader, and without a log. */
   private @Nullable ReplicaRole role;
+
+  /** Null without a role, and without a key index. */
+  private @Nullable KeyIndexTasks keyTasks;
+
+  /** Takes all appends of a leader whose topic has a key index; otherwise null. */
+  private @Nullable KeyedLeader keyedLeader;
 
   /** The version of the registration that the metadata gave a leader last. */
   private int assignedPartitionEpoch;
@@ -122,6 +132,9 @@ final class CurrentRole implements ReplicaRole.Owner {
             parts.node(),
             this);
     role = leader;
+    keyTasks = keyTasksOf(log);
+    keyedLeader =
+        keyTasks == null ? null : new KeyedLeader(log, leader, keyTasks, parts.node().clock());
     if (earlier != null && earlier.proposal() != null) {
       leader.takeOver(earlier.proposal());
     }
@@ -132,6 +145,36 @@ final class CurrentRole implements ReplicaRole.Owner {
     }
     publish(log, leader, committed);
     leader.begin();
+  }
+
+  private @Nullable KeyIndexTasks keyTasksOf(Log log) {
+    KeyIndex index = log.keyIndex();
+    return index == null
+        ? null
+        : new KeyIndexTasks(
+            index, parts.blockingIo(), () -> self.tell(PartitionCommand.KeyEvent.PROGRESS));
+  }
+
+  @Nullable KeyedLeader keyedLeader() {
+    return keyedLeader;
+  }
+
+  /** Decides queued conditional appends, and watches the timeouts of those that remain. */
+  void proceedWithKeys() {
+    KeyedLeader keyed = keyedLeader;
+    if (keyed != null) {
+      keyed.proceed();
+      if (keyed.hasQueuedAppends() && !timers.isTimerActive(PartitionCommand.KeyEvent.TIMER)) {
+        timers.startSingleTimer(PartitionCommand.KeyEvent.TIMER, KEY_TIMER);
+      }
+    }
+    maintainKeyIndex();
+  }
+
+  void maintainKeyIndex() {
+    if (keyTasks != null) {
+      keyTasks.maintainIfDue();
+    }
   }
 
   private @Nullable LogReport ownReport(PartitionRecovery recovery) {
@@ -169,7 +212,9 @@ final class CurrentRole implements ReplicaRole.Owner {
    */
   boolean canBeIdle() {
     return role instanceof LeaderReplica leader
-        ? leader.isSettledAt(assignedPartitionEpoch) && leader.guards().isEmpty()
+        ? leader.isSettledAt(assignedPartitionEpoch)
+            && leader.guards().isEmpty()
+            && (keyedLeader == null || !keyedLeader.hasQueuedAppends())
         : role != null;
   }
 
@@ -204,6 +249,7 @@ final class CurrentRole implements ReplicaRole.Owner {
 
   private FollowerReplica beginToFollow(Log log, LeaderEpoch leaderEpoch, BrokerId leader) {
     leave();
+    keyTasks = keyTasksOf(log);
     IdleReplica rested = partition.idle();
     predecessor = rested == null ? null : rested.handOver(leaderEpoch);
     LogConfig config = partition.status().config();
@@ -263,6 +309,11 @@ final class CurrentRole implements ReplicaRole.Owner {
       role.end(reason, message);
       role = null;
     }
+    if (keyedLeader != null) {
+      keyedLeader.refuseAll(reason, message);
+      keyedLeader = null;
+    }
+    keyTasks = null;
     endPredecessor();
     timers.cancelAll();
   }
@@ -277,6 +328,11 @@ final class CurrentRole implements ReplicaRole.Owner {
 
   @Override
   public void viewChanged() {
+    maintainKeyIndex();
+    if (keyedLeader != null && keyedLeader.canProceed()) {
+      // Not at once, because the leader is in the middle of a change.
+      self.tell(PartitionCommand.KeyEvent.PROGRESS);
+    }
     Log log = actor.log();
     if (!wakePending && log != null && !partition.waiters().isEmpty() && log.view() != shown) {
       // Behind the messages that are already in the mailbox, so that one wake-up covers them all.

@@ -1,5 +1,6 @@
 package dev.ritsem.replication;
 
+import dev.ritsem.calls.KeyRead;
 import dev.ritsem.log.LogTiering;
 import dev.ritsem.log.RemoteLog;
 import dev.ritsem.log.producer.ProducerListing;
@@ -14,6 +15,7 @@ import dev.ritsem.replication.role.AppendResult;
 import dev.ritsem.replication.role.VerificationGuard;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -77,6 +79,15 @@ public interface Partition {
    *     loop of the log's owner
    */
   void append(AppendRequest request, Consumer<AppendResult> listener);
+
+  /**
+   * Locates records in the key index, as the leader.
+   *
+   * @return fails with a {@link WireException}
+   */
+  default CompletionStage<KeyLookup> findKey(KeyRead read) {
+    return CompletableFuture.failedStage(new WireException(ErrorCode.INVALID_TOPIC_EXCEPTION));
+  }
 
   /**
    * The guard that a transaction's batch must pass before it is appended; see {@link

@@ -124,6 +124,8 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
         .onMessage(PartitionCommand.RunOnLog.class, this::onRunOnLog)
         .onMessage(PartitionCommand.DeleteRecords.class, this::onDeleteRecords)
         .onMessage(PartitionCommand.ListProducers.class, this::onListProducers)
+        .onMessage(PartitionCommand.FindKey.class, this::onFindKey)
+        .onMessage(PartitionCommand.KeyEvent.class, this::onKeyEvent)
         .onMessage(
             PartitionCommand.TruncationJournaled.class, message -> this) // The log has failed.
         .onMessage(PartitionCommand.Journaled.class, this::onJournaled)
@@ -224,13 +226,38 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
 
   private Behavior<PartitionCommand> onAppend(PartitionCommand.Append append) {
     LeaderReplica leader = role.leader();
-    if (leader != null && log != null) {
+    KeyedLeader keyed = role.keyedLeader();
+    if (keyed != null) {
+      keyed.add(append);
+      role.proceedWithKeys();
+    } else if (leader != null && log != null) {
       append.applyTo(leader, log);
     } else if (waitsForRole()) {
       stash.stash(append);
     } else {
       partition.refuse(append.request(), append.listener());
     }
+    return this;
+  }
+
+  private Behavior<PartitionCommand> onFindKey(PartitionCommand.FindKey request) {
+    KeyedLeader keyed = role.keyedLeader();
+    if (keyed != null) {
+      request.reply().complete(keyed.find(request.read()));
+    } else if (waitsForRole()) {
+      stash.stash(request);
+    } else {
+      UndeliveredRequests.answer(request);
+    }
+    return this;
+  }
+
+  private Behavior<PartitionCommand> onKeyEvent(PartitionCommand.KeyEvent event) {
+    KeyedLeader keyed = role.keyedLeader();
+    if (keyed != null && event == PartitionCommand.KeyEvent.TIMER) {
+      keyed.expire();
+    }
+    role.proceedWithKeys();
     return this;
   }
 
@@ -342,6 +369,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
           open.applyRetention();
           manifests.sendIfChanged(open);
           open.closeIdleFiles();
+          role.maintainKeyIndex();
           partition.waiters().fireNews();
           if (open.integrity().hasDamagedIndexes()) {
             tasks.doSoon(Task.INDEX_REBUILD, open);

@@ -2,6 +2,7 @@ package dev.ritsem.replication;
 
 import akka.actor.DeadLetterSuppression;
 import akka.actor.typed.ActorRef;
+import dev.ritsem.calls.KeyRead;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.LogRepair;
@@ -99,6 +100,10 @@ public sealed interface PartitionCommand {
 
   record DeleteRecords(
       long beforeOffset, CompletableFuture<DeleteRecordsResult> reply, PartitionHandle target)
+      implements PartitionCommand, DeadLetterSuppression {}
+
+  record FindKey(
+      KeyRead read, CompletableFuture<CompletionStage<KeyLookup>> reply, PartitionHandle target)
       implements PartitionCommand, DeadLetterSuppression {}
 
   record ListProducers(CompletableFuture<List<ProducerListing>> reply, PartitionHandle target)
@@ -270,6 +275,14 @@ public sealed interface PartitionCommand {
   /** From the log, on any thread. */
   enum IntegrityChanged implements PartitionCommand, DeadLetterSuppression {
     MESSAGE
+  }
+
+  /** Only for topics with a key index. */
+  enum KeyEvent implements PartitionCommand, DeadLetterSuppression {
+    /** A task of the index has ended, or the high watermark has reached a queued append. */
+    PROGRESS,
+    /** Queued appends may have timed out. */
+    TIMER
   }
 
   enum WakeReaders implements PartitionCommand {

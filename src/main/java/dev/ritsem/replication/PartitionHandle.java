@@ -1,6 +1,7 @@
 package dev.ritsem.replication;
 
 import akka.actor.typed.ActorRef;
+import dev.ritsem.calls.KeyRead;
 import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.Log;
@@ -306,6 +307,13 @@ public final class PartitionHandle implements Partition {
     CompletableFuture<List<ProducerListing>> reply = new CompletableFuture<>();
     askOwner(new PartitionCommand.ListProducers(reply, this));
     return reply;
+  }
+
+  @Override
+  public CompletionStage<KeyLookup> findKey(KeyRead read) {
+    CompletableFuture<CompletionStage<KeyLookup>> reply = new CompletableFuture<>();
+    askOwner(new PartitionCommand.FindKey(read, reply, this));
+    return reply.thenCompose(lookup -> lookup);
   }
 
   @Override

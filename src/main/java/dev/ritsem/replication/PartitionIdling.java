@@ -55,6 +55,7 @@ final class PartitionIdling extends AbstractBehavior<PartitionCommand> {
         .onMessage(PartitionCommand.TaskDone.class, this::onTaskDone)
         .onMessage(PartitionCommand.Idle.class, message -> Behaviors.stopped())
         .onMessage(PartitionCommand.Append.class, this::onRequest)
+        .onMessage(PartitionCommand.FindKey.class, this::onRequest)
         .onMessage(PartitionCommand.DeleteRecords.class, this::onRequest)
         .onMessage(EndCommand.class, this::onEnd)
         .onMessage(RoleCommand.class, message -> this) // The supervisor repeats it.

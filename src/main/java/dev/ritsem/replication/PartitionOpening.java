@@ -102,6 +102,7 @@ final class PartitionOpening extends AbstractBehavior<PartitionCommand> {
   private Behavior<PartitionCommand> onRequest(PartitionCommand request) {
     boolean waits =
         request instanceof PartitionCommand.Append
+            || request instanceof PartitionCommand.FindKey
             || request instanceof PartitionCommand.DeleteRecords;
     if (waits && !stash.isFull()) {
       stash.stash(request);

@@ -36,6 +36,11 @@ public final class UndeliveredRequests {
         });
   }
 
+  private static WireException refusalOf(PartitionHandle target) {
+    AppendResult refusal = target.refusal();
+    return new WireException(refusal.error(), Objects.toString(refusal.message(), ""));
+  }
+
   /** Refuses a request; other messages are ignored. */
   static void answer(Object message) {
     if (message instanceof PartitionCommand.Append append) {
@@ -46,11 +51,9 @@ public final class UndeliveredRequests {
       AppendResult refusal = request.target().refusal();
       request.reply().complete(DeleteRecordsResult.failed(refusal.error(), refusal.message()));
     } else if (message instanceof PartitionCommand.ListProducers request) {
-      AppendResult refusal = request.target().refusal();
-      request
-          .reply()
-          .completeExceptionally(
-              new WireException(refusal.error(), Objects.toString(refusal.message(), "")));
+      request.reply().completeExceptionally(refusalOf(request.target()));
+    } else if (message instanceof PartitionCommand.FindKey request) {
+      request.reply().completeExceptionally(refusalOf(request.target()));
     } else if (message instanceof PartitionCommand.BecomeIdle request) {
       request.refuse();
     } else if (message instanceof PartitionCommand.Repair request) {

@@ -223,11 +223,11 @@ final class FakePartition implements Partition {
   }
 
   private AppendResult stored(long baseOffset) {
-    return new AppendResult(ErrorCode.NONE, null, baseOffset, -1, 0, leaderEpoch);
+    return new AppendResult(ErrorCode.NONE, null, baseOffset, -1, 0, leaderEpoch, null, null);
   }
 
   private AppendResult failed(ErrorCode error) {
-    return new AppendResult(error, null, -1, -1, -1, leaderEpoch);
+    return new AppendResult(error, null, -1, -1, -1, leaderEpoch, null, null);
   }
 
   @Override

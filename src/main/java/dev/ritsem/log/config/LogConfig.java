@@ -180,6 +180,11 @@ public final class LogConfig {
     return value(TopicSettings.CLEANUP_POLICY);
   }
 
+  /** Whether records are appended conditionally and can be read by key. It never changes. */
+  public boolean hasKeyIndex() {
+    return value(TopicSettings.KEY_INDEX);
+  }
+
   /** Whether closed segments are copied to the remote storage. */
   public boolean isTiered() {
     return tiered;

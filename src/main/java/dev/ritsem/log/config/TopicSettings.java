@@ -1,5 +1,6 @@
 package dev.ritsem.log.config;
 
+import dev.ritsem.calls.KeySequences;
 import dev.ritsem.config.Setting;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
@@ -195,6 +196,15 @@ public final class TopicSettings {
           .build();
 
   /** A setting of Ritsem only. */
+  public static final TopicSetting<Boolean> KEY_INDEX =
+      TopicSetting.of(Setting.ofBoolean(KeySequences.TOPIC_CONFIG), false)
+          .documentation(
+              "Whether records are appended conditionally and can be read by key. Every record then"
+                  + " needs the ritsem.expected.sequence header and is kept forever. It can only"
+                  + " be set when the topic is created. Only Ritsem has this setting.")
+          .build();
+
+  /** A setting of Ritsem only. */
   public static final TopicSetting<String> MANAGED_BY =
       TopicSetting.of(Setting.ofString("ritsem.managed.by"), "")
           .documentation(
@@ -271,6 +281,7 @@ public final class TopicSettings {
           RETENTION_BYTES,
           RETENTION_MS,
           DELAYED_DELIVERY,
+          KEY_INDEX,
           KEY_SCHEMA_VALIDATION,
           MANAGED_BY,
           RECORD_TTL_MS,

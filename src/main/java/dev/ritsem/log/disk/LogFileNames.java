@@ -14,6 +14,9 @@ public final class LogFileNames {
   public static final String TRANSACTION_INDEX = ".txnindex";
   public static final String PRODUCER_SNAPSHOT = ".snapshot";
 
+  /** Suffix of a file of the key index, which only Ritsem has. */
+  public static final String KEY_RUN = ".keys";
+
   /** Suffix of a deleted file that remains for a while. */
   public static final String DELETED = ".deleted";
 

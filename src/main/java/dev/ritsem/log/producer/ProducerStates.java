@@ -150,12 +150,9 @@ public final class ProducerStates {
    */
   public @Nullable ProducerBatch check(ByteBuffer batches, TransactionTerms terms) {
     RecordBatch first = RecordBatch.at(batches, batches.position());
-    if (first.hasProducerId() && !first.isControl() && hasSequence(first)) {
-      ProducerState known = producers.get(first.producerId());
-      ProducerBatch duplicate = known == null ? null : known.findDuplicate(first);
-      if (duplicate != null) {
-        return duplicate;
-      }
+    ProducerBatch duplicate = findDuplicate(first);
+    if (duplicate != null) {
+      return duplicate;
     }
     if (first.sizeInBytes() != batches.remaining()) {
       checkInSequence(batches, terms);
@@ -171,6 +168,15 @@ public final class ProducerStates {
     }
     checkMayAppend(first, known, terms);
     return null;
+  }
+
+  /** The remembered batch that this one repeats; null if there is none. */
+  public @Nullable ProducerBatch findDuplicate(RecordBatch batch) {
+    ProducerState known =
+        batch.hasProducerId() && !batch.isControl() && hasSequence(batch)
+            ? producers.get(batch.producerId())
+            : null;
+    return known == null ? null : known.findDuplicate(batch);
   }
 
   /** A repeated marker: the log already contains the end of the transaction. */

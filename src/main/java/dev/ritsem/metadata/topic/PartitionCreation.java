@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.topic;
 
+import dev.ritsem.log.config.KeyIndexRules;
 import dev.ritsem.metadata.controller.ControllerResult;
 import dev.ritsem.metadata.controller.DuplicateNames;
 import dev.ritsem.metadata.controller.EventWrites;
@@ -88,6 +89,12 @@ final class PartitionCreation {
       throw new WireException(
           ErrorCode.INVALID_PARTITIONS,
           "Partitions cannot be added to %s: nodes would not find the remote segments."
+              .formatted(topic.name()));
+    }
+    if (KeyIndexRules.isIndexed(topic.configs())) {
+      throw new WireException(
+          ErrorCode.INVALID_PARTITIONS,
+          "Partitions cannot be added to %s: it has a key index, and keys would move away from their records."
               .formatted(topic.name()));
     }
     return request.totalCount() - present;

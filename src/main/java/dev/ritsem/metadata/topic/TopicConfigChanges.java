@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.topic;
 
+import dev.ritsem.log.config.KeyIndexRules;
 import dev.ritsem.metadata.config.ConfigAlteration;
 import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.metadata.config.ConfigDifference;
@@ -116,7 +117,10 @@ final class TopicConfigChanges {
     rules.validate(after);
     rules.validateChange(present, after);
     SchemasTopic.checkConfigs(alteration.topic(), after);
-    return after;
+    if (topic != null) {
+      KeyIndexRules.validateChange(present, after);
+    }
+    return KeyIndexRules.complete(alteration.topic(), after);
   }
 
   /** The elements of a list, which may be the broker's; null for other configs. */

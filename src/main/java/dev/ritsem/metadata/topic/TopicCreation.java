@@ -1,5 +1,6 @@
 package dev.ritsem.metadata.topic;
 
+import dev.ritsem.log.config.KeyIndexRules;
 import dev.ritsem.metadata.controller.ControllerResult;
 import dev.ritsem.metadata.controller.ControllerSettings;
 import dev.ritsem.metadata.controller.DuplicateNames;
@@ -110,7 +111,8 @@ final class TopicCreation {
   private TopicImage plan(ClusterImage image, Collisions collisions, NewTopic topic) {
     checkName(image, collisions, topic.name());
     Map<String, String> configs =
-        SchemasTopic.withDefaults(topic.name(), checkConfigs(topic.configs()));
+        SchemasTopic.withDefaults(
+            topic.name(), KeyIndexRules.complete(topic.name(), checkConfigs(topic.configs())));
     List<PartitionRegistration> partitions =
         topic.assignments().isEmpty() ? placed(image, topic) : assigned(image, topic);
     return new TopicImage(topic.name(), newId(image), partitions, configs);

@@ -1,14 +1,18 @@
 package dev.ritsem.node.feature;
 
+import dev.ritsem.calls.KeyRead;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.record.DeleteRecordsHandler;
 import dev.ritsem.server.handler.record.FetchHandler;
 import dev.ritsem.server.handler.record.FetchSettings;
+import dev.ritsem.server.handler.record.LeaderConfirmation;
 import dev.ritsem.server.handler.record.ListOffsetsHandler;
 import dev.ritsem.server.handler.record.OffsetForLeaderEpochHandler;
 import dev.ritsem.server.handler.record.ProduceHandler;
+import dev.ritsem.server.handler.record.ReadKeyHandler;
 import dev.ritsem.server.handler.transaction.DescribeProducersHandler;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -40,6 +44,15 @@ public final class RecordFeature implements Feature {
             RitsemCalls.VERIFY_REPLICAS,
             (request, caller) -> node.replicas().verify(request.topic(), request.start()));
     PartitionLookup partitions = new PartitionLookup(node.replicas(), node.images());
+    BrokerClient followers = node.cluster().brokers().withOwnConnections();
+    LeaderConfirmation confirmation = new LeaderConfirmation(partitions, followers);
+    node.handlers()
+        .calls()
+        .add(RitsemCalls.CONFIRM_LEADER, confirmation::answer)
+        .addRead(
+            RitsemCalls.READ_KEY,
+            KeyRead::topic,
+            new ReadKeyHandler(partitions, confirmation, node.blockingIo())::read);
     FetchHandler fetch =
         new FetchHandler(
             partitions,
@@ -53,6 +66,7 @@ public final class RecordFeature implements Feature {
             ApiKeys.PRODUCE,
             new ProduceHandler(
                 partitions,
+                followers,
                 transactions.verifier(),
                 registry.schemas(),
                 node.configuration().effective(),

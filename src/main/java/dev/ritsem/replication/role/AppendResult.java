@@ -1,6 +1,8 @@
 package dev.ritsem.replication.role;
 
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.record.BatchRejected;
 import dev.ritsem.record.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     else -1
  * @param logStartOffset the first offset that can be read; -1 on error
  * @param currentLeaderEpoch the leader epoch of this replica; -1 if unknown
+ * @param rejection why a topic with a key index rejects the batch; otherwise null
+ * @param claim if not null, the rejection is only valid once this is confirmed
  */
 public record AppendResult(
     ErrorCode error,
@@ -23,19 +27,47 @@ public record AppendResult(
     long baseOffset,
     long logAppendTimeMs,
     long logStartOffset,
-    int currentLeaderEpoch) {
+    int currentLeaderEpoch,
+    @Nullable BatchRejected rejection,
+    @Nullable LeaderClaim claim) {
   public static final long NO_OFFSET = -1L;
+
+  public static AppendResult rejected(BatchRejected rejection, @Nullable LeaderClaim claim) {
+    return new AppendResult(
+        rejection.error(),
+        rejection.getMessage(),
+        NO_OFFSET,
+        RecordBatch.NO_TIMESTAMP,
+        NO_OFFSET,
+        LeaderEpoch.NONE.value(),
+        rejection,
+        claim);
+  }
 
   static AppendResult stored(
       long baseOffset, long logAppendTimeMs, long logStartOffset, int currentLeaderEpoch) {
     return new AppendResult(
-        ErrorCode.NONE, null, baseOffset, logAppendTimeMs, logStartOffset, currentLeaderEpoch);
+        ErrorCode.NONE,
+        null,
+        baseOffset,
+        logAppendTimeMs,
+        logStartOffset,
+        currentLeaderEpoch,
+        null,
+        null);
   }
 
   public static AppendResult failed(
       ErrorCode error, @Nullable String message, int currentLeaderEpoch) {
     return new AppendResult(
-        error, message, NO_OFFSET, RecordBatch.NO_TIMESTAMP, NO_OFFSET, currentLeaderEpoch);
+        error,
+        message,
+        NO_OFFSET,
+        RecordBatch.NO_TIMESTAMP,
+        NO_OFFSET,
+        currentLeaderEpoch,
+        null,
+        null);
   }
 
   public boolean isStored() {

@@ -185,6 +185,11 @@ final class LeaderCore<T> {
     return isr;
   }
 
+  /** The followers in the maximal ISR. */
+  List<BrokerId> countedFollowers() {
+    return Arrays.stream(counted).map(FollowerProgress::id).sorted().toList();
+  }
+
   /**
    * The number of in-sync replicas that an append with acks=all needs. Never more than the
    * partition has replicas, as in Kafka, so a topic with one replica can always be written.

@@ -162,6 +162,32 @@ public final class LeaderReplica implements ReplicaRole {
     return guards;
   }
 
+  /**
+   * Checks that this leader has its lease and enough in-sync replicas.
+   *
+   * @throws WireException NOT_LEADER_OR_FOLLOWER or NOT_ENOUGH_REPLICAS
+   */
+  public void checkCanCommit() {
+    ErrorCode error =
+        node.lease().held()
+            ? core.admits(/* wantsAllReplicas= */ true)
+            : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    if (error != ErrorCode.NONE) {
+      throw new WireException(error, refusal(error));
+    }
+  }
+
+  /**
+   * The claim to be the leader now.
+   *
+   * @throws WireException as {@link #checkCanCommit}: with too few in-sync replicas, one outside
+   *     the ISR can be elected
+   */
+  public LeaderClaim claim() {
+    checkCanCommit();
+    return new LeaderClaim(log.id(), core.leaderEpoch().value(), core.countedFollowers());
+  }
+
   // Appends.
 
   /** Appends, and answers now or later. */
@@ -252,7 +278,8 @@ public final class LeaderReplica implements ReplicaRole {
     return core.admits(request.wantsAllReplicas());
   }
 
-  private void refuse(
+  /** Answers an append that was not stored, and remembers that for the batches behind it. */
+  public void refuse(
       RecordBatch first,
       Consumer<AppendResult> listener,
       ErrorCode error,
@@ -311,6 +338,10 @@ public final class LeaderReplica implements ReplicaRole {
    * @throws WireException POLICY_VIOLATION or OFFSET_OUT_OF_RANGE
    */
   public long deleteRecordsBefore(long beforeOffset) {
+    if (config.hasKeyIndex()) {
+      throw new WireException(
+          ErrorCode.POLICY_VIOLATION, "Records cannot be deleted from a topic with a key index");
+    }
     if (!config.deletes()) {
       throw new WireException(
           ErrorCode.POLICY_VIOLATION,

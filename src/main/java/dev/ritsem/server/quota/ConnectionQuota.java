@@ -32,6 +32,9 @@ public final class ConnectionQuota {
 
   private boolean working;
 
+  /** Whether the next Envelope response contains records. */
+  private boolean callHasFetched;
+
   /** The quota that keeps the connection from being read; null if none does. */
   private @Nullable RateQuota throttledBy;
 
@@ -128,6 +131,12 @@ public final class ConnectionQuota {
     }
   }
 
+  /** Like {@link #addFetched}, for the response to a call of Ritsem's own API. */
+  public void addFetchedByCall(@Nullable String clientId, long bytes) {
+    addFetched(clientId, bytes);
+    callHasFetched = quotas.isLimiting();
+  }
+
   /**
    * Charges a request whose response is sent next, and sets the throttle time of the response.
    *
@@ -148,8 +157,10 @@ public final class ConnectionQuota {
         switch (api) {
           case PRODUCE -> QuotaType.PRODUCE;
           case FETCH, SHARE_FETCH -> QuotaType.FETCH;
+          case ENVELOPE -> callHasFetched ? QuotaType.FETCH : QuotaType.CONTROLLER_MUTATION;
           default -> QuotaType.CONTROLLER_MUTATION;
         };
+    callHasFetched &= api != ApiKeys.ENVELOPE;
     int throttleMs = response == null ? 0 : ThrottleTime.of(response);
     if (type != QuotaType.CONTROLLER_MUTATION) {
       QuotaUsage usage = usage(type, clientId);

@@ -9,6 +9,8 @@ import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
 import dev.ritsem.server.forwarding.EnvelopeUser;
 import dev.ritsem.server.handler.ResponseSender;
+import dev.ritsem.server.handler.TopicPermissions;
+import dev.ritsem.server.quota.ConnectionQuota;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,15 +25,11 @@ import org.apache.kafka.common.message.EnvelopeResponseData;
  * registered for it. Thread-safe.
  */
 public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestData> {
-  private final Map<String, Registered<?, ?>> byHeader = new ConcurrentHashMap<>();
+  private final Map<String, Registered> byHeader = new ConcurrentHashMap<>();
 
-  private record Registered<Q, R>(
-      RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
+  private interface Registered {
     CompletionStage<EnvelopeResponseData> run(
-        RitsemCall.Received request, RequestAccess caller, RequestAccess user) {
-      caller.requireOnCluster(call.permission());
-      return answer.apply(call.arguments(request), user).thenApply(call::response);
-    }
+        RitsemCall.Received request, RequestContext caller, RequestAccess user);
   }
 
   /**
@@ -42,7 +40,43 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
    */
   public <Q, R> RitsemCallHandler addAsync(
       RitsemCall<Q, R> call, BiFunction<Q, RequestAccess, CompletionStage<R>> answer) {
-    if (byHeader.putIfAbsent(call.header(), new Registered<>(call, answer)) != null) {
+    return register(
+        call,
+        (request, caller, user) -> {
+          caller.access().requireOnCluster(call.permission());
+          return answer.apply(call.arguments(request), user).thenApply(call::response);
+        });
+  }
+
+  /** Registers a call that reads records. Its ACL is on the topic, and the fetch quota applies. */
+  public <Q, R> RitsemCallHandler addRead(
+      RitsemCall<Q, R> call,
+      Function<Q, String> topic,
+      BiFunction<Q, RequestContext, CompletionStage<R>> answer) {
+    return register(
+        call,
+        (request, caller, user) -> {
+          Q arguments = call.arguments(request);
+          new TopicPermissions(user, call.permission()).require(topic.apply(arguments));
+          return answer
+              .apply(arguments, caller)
+              .thenApply(call::response)
+              .thenApplyAsync(
+                  response -> charged(response, caller), caller.connection().eventLoop());
+        });
+  }
+
+  private static EnvelopeResponseData charged(
+      EnvelopeResponseData response, RequestContext caller) {
+    ConnectionQuota quota = caller.connection().quota();
+    if (quota != null) {
+      quota.addFetchedByCall(caller.clientId(), response.responseData().remaining());
+    }
+    return response;
+  }
+
+  private RitsemCallHandler register(RitsemCall<?, ?> call, Registered handler) {
+    if (byHeader.putIfAbsent(call.header(), handler) != null) {
       throw new IllegalArgumentException("duplicate handler for " + call.header());
     }
     return this;
@@ -57,22 +91,21 @@ public final class RitsemCallHandler implements RequestHandler<EnvelopeRequestDa
   @Override
   public void handle(EnvelopeRequestData envelope, RequestContext context, Reply reply) {
     ResponseSender.sendWhenDone(
-        CompletableFuture.completedFuture(envelope)
-            .thenCompose(request -> run(request, context.access())),
+        CompletableFuture.completedFuture(envelope).thenCompose(request -> run(request, context)),
         response -> response,
         refusal -> RitsemCall.error(refusal.error(), refusal.message()),
         reply);
   }
 
   private CompletionStage<EnvelopeResponseData> run(
-      EnvelopeRequestData envelope, RequestAccess caller) {
+      EnvelopeRequestData envelope, RequestContext caller) {
     RitsemCall.Received request = RitsemCall.receive(envelope);
-    Registered<?, ?> found = byHeader.get(request.header());
+    Registered found = byHeader.get(request.header());
     if (found == null) {
       throw new WireException(
           ErrorCode.UNSUPPORTED_VERSION,
           "This node does not support the call, or this version of it.");
     }
-    return found.run(request, caller, EnvelopeUser.access(envelope, caller));
+    return found.run(request, caller, EnvelopeUser.access(envelope, caller.access()));
   }
 }

@@ -3,6 +3,7 @@ package dev.ritsem.server.handler.record;
 import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.transaction.TransactionVerifier;
 import dev.ritsem.model.Clock;
+import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.server.Reply;
 import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.RequestHandler;
@@ -25,15 +26,18 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
   private final PartitionLookup partitions;
   private final TransactionVerification verification;
   private final TopicSchemas schemas;
+  private final LeaderConfirmation confirmation;
   private final Supplier<Settings> settings;
   private final Clock clock;
   private final ProduceOrder order = new ProduceOrder();
 
   /**
+   * @param brokers confirm the leadership before a sequence conflict is reported
    * @param schemas for topics that demand them of their records
    */
   public ProduceHandler(
       PartitionLookup partitions,
+      BrokerClient brokers,
       TransactionVerifier verifier,
       TopicSchemas schemas,
       Supplier<Settings> settings,
@@ -41,6 +45,7 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
     this.partitions = partitions;
     this.verification = new TransactionVerification(verifier);
     this.schemas = schemas;
+    this.confirmation = new LeaderConfirmation(partitions, brokers);
     this.settings = settings;
     this.clock = clock;
   }
@@ -48,7 +53,8 @@ public final class ProduceHandler implements RequestHandler<ProduceRequestData> 
   @Override
   public void handle(ProduceRequestData request, RequestContext context, Reply reply) {
     ProduceOperation operation =
-        new ProduceOperation(request, context, reply, partitions, verification, schemas, settings);
+        new ProduceOperation(
+            request, context, reply, partitions, confirmation, verification, schemas, settings);
     order.run(new ProduceOrder.Task(context, reply, () -> operation.run(clock.nowMs())));
   }
 }

@@ -23,6 +23,7 @@ import dev.ritsem.replication.BrokerTopicMetrics.Event;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.role.AppendRequest;
 import dev.ritsem.replication.role.AppendResult;
+import dev.ritsem.replication.role.LeaderClaim;
 import dev.ritsem.replication.role.VerificationGuard;
 import dev.ritsem.security.access.RequestAccess;
 import dev.ritsem.server.Reply;
@@ -83,6 +84,7 @@ final class ProduceOperation {
   private final PartitionLookup partitions;
   private final TransactionVerification verification;
   private final TopicSchemas schemas;
+  private final LeaderConfirmation confirmation;
   private final Supplier<Settings> settings;
   private final TopicPermissions permissions;
   private final ProduceResponseData response = new ProduceResponseData();
@@ -98,6 +100,7 @@ final class ProduceOperation {
       RequestContext context,
       Reply reply,
       PartitionLookup partitions,
+      LeaderConfirmation confirmation,
       TransactionVerification verification,
       TopicSchemas schemas,
       Supplier<Settings> settings) {
@@ -107,6 +110,7 @@ final class ProduceOperation {
     this.partitions = partitions;
     this.verification = verification;
     this.schemas = schemas;
+    this.confirmation = confirmation;
     this.settings = settings;
     this.permissions = new TopicPermissions(context.access(), AclOperation.WRITE);
     for (TopicProduceData topic : request.topicData()) {
@@ -465,8 +469,27 @@ final class ProduceOperation {
       }
     }
 
+    /** A deposed leader would report conflicts with outdated sequence numbers. */
+    private void rejectIfConfirmed(BatchRejected rejection, @Nullable LeaderClaim claim) {
+      CompletableFuture<Void> confirmed =
+          claim == null ? CompletableFuture.completedFuture(null) : confirmation.confirm(claim);
+      var unused =
+          confirmed.whenComplete(
+              (nothing, failure) -> {
+                if (failure == null) {
+                  reject(rejection.error(), rejection.getMessage(), rejection.recordErrors());
+                } else {
+                  reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, null, List.of());
+                }
+              });
+    }
+
     @Override
     public void accept(AppendResult result) {
+      if (result.rejection() != null) {
+        rejectIfConfirmed(result.rejection(), result.claim());
+        return;
+      }
       countFailure(result.error());
       response
           .setErrorCode(result.error().code())

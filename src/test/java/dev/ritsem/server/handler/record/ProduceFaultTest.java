@@ -19,6 +19,7 @@ import dev.ritsem.server.handler.PartitionLookup;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -40,6 +41,7 @@ class ProduceFaultTest {
     ProduceHandler handler =
         new ProduceHandler(
             new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
+            (broker, api, sent, highest) -> new CompletableFuture<>(),
             new AskedVerifier(),
             NoSchemas.INSTANCE,
             Settings::defaults,

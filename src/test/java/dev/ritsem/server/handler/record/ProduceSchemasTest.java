@@ -57,6 +57,7 @@ class ProduceSchemasTest {
   private final ProduceHandler handler =
       new ProduceHandler(
           new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
+          (broker, api, sent, highest) -> new CompletableFuture<>(),
           verifier,
           registry,
           Settings::defaults,

@@ -56,6 +56,7 @@ class TransactionalProduceTest {
   private final ProduceHandler handler =
       new ProduceHandler(
           new PartitionLookup(partitions, CoreController.ofBrokers(1).publisher()),
+          (broker, api, sent, highest) -> new CompletableFuture<>(),
           verifier,
           NoSchemas.INSTANCE,
           Settings::defaults,

@@ -1,0 +1,67 @@
+package dev.ritsem.server.handler.record;
+
+import dev.ritsem.calls.KeyPage;
+import dev.ritsem.calls.KeyRead;
+import dev.ritsem.calls.KeySequences;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.WireException;
+import dev.ritsem.replication.BrokerTopicMetrics;
+import dev.ritsem.replication.Partition;
+import dev.ritsem.server.RequestContext;
+import dev.ritsem.server.handler.PartitionLookup;
+import dev.ritsem.server.handler.RequestDeadline;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** The handler of {@code ReadKey}: returns a page of a key's committed records. Thread-safe. */
+public final class ReadKeyHandler {
+  /** The client's connection serves no other request meanwhile. */
+  private static final long TIMEOUT_MS = 5_000;
+
+  private final PartitionLookup partitions;
+  private final LeaderConfirmation confirmation;
+  private final Executor blockingIo;
+
+  public ReadKeyHandler(
+      PartitionLookup partitions, LeaderConfirmation confirmation, Executor blockingIo) {
+    this.partitions = partitions;
+    this.confirmation = confirmation;
+    this.blockingIo = blockingIo;
+  }
+
+  /** The caller has checked the ACL. */
+  public CompletionStage<KeyPage> read(KeyRead read, RequestContext context) {
+    Partition partition = partitions.byName(read.topic(), read.partition());
+    if (!partition.view().config().hasKeyIndex()) {
+      throw new WireException(
+          ErrorCode.INVALID_TOPIC_EXCEPTION,
+          "Topic %s has no key index. Create a topic with %s=true."
+              .formatted(read.topic(), KeySequences.TOPIC_CONFIG));
+    }
+    CompletionStage<Optional<KeyPage>> page =
+        partition
+            .findKey(read)
+            .thenCompose(
+                found ->
+                    confirmation
+                        .confirm(found.claim())
+                        .thenApplyAsync(confirmed -> Optional.of(found.page().read()), blockingIo));
+    return RequestDeadline.within(TIMEOUT_MS, context, page, Optional.empty())
+        .thenApply(
+            inTime ->
+                counted(
+                    partition,
+                    inTime.orElseThrow(() -> new WireException(ErrorCode.REQUEST_TIMED_OUT))));
+  }
+
+  private static KeyPage counted(Partition partition, KeyPage page) {
+    long bytes =
+        page.records().stream()
+            .mapToLong(record -> record.value() == null ? 0 : record.value().length)
+            .sum();
+    partition.metrics().count(BrokerTopicMetrics.Event.BYTES_OUT, bytes);
+    partition.readBytes().add(bytes);
+    return page;
+  }
+}

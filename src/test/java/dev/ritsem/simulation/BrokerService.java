@@ -1,5 +1,7 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.calls.KeyRead;
+import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
@@ -15,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -23,6 +26,7 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTop
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -136,6 +140,15 @@ final class BrokerService {
       @Nullable String transactionalId,
       ByteBuffer batch,
       Consumer<AtOffset> answer) {
+    produce(partition, transactionalId, batch, (result, part) -> answer.accept(result));
+  }
+
+  /** The same, with the partition's whole response. */
+  void produce(
+      TopicIdPartition partition,
+      @Nullable String transactionalId,
+      ByteBuffer batch,
+      BiConsumer<AtOffset, ProduceResponseData.PartitionProduceResponse> answer) {
     ProduceRequestData request =
         new ProduceRequestData()
             .setAcks(AppendRequest.ACKS_ALL)
@@ -161,8 +174,16 @@ final class BrokerService {
           if (result.succeeded() && result.leaderEpoch() != NOT_LEADING) {
             served(partition, result.leaderEpoch());
           }
-          answer.accept(result);
+          answer.accept(result, part);
         });
+  }
+
+  /** The call names its topic, so it is not sent to a replica of another topic with that name. */
+  void readKey(TopicIdPartition partition, KeyRead read, Consumer<EnvelopeResponseData> answer) {
+    Partition replica = process.replicas().find(partition.topicPartition());
+    if (replica == null || replica.id().equals(partition)) {
+      send(RitsemCalls.READ_KEY.request(read), EnvelopeResponseData.class, answer);
+    }
   }
 
   /** Reads from the leader or a follower, and waits for records if there are none. */

@@ -94,6 +94,10 @@ final class ClusterObserver {
         new TopicIdPartition(WireIds.topicId(id.topicId()), id.topic(), id.partition()));
   }
 
+  CommittedLog logOf(TopicIdPartition partition) {
+    return Objects.requireNonNull(partitions.get(partition)).log();
+  }
+
   boolean exists(TopicIdPartition partition) {
     return partitions.containsKey(partition);
   }

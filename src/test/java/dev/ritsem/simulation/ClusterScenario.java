@@ -1,5 +1,6 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.calls.KeySequences;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
 import dev.ritsem.coordinator.CoordinatorTopic;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param flushBeforeAck whether records are flushed before they are acknowledged
  * @param restMs for how long the clients rest between their bursts; 0 if they never do
  * @param groups whether clients commit offsets
+ * @param keyIndex whether the topic has one, and its clients append conditionally and read by key
  * @param settings of all brokers
  */
 record ClusterScenario(
@@ -46,6 +49,7 @@ record ClusterScenario(
     int restMs,
     boolean transactions,
     boolean groups,
+    boolean keyIndex,
     List<Path> logDirectories,
     Set<Fault> faults,
     Set<Operator.Operation> operations,
@@ -93,6 +97,7 @@ record ClusterScenario(
         random.nextInt(3) == 0 ? 1_000 + random.nextInt(2_000) : 0,
         random.nextInt(3) == 0,
         random.nextInt(4) == 0,
+        /* keyIndex= */ false,
         random.nextInt(4) == 0
             ? List.of(SimulatedBroker.FIRST_DIRECTORY, Path.of("/more"))
             : List.of(SimulatedBroker.FIRST_DIRECTORY),
@@ -162,6 +167,7 @@ record ClusterScenario(
         restMs,
         transactions,
         groups,
+        keyIndex,
         logDirectories,
         otherFaults,
         otherOperations,
@@ -179,9 +185,33 @@ record ClusterScenario(
         restMs,
         /* transactions= */ true,
         /* groups= */ true,
+        keyIndex,
         logDirectories,
         faults,
         operations,
+        settings);
+  }
+
+  /** The same faults, without the features that a key index rules out. */
+  ClusterScenario withKeyIndex() {
+    Set<Fault> possibleFaults = new TreeSet<>(faults);
+    possibleFaults.removeAll(Set.of(Fault.TIER_FAILURE, Fault.DAMAGED_OBJECT));
+    Set<Operator.Operation> possibleOperations = new TreeSet<>(operations);
+    possibleOperations.remove(Operator.Operation.DELETE_RECORDS);
+    return new ClusterScenario(
+        brokers,
+        partitions,
+        flushBeforeAck,
+        segmentBytes,
+        new Cleanup(false, -1, -1),
+        /* tiered= */ false,
+        restMs,
+        /* transactions= */ false,
+        /* groups= */ false,
+        /* keyIndex= */ true,
+        logDirectories,
+        possibleFaults,
+        possibleOperations,
         settings);
   }
 
@@ -226,6 +256,9 @@ record ClusterScenario(
         "cleanup.policy", !cleanup.compacts() ? "delete" : deletes ? "compact,delete" : "compact");
     configs.put("retention.bytes", String.valueOf(cleanup.retentionBytes()));
     configs.put("retention.ms", String.valueOf(cleanup.retentionMs()));
+    if (keyIndex) {
+      configs.put(KeySequences.TOPIC_CONFIG, "true");
+    }
     if (tiered) {
       configs.put("remote.storage.enable", "true");
       configs.put("local.retention.bytes", String.valueOf(localRetentionBytes()));

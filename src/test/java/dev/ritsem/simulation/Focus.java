@@ -49,6 +49,7 @@ enum Focus {
         restMs(random),
         /* transactions= */ false,
         this == GROUP_DAMAGE,
+        drawn.keyIndex(),
         drawn.logDirectories(),
         faults,
         operations,

@@ -207,6 +207,7 @@ final class Mutations {
           drawn.restMs(),
           drawn.transactions(),
           drawn.groups(),
+          drawn.keyIndex(),
           drawn.logDirectories(),
           EnumSet.of(Fault.OUTAGE, Fault.POWER_LOSS),
           Set.of(),

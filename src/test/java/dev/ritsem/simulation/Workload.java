@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The clients: producers, a consumer and perhaps a group for each partition that exists. */
@@ -50,8 +51,15 @@ final class Workload {
   private Clients start(TopicIdPartition partition) {
     ClusterObserver observer = cluster.observer();
     List<SimulatedProducer> producers = new ArrayList<>();
-    producers.add(new IdempotentProducer(client(partition, 0), ++lastProducerId, observer));
-    producers.add(new PipeliningProducer(client(partition, 1), ++lastProducerId, observer));
+    if (cluster.scenario().keyIndex()) {
+      Map<String, Long> seen = new TreeMap<>();
+      for (int number = 0; number < 3; number++) {
+        producers.add(new KeyedWriter(client(partition, number), ++lastProducerId, seen, observer));
+      }
+    } else {
+      producers.add(new IdempotentProducer(client(partition, 0), ++lastProducerId, observer));
+      producers.add(new PipeliningProducer(client(partition, 1), ++lastProducerId, observer));
+    }
     if (cluster.scenario().transactions()) {
       producers.add(
           new TransactionalProducer(

@@ -1,5 +1,8 @@
 package dev.ritsem.simulation.invariant;
 
+import dev.ritsem.calls.KeyPage;
+import dev.ritsem.calls.KeyRead;
+import dev.ritsem.log.KeyedBatches;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
@@ -118,6 +121,13 @@ public interface Invariant {
    */
   default void disks(
       CommittedLog log, PartitionRegistration registration, List<ReplicaSight> replicas) {}
+
+  /** A read by key has returned, which was sent when the committed log ended at this offset. */
+  default void readByKey(CommittedLog log, long endAtRequest, KeyRead read, KeyPage page) {}
+
+  /** A batch was rejected, because its first record of a key did not follow this number. */
+  default void conflicted(
+      CommittedLog log, long endAtRequest, KeyedBatches.Numbered first, long lastSequence) {}
 
   /** A client has received this offset for a timestamp. */
   default void foundByTime(CommittedLog log, long timestampMs, long offset) {}

@@ -10,11 +10,13 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,7 +81,7 @@ public final class KeyIndex {
         && log.nowMs() >= next.notBeforeMs();
   }
 
-  /** Indexes the records of one run, and does a step of a merge. Failures are logged. */
+  /** Indexes the records of one run, and does a step of a merge. Fails like a query. */
   public void maintain() {
     run(
         view -> {
@@ -95,21 +97,30 @@ public final class KeyIndex {
 
   /** Locates a page of a key's committed records. */
   public LocatedPage locate(KeyRead read) {
+    return query(view -> locate(read, view));
+  }
+
+  private LocatedPage locate(KeyRead read, LogView view) throws IOException {
     KeyHash key = KeyHash.of(ByteBuffer.wrap(read.key()));
-    return query(
-        view -> {
-          long last = runs.lastSequences(List.of(key))[0];
-          long from = Math.max(1, read.fromSequence());
-          long to = Math.max(0, Math.min(last, read.toSequence()));
-          long count = Math.min(to - from + 1, Math.min(read.maxRecords(), PAGE_RECORDS_MAX));
-          long first = read.newestFirst() ? to - count + 1 : from;
-          List<KeyEntry> entries =
-              count > 0 ? runs.entries(key, first, first + count - 1) : new ArrayList<>();
-          if (!read.newestFirst()) {
-            Collections.reverse(entries);
-          }
-          return new LocatedPage(log, view, last, entries);
-        });
+    long last = runs.lastSequences(List.of(key))[0];
+    long from = Math.max(1, read.fromSequence());
+    long to = Math.max(0, Math.min(last, read.toSequence()));
+    long count = Math.min(to - from + 1, Math.min(read.maxRecords(), PAGE_RECORDS_MAX));
+    if (count <= 0) {
+      return new LocatedPage(log, view, last, 0, List.of());
+    }
+    long lowest = read.newestFirst() ? to - count + 1 : from;
+    List<KeyEntry> entries = runs.entries(key, lowest, lowest + count - 1);
+    if (!read.newestFirst()) {
+      Collections.reverse(entries);
+    }
+    long first = read.newestFirst() ? to : from;
+    int consecutive = 0;
+    while (consecutive < entries.size()
+        && Math.abs(entries.get(consecutive).sequence() - first) == consecutive) {
+      consecutive++;
+    }
+    return new LocatedPage(log, view, last, first, entries.subList(0, consecutive));
   }
 
   private <T> T query(Operation<T> query) {
@@ -141,7 +152,7 @@ public final class KeyIndex {
         e.addSuppressed(next);
       }
       throw failed(e);
-    } catch (WireException | LogIoException e) {
+    } catch (WireException | LogIoException | UncheckedIOException e) {
       throw failed(e);
     } catch (RuntimeException bug) {
       due = new Due(0, 0, log.nowMs() + RETRY_MS);
@@ -184,18 +195,29 @@ public final class KeyIndex {
     }
     List<KeyEntry> entries = new ArrayList<>();
     for (RecordBatch batch : LocatedPage.batchesAt(log, view, runs.endOffset(), READ_BYTES)) {
-      try (RecordIterator records = RecordIterator.bounded(batch)) {
-        records.forEachRemaining(record -> entries.add(KeyEntry.of(record)));
-        tailBytes += RecordBatch.HEADER_BYTES + records.readBytes();
-      }
-      if (batch.nextOffset() != runs.endOffset() + entries.size()) {
-        throw LocatedPage.damaged(log, runs.endOffset());
-      }
+      addEntries(batch, entries);
       if (isTailFull(entries.size())) {
         break;
       }
     }
     runs.add(entries);
+  }
+
+  private void addEntries(RecordBatch batch, List<KeyEntry> entries) {
+    long next = runs.endOffset() + entries.size();
+    if (batch.isEmpty() && batch.baseOffset() <= next && next < batch.nextOffset()) {
+      // It replaces any number of records whose loss an operator has accepted.
+      LongStream.range(next, batch.nextOffset())
+          .limit(RUN_RECORDS)
+          .forEach(offset -> entries.add(KeyEntry.blank(offset)));
+    } else if (batch.baseOffset() == next && batch.nextOffset() == next + batch.recordsCount()) {
+      try (RecordIterator records = RecordIterator.bounded(batch)) {
+        records.forEachRemaining(record -> entries.add(KeyEntry.of(record)));
+        tailBytes += RecordBatch.HEADER_BYTES + records.readBytes();
+      }
+    } else {
+      throw LocatedPage.damaged(log, next);
+    }
   }
 
   private boolean isTailFull(int added) {

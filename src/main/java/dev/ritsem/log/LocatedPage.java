@@ -11,6 +11,7 @@ import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.RecordIterator;
 import dev.ritsem.record.RecordsSlice;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,25 +31,36 @@ public final class LocatedPage {
   private final LogView view;
   private final long lastSequence;
 
+  /** The sequence number with which the page must begin; 0 if it must be empty. */
+  private final long firstSequence;
+
   /** In the order of the page. */
   private final List<KeyEntry> entries;
 
-  LocatedPage(Log log, LogView view, long lastSequence, List<KeyEntry> entries) {
+  LocatedPage(
+      Log log, LogView view, long lastSequence, long firstSequence, List<KeyEntry> entries) {
     this.log = log;
     this.view = view;
     this.lastSequence = lastSequence;
+    this.firstSequence = firstSequence;
     this.entries = entries;
   }
 
   /**
    * Reads the records. Blocks.
    *
-   * @throws WireException KAFKA_STORAGE_ERROR
+   * @throws WireException KAFKA_STORAGE_ERROR; OFFSET_OUT_OF_RANGE if the first record is lost
    */
   public KeyPage read() {
+    if (firstSequence > 0 && entries.isEmpty()) {
+      throw new WireException(
+          ErrorCode.OFFSET_OUT_OF_RANGE,
+          "Record %d of the key was lost when an operator discarded damaged records of %s"
+              .formatted(firstSequence, log.id().topicPartition()));
+    }
     try {
       return new KeyPage(lastSequence, view.highWatermark(), readRecords());
-    } catch (IOException | LogIoException | WireException e) {
+    } catch (IOException | UncheckedIOException | LogIoException | WireException e) {
       throw new WireException(
           ErrorCode.KAFKA_STORAGE_ERROR, "The key's records cannot be read: " + e.getMessage());
     }
@@ -96,6 +108,9 @@ public final class LocatedPage {
     try (RecordIterator records = RecordIterator.bounded(batch)) {
       for (long offset : offsets) {
         records.skipTo((int) (offset - batch.baseOffset()));
+        if (!records.hasNext()) {
+          throw damaged(log, offset);
+        }
         found.put(offset, records.next());
       }
       return Math.max(batch.sizeInBytes(), records.readBytes());

@@ -147,6 +147,10 @@ public final class SegmentPatch {
   public void apply() {
     Path records = segment.file().path();
     try {
+      KeyIndex keys = log.keyIndex();
+      if (keys != null && endOffset < damage.offsets().to()) {
+        keys.truncateTo(endOffset);
+      }
       disk.delete(segment.offsetIndex().file().path());
       disk.delete(segment.timeIndex().file().path());
       disk.forceDirectory(log.directory());

@@ -30,8 +30,13 @@ public record KeyEntry(KeyHash key, long sequence, long offset) implements Compa
             || key.remaining() > KeySequences.KEY_BYTES_MAX
             || headers != 1
             || expected < 0
-        ? new KeyEntry(NO_KEY, 0, record.offset())
+        ? blank(record.offset())
         : new KeyEntry(KeyHash.of(key), expected + 1, record.offset());
+  }
+
+  /** The entry of an offset that belongs to no key. */
+  public static KeyEntry blank(long offset) {
+    return new KeyEntry(NO_KEY, 0, offset);
   }
 
   /** Returns -1 for anything but decimal digits. */

@@ -83,7 +83,7 @@ record KeyRun(long fromOffset, long toOffset, int leaderEpoch) {
             .putLong(leaderEpoch)
             .putLong(number)
             .flip());
-    crc.update(block.array(), 0, bytes);
+    crc.update(block.slice(0, bytes));
     return (int) crc.getValue();
   }
 

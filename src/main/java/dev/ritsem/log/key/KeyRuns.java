@@ -132,14 +132,17 @@ public final class KeyRuns {
     return !merges.isEmpty();
   }
 
-  /** Does one step of a merge, if there is one. */
+  /** Does one step of a merge, if there is one. A merge whose step fails is abandoned. */
   public void merge() throws IOException {
-    RunMerge merge = merges.peekLast();
-    if (merge == null || !merge.step()) {
+    RunMerge merge = merges.pollLast();
+    if (merge == null) {
+      return;
+    }
+    if (!merge.step()) {
+      merges.addLast(merge);
       return;
     }
     disk.rename(merge.temporary(), directory.resolve(merge.output().name()));
-    merges.removeLast();
     runs.add(runs.indexOf(merge.inputs().get(0)), merge.output());
     runs.removeAll(merge.inputs());
     disk.forceDirectory(directory);
@@ -148,7 +151,7 @@ public final class KeyRuns {
     }
   }
 
-  /** Must follow any failure: abandons the merges, and drops a run that was unreadable. */
+  /** After a failure: deletes temporary files, and drops a run that was unreadable. */
   public void recoverFrom(IOException failure) throws IOException {
     truncateTo(failure instanceof KeyRun.UnreadableRunException run ? run.fromOffset : endOffset());
   }

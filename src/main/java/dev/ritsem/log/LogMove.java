@@ -83,6 +83,9 @@ public final class LogMove implements LogWork {
   /** Closed segments whose files are complete and forced. */
   private final Set<Segment> completed = new HashSet<>();
 
+  /** The copied bytes of the key index, by file name. A name never gets other content. */
+  private final Map<String, Long> copiedRuns = new HashMap<>();
+
   /** Begins to move an open log. */
   public LogMove(Disk disk, Log log, Place from, Place to) {
     this.disk = disk;
@@ -140,7 +143,37 @@ public final class LogMove implements LogWork {
         throw new LogIoException("copy " + log.directory() + " to", copy, e);
       }
     }
+    return log.keyIndex() == null ? bytes : bytes + copyKeyRuns(bytesMax - bytes);
+  }
+
+  /** The key index is too large to be copied while the log is closed. */
+  private long copyKeyRuns(long bytesMax) {
+    long bytes = 0;
+    try {
+      for (Disk.Entry file : disk.list(log.directory())) {
+        if (bytes < bytesMax && file.name().endsWith(LogFileNames.KEY_RUN)) {
+          bytes += copyKeyRun(file, bytesMax - bytes);
+        }
+      }
+    } catch (IOException e) {
+      throw new LogIoException("copy " + log.directory() + " to", copy, e);
+    }
     return bytes;
+  }
+
+  private long copyKeyRun(Disk.Entry run, long bytesMax) throws IOException {
+    try {
+      return copyMore(
+          copiedRuns,
+          run.name(),
+          run.path(),
+          copy.resolve(run.name()),
+          run.sizeInBytes(),
+          bytesMax);
+    } catch (NoSuchFileException merged) {
+      // The next step finds the run that has replaced it.
+      return 0;
+    }
   }
 
   /** Ends the move: the log stays where it is. */
@@ -210,16 +243,22 @@ public final class LogMove implements LogWork {
   }
 
   private long copyRecords(Segment segment, long size, long bytesMax) throws IOException {
-    Path source = segment.file().path();
-    Long before = copied.get(segment);
+    Path target = LogFileNames.file(copy, segment.baseOffset(), LogFileNames.LOG);
+    return copyMore(copied, segment, segment.file().path(), target, size, bytesMax);
+  }
+
+  /** Continues a copy where it ended, and returns the number of copied bytes. */
+  private <K> long copyMore(
+      Map<K, Long> progress, K file, Path source, Path target, long size, long bytesMax)
+      throws IOException {
+    Long before = progress.get(file);
     long position = before == null ? 0 : before;
     if (before != null && position >= size) {
       return 0;
     }
     long end = Math.min(size, position + Math.min(size, bytesMax));
     try (DiskFile input = disk.openForReading(source);
-        DiskFile output =
-            disk.open(LogFileNames.file(copy, segment.baseOffset(), LogFileNames.LOG))) {
+        DiskFile output = disk.open(target)) {
       if (before == null) {
         output.truncate(0);
       }
@@ -234,7 +273,7 @@ public final class LogMove implements LogWork {
         output.write(buffer.flip(), position);
         position += read;
       }
-      copied.put(segment, position);
+      progress.put(file, position);
       if (position == size) {
         output.force();
       }
@@ -255,7 +294,7 @@ public final class LogMove implements LogWork {
   private void copyOtherFiles(Path source) throws IOException {
     Map<String, Long> copies = new HashMap<>();
     disk.list(copy).forEach(file -> copies.put(file.name(), file.sizeInBytes()));
-    Set<String> copiedNames = new HashSet<>();
+    Set<String> copiedNames = new HashSet<>(copiedRuns.keySet());
     for (Segment segment : log.published().segments()) {
       copiedNames.add(LogFileNames.of(segment.baseOffset(), LogFileNames.LOG));
       if (completed.contains(segment)) {

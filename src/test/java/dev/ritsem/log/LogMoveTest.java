@@ -8,6 +8,7 @@ import dev.ritsem.log.directory.LogDirectory;
 import dev.ritsem.log.directory.TestLogDirectories;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.IdSource;
@@ -26,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +94,35 @@ class LogMoveTest {
         CONFIG,
         clock,
         directory.stateOf(ID.topicPartition()));
+  }
+
+  @Test
+  void theKeyIndexIsCopiedWhileTheLogIsOpen() throws IOException {
+    List<LogDirectory> both = directories(disk, FROM, TO);
+    Log log =
+        Log.open(
+            disk,
+            both.get(0).pathOf(ID.topicPartition()),
+            ID,
+            CONFIG.with(TopicSettings.KEY_INDEX, true),
+            clock,
+            OpenState.UNKNOWN);
+    values(RECORDS).forEach(value -> append(log, value));
+    Objects.requireNonNull(log.keyIndex()).maintain();
+    Path run =
+        disk.filesBelow(FROM).stream()
+            .filter(file -> file.toString().endsWith(LogFileNames.KEY_RUN))
+            .findFirst()
+            .orElseThrow();
+    byte[] content = disk.content(run);
+
+    LogMove move = new LogMove(disk, log, both.get(0), both.get(1));
+    move.copy(Long.MAX_VALUE);
+    assertThat(disk.filesBelow(TO)).map(Path::getFileName).contains(run.getFileName());
+    log.close();
+    move.complete();
+
+    assertThat(disk.content(TO.resolve(FROM.relativize(run)))).isEqualTo(content);
   }
 
   private static void append(Log log, String value) {

@@ -1,6 +1,7 @@
 package dev.ritsem.calls;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,6 +14,18 @@ import org.jspecify.annotations.Nullable;
 public final class KeySequences {
   /** The topic config that enables conditional appends and reads by key. */
   public static final String TOPIC_CONFIG = "ritsem.key.index";
+
+  /** The configs that the controller adds to such a topic, so that no broker default applies. */
+  public static final Map<String, String> PINNED_CONFIGS =
+      Map.of(
+          "cleanup.policy",
+          "delete",
+          "retention.ms",
+          "-1",
+          "retention.bytes",
+          "-1",
+          "unclean.leader.election.enable",
+          "false");
 
   /** The header with the expected last sequence number of the record's key; 0 for a new key. */
   public static final String EXPECTED_HEADER = "ritsem.expected.sequence";

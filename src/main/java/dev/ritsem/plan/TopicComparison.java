@@ -1,5 +1,6 @@
 package dev.ritsem.plan;
 
+import dev.ritsem.calls.KeySequences;
 import dev.ritsem.insight.RetentionChanges;
 import dev.ritsem.plan.Change.Step;
 import dev.ritsem.plan.Planner.Verdict;
@@ -204,6 +205,9 @@ final class TopicComparison {
     }
     Map<String, String> wanted = texts(topic);
     Map<String, @Nullable String> values = new TreeMap<>(wanted);
+    if (Boolean.parseBoolean(found.config().get(KeySequences.TOPIC_CONFIG))) {
+      KeySequences.PINNED_CONFIGS.forEach(values::putIfAbsent);
+    }
     found.config().keySet().stream()
         .filter(name -> !PASSING.contains(name) && !name.equals(OWNER))
         .forEach(name -> values.putIfAbsent(name, null));

@@ -3,6 +3,7 @@ package dev.ritsem.plan;
 import static dev.ritsem.plan.ClusterFilesTest.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.log.config.KeyIndexRules;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -71,6 +72,19 @@ class PlannerTest {
                     ? Stream.of(change.title())
                     : change.differences().stream().map(one -> change.title() + ", " + one))
         .toList();
+  }
+
+  @Test
+  void theConfigsThatAKeyIndexAddsAreNoDifference() {
+    Map<String, String> stored =
+        KeyIndexRules.complete("events", Map.of("ritsem.key.index", "true"));
+    Plan plan =
+        plan(
+            cluster(ModelCluster.topic("events", 3, 2, stored)),
+            topic("events", "config: { ritsem.key.index: true }"),
+            allowed(null, Deletion.SETTINGS, Deletion.RECORDS));
+
+    assertThat(plan.changes()).isEmpty();
   }
 
   @Test

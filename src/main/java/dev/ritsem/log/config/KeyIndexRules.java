@@ -1,41 +1,23 @@
 package dev.ritsem.log.config;
 
+import dev.ritsem.calls.KeySequences;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.WireException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** The conditions for topics with a key index, which must keep every record. */
 public final class KeyIndexRules {
-  /** These become configs of the topic, so that no broker default ever applies. */
-  private static final List<Required> PINNED =
+  /** These must keep their defaults, which no broker config can change. */
+  private static final List<TopicSetting<?>> DISABLED =
       List.of(
-          new Required(TopicSettings.CLEANUP_POLICY, "delete"),
-          new Required(TopicSettings.RETENTION_MS, "-1"),
-          new Required(TopicSettings.RETENTION_BYTES, "-1"),
-          new Required(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE, "false"));
-
-  /** These have no broker default. */
-  private static final List<Required> DISABLED =
-      List.of(
-          new Required(TopicSettings.REMOTE_STORAGE_ENABLE, "false"),
-          new Required(TopicSettings.RECORD_TTL_MS, "-1"),
-          new Required(TopicSettings.DELAYED_DELIVERY, "false"),
-          new Required(TopicSettings.DEAD_LETTERS, "false"));
-
-  private record Required(TopicSetting<?> setting, String value) {
-    void check(Map<String, String> configs) {
-      String given = configs.getOrDefault(setting.name(), value);
-      if (!setting.read(given).equals(setting.read(value))) {
-        throw refused(
-            "A topic with %s=true checks every record and keeps it on the brokers, so %s must be %s, not %s."
-                .formatted(TopicSettings.KEY_INDEX, setting, value, given));
-      }
-    }
-  }
+          TopicSettings.REMOTE_STORAGE_ENABLE,
+          TopicSettings.RECORD_TTL_MS,
+          TopicSettings.DELAYED_DELIVERY,
+          TopicSettings.DEAD_LETTERS);
 
   private KeyIndexRules() {}
 
@@ -56,10 +38,21 @@ public final class KeyIndexRules {
     if (SystemTopics.isManagedByBrokers(topic)) {
       throw refused("The internal topic %s cannot have a key index.".formatted(topic));
     }
-    Stream.concat(PINNED.stream(), DISABLED.stream()).forEach(required -> required.check(given));
-    Map<String, String> configs = new TreeMap<>(given);
-    PINNED.forEach(required -> configs.putIfAbsent(required.setting().name(), required.value()));
+    Map<String, String> configs = new TreeMap<>(KeySequences.PINNED_CONFIGS);
+    configs.forEach(
+        (name, value) -> require(Objects.requireNonNull(TopicSettings.find(name)), value, given));
+    DISABLED.forEach(setting -> require(setting, setting.defaultValue().toString(), given));
+    configs.putAll(given);
     return configs;
+  }
+
+  private static void require(TopicSetting<?> setting, String value, Map<String, String> configs) {
+    String given = configs.getOrDefault(setting.name(), value);
+    if (!setting.read(given).equals(setting.read(value))) {
+      throw refused(
+          "A topic with %s=true checks every record and keeps it on the brokers, so %s must be %s, not %s."
+              .formatted(TopicSettings.KEY_INDEX, setting, value, given));
+    }
   }
 
   /**

@@ -18,8 +18,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.calls.BalancerCommand;
 import dev.ritsem.calls.BalancerCommand.Command;
+import dev.ritsem.calls.KeyRead;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.model.SystemTopics;
+import dev.ritsem.model.TopicId;
 import dev.ritsem.protocol.RequestEncoder;
 import dev.ritsem.server.RawClient;
 import dev.ritsem.server.handler.ScriptedAuthorizer.Permission;
@@ -336,6 +338,12 @@ class AccessPermissionsTest {
     variants.put(
         RitsemCalls.VERIFY_REPLICAS.request(new RitsemCalls.VerifyRequest(null, false)),
         permission(ALTER, CLUSTER));
+    variants.put(
+        RitsemCalls.READ_KEY.request(new KeyRead("x", 0, new byte[1], 1, 1, 1, false)),
+        permission(READ, TOPIC));
+    variants.put(
+        RitsemCalls.CONFIRM_LEADER.request(new RitsemCalls.LeaderQuestion(TopicId.ZERO, 0, 0)),
+        permission(CLUSTER_ACTION, CLUSTER));
     variants.put(
         RitsemCalls.DESCRIBE_CLIENTS.request(new RitsemCalls.Empty()),
         permission(DESCRIBE_CONFIGS, CLUSTER));

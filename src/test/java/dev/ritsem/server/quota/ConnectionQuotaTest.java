@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -45,6 +46,19 @@ class ConnectionQuotaTest {
     assertThat(produce(alice, 10_000)).isEqualTo(10_000);
     clock.advanceMs(11_000);
     assertThat(produce(alice, 10_000)).as("after the window").isZero();
+  }
+
+  @Test
+  void onlyCallsThatReadRecordsAreThrottledByTheFetchQuota() {
+    set("alice", "consumer_byte_rate", 1_000);
+    ConnectionQuota alice = connection("alice");
+
+    alice.addFetchedByCall("app", 20_000);
+
+    assertThat(alice.charge(ApiKeys.ENVELOPE, (short) 0, "app", 1, new EnvelopeResponseData()))
+        .isEqualTo(10_000);
+    assertThat(alice.charge(ApiKeys.ENVELOPE, (short) 0, "app", 1, new EnvelopeResponseData()))
+        .isZero();
   }
 
   @Test

@@ -1,0 +1,228 @@
+package dev.ritsem.replication;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.calls.KeyRead;
+import dev.ritsem.calls.KeySequences;
+import dev.ritsem.log.KeyedBatches;
+import dev.ritsem.log.KeyedBatches.Numbered;
+import dev.ritsem.log.Log;
+import dev.ritsem.log.OpenState;
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.model.LeadershipLease;
+import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.Compression;
+import dev.ritsem.record.RecordError;
+import dev.ritsem.record.RecordIterator;
+import dev.ritsem.replication.role.AppendOutcomes;
+import dev.ritsem.replication.role.AppendRequest;
+import dev.ritsem.replication.role.AppendResult;
+import dev.ritsem.replication.role.LeaderAndIsr;
+import dev.ritsem.replication.role.LeaderClaim;
+import dev.ritsem.replication.role.LeaderReplica;
+import dev.ritsem.replication.role.Leaders;
+import dev.ritsem.replication.role.RecordingOwner;
+import dev.ritsem.replication.role.RefusedBatches;
+import dev.ritsem.testing.ManualClock;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class KeyedLeaderTest {
+  private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(7, 7), "topic", 0);
+  private static final BrokerId SELF = new BrokerId(1);
+  private static final BrokerId OTHER = new BrokerId(2);
+  private static final LeaderEpoch EPOCH = new LeaderEpoch(4);
+  private static final int TIMEOUT_MS = 1_000;
+  private static final LogConfig CONFIG = LogConfig.defaults().with(TopicSettings.KEY_INDEX, true);
+  private static final KeyRead READ = new KeyRead("topic", 0, "a".getBytes(UTF_8), 1, 9, 9, false);
+
+  private final ManualClock clock = new ManualClock(1_000);
+  private final AppendOutcomes answers = new AppendOutcomes();
+  private final Queue<Runnable> blockingIo = new ArrayDeque<>();
+  private final Log log =
+      Log.open(new SimulatedDisk(), Path.of("/data/topic-0"), ID, CONFIG, clock, OpenState.UNKNOWN);
+  private final PartitionHandle partition =
+      new PartitionHandle(
+          ID, CONFIG, new TestHome(null), LeadershipLease.ALWAYS, BrokerTopicMetrics.ofAllTopics());
+  private LeaderReplica leader;
+  private KeyedLeader keyed;
+
+  @BeforeEach
+  void beginToLead() {
+    List<BrokerId> both = List.of(SELF, OTHER);
+    leader =
+        new LeaderReplica(
+            log,
+            new RefusedBatches(),
+            new LeaderAndIsr(EPOCH, 0, both, both),
+            CONFIG,
+            Leaders.node(SELF, clock),
+            new RecordingOwner());
+    keyed =
+        new KeyedLeader(
+            log,
+            leader,
+            new KeyIndexTasks(Objects.requireNonNull(log.keyIndex()), blockingIo::add, () -> {}),
+            clock);
+  }
+
+  @Test
+  void aConflictNamesAllRecordsOfItsKeyOnceTheWinnerIsCommitted() {
+    append(new Numbered("a", 1));
+    append(new Numbered("a", 1), new Numbered("b", 1), new Numbered("a", 2));
+    assertThat(answers.isEmpty()).isTrue();
+
+    replicate();
+
+    assertThat(answers.next().isStored()).isTrue();
+    AppendResult conflict = answers.next();
+    assertThat(errorsOf(conflict))
+        .containsExactly(
+            new RecordError(0, KeySequences.conflict(1)),
+            new RecordError(2, KeySequences.conflict(1)));
+    assertThat(conflict.claim()).isEqualTo(new LeaderClaim(ID, EPOCH.value(), List.of(OTHER)));
+    assertThat(log.view().logEndOffset()).isOne();
+  }
+
+  @Test
+  void competingRecordsInOneBatchAreMalformed() {
+    append(
+        new Numbered("a", 1),
+        new Numbered("a", 1),
+        new Numbered("b", 0),
+        new Numbered("c".repeat(KeySequences.KEY_BYTES_MAX + 1), 1));
+
+    assertThat(errorsOf(answers.next()))
+        .allMatch(error -> KeySequences.lastSequenceIn(error.message()).isEmpty())
+        .extracting(RecordError::batchIndex)
+        .containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aRetryOfAnIdempotentProducerIsNoConflict() {
+    for (int attempt = 0; attempt < 2; attempt++) {
+      add(
+          KeyedBatches.of(
+              new BatchBuilder(Compression.NONE).producer(1, (short) 0, 0),
+              0,
+              List.of(new Numbered("a", 1))));
+      settle();
+      replicate();
+      assertThat(answers.next().baseOffset()).isZero();
+    }
+  }
+
+  @Test
+  void aNewLeaderAnswersNothingUntilEarlierRecordsAreCommitted() {
+    append(new Numbered("a", 1));
+    beginToLead();
+
+    append(new Numbered("a", 1));
+    assertThatThrownBy(() -> keyed.find(READ).toCompletableFuture().getNow(null))
+        .hasMessageContaining("new leader");
+    assertThat(answers.isEmpty()).isTrue();
+    replicate();
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.INVALID_RECORD);
+  }
+
+  @Test
+  void keysAreCheckedWhenTheyOverflowTheCache() {
+    append(new Numbered("a", 1));
+    add(manyKeys(KeyedLeader.CACHED_KEYS_MAX + 1));
+    settle();
+    append(new Numbered("a", 2));
+    replicate();
+
+    add(KeyedBatches.of(0, List.of(new Numbered("k0", 2))));
+    assertThat(blockingIo).as("the lookup of an evicted key").hasSize(1);
+    settle();
+
+    assertThat(log.view().logEndOffset()).isEqualTo(KeyedLeader.CACHED_KEYS_MAX + 4);
+  }
+
+  @Test
+  void whatWaitsForASlowDiskIsBounded() {
+    ByteBuffer largest = manyKeys(KeySequences.BATCH_RECORDS_MAX);
+    for (int i = 0; i <= KeyedLeader.PENDING_RECORDS_MAX / KeySequences.BATCH_RECORDS_MAX; i++) {
+      add(largest);
+    }
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertThat(
+            IntStream.range(0, KeyIndexTasks.PENDING_MAX)
+                .filter(i -> keyed.find(READ).toCompletableFuture().isDone())
+                .count())
+        .isOne();
+
+    clock.advanceMs(TIMEOUT_MS);
+    keyed.expire();
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(keyed.hasQueuedAppends()).isFalse();
+  }
+
+  @Test
+  void aBatchThatCouldNotBeReadBackIsRejected() {
+    add(manyKeys(KeySequences.BATCH_RECORDS_MAX + 1));
+    add(
+        KeyedBatches.of(
+            new BatchBuilder(Compression.GZIP),
+            0,
+            List.of(new Numbered("a", 1, "x".repeat(RecordIterator.BOUNDED_BYTES_MAX)))));
+
+    assertThat(List.of(answers.next().error(), answers.next().error()))
+        .containsOnly(ErrorCode.RECORD_LIST_TOO_LARGE);
+  }
+
+  private static List<RecordError> errorsOf(AppendResult result) {
+    return Objects.requireNonNull(result.rejection()).recordErrors();
+  }
+
+  private static ByteBuffer manyKeys(int count) {
+    return KeyedBatches.of(
+        0, IntStream.range(0, count).mapToObj(i -> new Numbered("k" + i, 1)).toList());
+  }
+
+  private void append(Numbered... records) {
+    add(KeyedBatches.of(0, List.of(records)));
+    settle();
+  }
+
+  private void add(ByteBuffer batch) {
+    keyed.add(
+        new PartitionCommand.Append(
+            new AppendRequest(KeyedBatches.validated(batch), AppendRequest.ACKS_ALL, TIMEOUT_MS),
+            answers,
+            partition));
+    keyed.proceed();
+  }
+
+  private void replicate() {
+    leader.followerFetched(OTHER, Leaders.BROKER_EPOCH, EPOCH, log.view().logEndOffset());
+    settle();
+  }
+
+  private void settle() {
+    keyed.proceed();
+    while (!blockingIo.isEmpty()) {
+      blockingIo.remove().run();
+      keyed.proceed();
+    }
+  }
+}

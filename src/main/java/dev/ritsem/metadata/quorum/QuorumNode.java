@@ -51,6 +51,8 @@ public final class QuorumNode implements Extension {
   /** The persistent actors that have started recovery and have not stopped. */
   private final Set<akka.actor.ActorRef> users = ConcurrentHashMap.newKeySet();
 
+  private volatile boolean hadUsers;
+
   /**
    * Published on the event stream when this node is no longer the writer of the epoch in which it
    * wrote. Its persistent actors may be out of date.
@@ -159,6 +161,7 @@ public final class QuorumNode implements Extension {
   /** Registers a persistent actor that starts recovery. */
   void addUser(akka.actor.ActorRef user) {
     users.add(user);
+    hadUsers = true;
   }
 
   /** Removes a persistent actor that has stopped, and resigns after the last one. */
@@ -168,11 +171,27 @@ public final class QuorumNode implements Extension {
     }
   }
 
-  /** Completes when this node is the newest writer and all earlier appends are committed. */
+  /**
+   * Completes when this node is the newest writer and all earlier appends are committed. Fails
+   * after the last persistent actor has stopped: nothing would make this writer resign, and it
+   * would keep out the writer that it replaces.
+   */
   CompletableFuture<Confirmed> confirm() {
+    if (isAbandoned()) {
+      return CompletableFuture.failedFuture(
+          new NotWriterException("the last persistent actor of this node has stopped"));
+    }
     CompletableFuture<Confirmed> done = new CompletableFuture<>();
     writer.tell(new QuorumWriter.Confirm(done));
+    if (isAbandoned()) {
+      // The last actor has stopped meanwhile, and its resignation may have come first.
+      resign();
+    }
     return done;
+  }
+
+  private boolean isAbandoned() {
+    return hadUsers && users.isEmpty();
   }
 
   /**

@@ -77,6 +77,19 @@ class QuorumNodesTest {
     assertThat(highest(node(0), third)).isEqualTo(2);
   }
 
+  /** Akka deletes a snapshot whose save has failed, even after its persistent actor has stopped. */
+  @Test
+  void aNodeWhoseLastActorHasStoppedDoesNotBecomeTheWriterAgain() throws Exception {
+    TestKit controller = nodes.get(0).probe();
+    node(0).addUser(controller.getRef());
+    node(0).removeUser(controller.getRef());
+
+    assertThatThrownBy(() -> await(node(0).confirm())).hasCauseInstanceOf(NotWriterException.class);
+
+    node(0).addUser(controller.getRef());
+    assertThat(await(node(0).confirm()).epoch()).isPositive();
+  }
+
   @Test
   void aReplacedWriterPublishesThatWithoutAWrite() throws Exception {
     TestKit subscriber = nodes.get(0).probe();

@@ -143,6 +143,9 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackages(inside("metrics"), inside("node"), inside("cli"))
+          // Micrometer is optional for the client.
+          .and()
+          .haveNameNotMatching("dev[.]ritsem[.]client[.](ClientMetrics|.*[.]MicrometerExporter.*)")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.micrometer..");

@@ -31,6 +31,7 @@ class SnippetsTest {
         "develop/consume.md",
         "develop/exactly-once.md",
         "develop/admin.md",
+        "develop/client-metrics.md",
         "develop/embed-a-node.md",
         "develop/test.md",
         "develop/queues.md",

@@ -2,8 +2,12 @@ package dev.ritsem.client.internal;
 
 import akka.actor.ActorSystem;
 import akka.stream.stage.AsyncCallback;
+import dev.ritsem.client.ConnectionKeys;
+import dev.ritsem.client.ConsumerKeys;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
+import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.metrics.StreamMeters;
 import dev.ritsem.client.transport.Transport;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
@@ -17,6 +21,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -34,12 +39,17 @@ public final class CorePump<C extends ClientCore> {
   /** Longest wait for the responses to the last requests. */
   private static final long LAST_WAIT_MS = 2_000;
 
+  private static final long SAMPLE_INTERVAL_MS = 1_000;
+
   /** An event from outside of the stage. */
   public sealed interface Signal {}
 
-  /** A response or a failure; the other one is null. */
+  /** A response or a failure; the other one is null. The latency is measured only for metrics. */
   record Arrival(
-      OutgoingRequest request, @Nullable ApiMessage response, @Nullable Throwable failure)
+      OutgoingRequest request,
+      @Nullable ApiMessage response,
+      @Nullable Throwable failure,
+      long latencyNanos)
       implements Signal {}
 
   /**
@@ -52,6 +62,9 @@ public final class CorePump<C extends ClientCore> {
   /** A poll that the stage requested. */
   record Wake() implements Signal {}
 
+  /** The time to sample the metrics of a pump, which its stage may have replaced since. */
+  record SampleDue(CorePump<?> pump) implements Signal {}
+
   private static final Wake WAKE = new Wake();
 
   private final C core;
@@ -62,6 +75,11 @@ public final class CorePump<C extends ClientCore> {
   private long timerAtMs = Long.MAX_VALUE;
   private @Nullable ScheduledFuture<?> scheduled;
   private boolean pollRequested;
+
+  /** Null if metrics are disabled, or the pump is closed. */
+  private @Nullable StreamMeters meters;
+
+  private @Nullable ScheduledFuture<?> nextSample;
 
   CorePump(
       C core,
@@ -88,8 +106,57 @@ public final class CorePump<C extends ClientCore> {
       AsyncCallback<Signal> signals) {
     EventLoops eventLoops = ClientThreads.of(system);
     Transport transport = config.open(eventLoops);
-    return new CorePump<>(
-        core.apply(transport.bootstrap()), transport, config.clock(), eventLoops.timers(), signals);
+    CorePump<C> pump =
+        new CorePump<>(
+            core.apply(transport.bootstrap()),
+            transport,
+            config.clock(),
+            eventLoops.timers(),
+            signals);
+    pump.meters =
+        StreamMeters.open(
+            system, config.get(ConnectionKeys.CLIENT_ID), config.get(ConsumerKeys.GROUP_ID));
+    pump.addReporter(pump.core::report);
+    pump.sample();
+    return pump;
+  }
+
+  /** Adds metrics that the stage keeps outside of its core. */
+  public void addReporter(Consumer<MetricSample> reporter) {
+    if (meters != null) {
+      meters.addReporter(reporter);
+    }
+  }
+
+  private void sample() {
+    if (meters != null) {
+      meters.sample();
+      nextSample =
+          timers.schedule(
+              () -> signals.invoke(new SampleDue(this)), SAMPLE_INTERVAL_MS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void measure(Arrival arrival) {
+    if (meters == null) {
+      return;
+    }
+    String api = arrival.request().api().name;
+    if (arrival.failure() == null) {
+      meters.onResponse(api, arrival.latencyNanos());
+    } else {
+      meters.onFailure(api);
+    }
+  }
+
+  private void closeMeters() {
+    if (nextSample != null) {
+      nextSample.cancel(false);
+    }
+    if (meters != null) {
+      meters.close();
+      meters = null;
+    }
   }
 
   public C core() {
@@ -99,6 +166,7 @@ public final class CorePump<C extends ClientCore> {
   /** Passes a signal to the core. The stage then checks the core, and polls. */
   public void accept(Signal signal) {
     if (signal instanceof Arrival arrival) {
+      measure(arrival);
       ApiMessage response = arrival.response();
       if (response != null) {
         core.onResponse(arrival.request(), response, clock.nowMs());
@@ -107,6 +175,8 @@ public final class CorePump<C extends ClientCore> {
       }
     } else if (signal instanceof Timer timer) {
       timerAtMs = timer.atMs() == timerAtMs ? Long.MAX_VALUE : timerAtMs;
+    } else if (signal instanceof SampleDue due) {
+      due.pump().sample();
     } else {
       pollRequested = false;
     }
@@ -159,6 +229,7 @@ public final class CorePump<C extends ClientCore> {
    */
   public CompletionStage<Void> close(List<OutgoingRequest> last) {
     cancelTimer();
+    closeMeters();
     return last.isEmpty()
         ? transport.close()
         : answers(last).thenCompose(done -> transport.close());
@@ -187,6 +258,8 @@ public final class CorePump<C extends ClientCore> {
   }
 
   private void send(OutgoingRequest request) {
+    boolean timed = meters != null;
+    long sentNanos = timed ? clock.nanoTime() : 0;
     CompletionStage<ApiMessage> response =
         transport.send(
             request.broker(),
@@ -194,13 +267,19 @@ public final class CorePump<C extends ClientCore> {
             request.api(),
             request.body(),
             request.highestVersion());
-    var unused = response.whenComplete((message, failure) -> arrive(request, message, failure));
+    var unused =
+        response.whenComplete(
+            (message, failure) ->
+                arrive(request, message, failure, timed ? clock.nanoTime() - sentNanos : 0));
   }
 
   private void arrive(
-      OutgoingRequest request, @Nullable ApiMessage response, @Nullable Throwable failure) {
+      OutgoingRequest request,
+      @Nullable ApiMessage response,
+      @Nullable Throwable failure,
+      long latencyNanos) {
     Throwable cause = failure == null ? null : CompletionCause.of(failure);
-    Arrival arrival = new Arrival(request, response, cause);
+    Arrival arrival = new Arrival(request, response, cause, latencyNanos);
     if (response instanceof FetchResponseData || response instanceof ShareFetchResponseData) {
       // If the stage has ended meanwhile, the buffers are released here. Looked after on the
       // stage's thread: Scala's future as a Java one would take another thread for every response.

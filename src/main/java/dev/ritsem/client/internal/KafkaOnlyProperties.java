@@ -59,7 +59,7 @@ final class KafkaOnlyProperties {
         "metric.reporters",
         new Rule(
             value -> value.isEmpty() || value.endsWith(".JmxReporter"),
-            "read the metrics from Control.metrics"));
+            "export the metrics with ClientMetrics.register"));
   }
 
   private KafkaOnlyProperties() {}

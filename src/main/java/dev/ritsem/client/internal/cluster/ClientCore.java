@@ -1,5 +1,6 @@
 package dev.ritsem.client.internal.cluster;
 
+import dev.ritsem.client.internal.metrics.MetricSample;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -14,6 +15,9 @@ public interface ClientCore {
 
   /** The time of the next {@link #poll} without further input; {@link Long#MAX_VALUE} for never. */
   long wakeAtMs();
+
+  /** Adds the core's metrics to a sample. */
+  default void report(MetricSample sample) {}
 
   void onResponse(OutgoingRequest request, ApiMessage response, long nowMs);
 

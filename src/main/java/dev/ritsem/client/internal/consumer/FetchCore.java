@@ -4,6 +4,8 @@ import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
+import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.transport.ConnectionPurpose;
 import dev.ritsem.model.Backoff;
 import dev.ritsem.transport.BrokerAddress;
@@ -216,6 +218,22 @@ public final class FetchCore implements ClientCore {
   /** The records between position and end of each partition, as of the last response. */
   public Map<TopicPartition, Long> lag() {
     return readers.lag();
+  }
+
+  @Override
+  public void report(MetricSample sample) {
+    sample.add(StreamMetric.CONSUMER_BYTES, bytesFetched());
+    sample.add(StreamMetric.CONSUMER_BUFFERED_BYTES, bufferedBytes());
+    lag()
+        .forEach(
+            (partition, lag) ->
+                sample.add(
+                    StreamMetric.CONSUMER_LAG,
+                    lag,
+                    "topic",
+                    partition.topic(),
+                    "partition",
+                    Integer.toString(partition.partition())));
   }
 
   public long bufferedBytes() {

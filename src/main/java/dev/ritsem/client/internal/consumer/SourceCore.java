@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.consumer;
 
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
+import dev.ritsem.client.internal.metrics.MetricSample;
 import java.util.Collection;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -63,6 +64,11 @@ public interface SourceCore extends ClientCore {
 
   /** Commits that came after the partition was revoked. */
   long lateCommits();
+
+  @Override
+  default void report(MetricSample sample) {
+    fetch().report(sample);
+  }
 
   /** The next offset to deliver of each partition with a known position. */
   default Map<TopicPartition, Long> positions() {

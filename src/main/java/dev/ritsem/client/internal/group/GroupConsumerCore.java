@@ -9,6 +9,7 @@ import dev.ritsem.client.internal.consumer.PartitionAssignment;
 import dev.ritsem.client.internal.consumer.Position;
 import dev.ritsem.client.internal.consumer.ReadPlan;
 import dev.ritsem.client.internal.consumer.SourceCore;
+import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.transport.ConnectionPurpose;
 import dev.ritsem.model.Backoff;
 import dev.ritsem.model.Clock;
@@ -307,6 +308,12 @@ public final class GroupConsumerCore implements SourceCore {
   public boolean isResolved() {
     boolean known = !(identity instanceof ManualAssignment chosen) || chosen.isComplete();
     return known && identity.isAdmitted() && owned.isReconciled() && fetch.isResolved();
+  }
+
+  @Override
+  public void report(MetricSample sample) {
+    fetch.report(sample);
+    commits.report(sample);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package dev.ritsem.client.internal.group;
 
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
+import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.transport.ConnectionPurpose;
 import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
@@ -30,6 +32,8 @@ final class OffsetCommits {
   private long retryAtMs = Long.MIN_VALUE;
   private long wakeAtMs = Long.MAX_VALUE;
   private long late;
+  private long completedRequests;
+  private long failedRequests;
 
   /** A listener that waits for the commit of these offsets. */
   private record Waiting(Map<AssignedPartition, Long> offsets, OffsetCommitListener listener) {}
@@ -84,6 +88,12 @@ final class OffsetCommits {
         partition.committed(record.offset() + 1);
       }
     }
+  }
+
+  void report(MetricSample sample) {
+    sample.add(StreamMetric.COMMITS_COMPLETED, completedRequests);
+    sample.add(StreamMetric.COMMITS_FAILED, failedRequests);
+    sample.add(StreamMetric.COMMITS_LATE, late);
   }
 
   /** Whether a request is in flight. */
@@ -154,6 +164,7 @@ final class OffsetCommits {
       }
     }
     if (worst == ErrorCode.NONE) {
+      completedRequests++;
       failures = 0;
       retryAtMs = Long.MIN_VALUE;
     } else {
@@ -173,6 +184,7 @@ final class OffsetCommits {
   }
 
   private void pause(long nowMs) {
+    failedRequests++;
     failures++;
     retryAtMs = nowMs + backoff.pauseMs(failures);
   }

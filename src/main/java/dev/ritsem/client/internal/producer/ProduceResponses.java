@@ -1,6 +1,8 @@
 package dev.ritsem.client.internal.producer;
 
 import dev.ritsem.client.internal.cluster.MetadataCore;
+import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.model.Backoff;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.transport.BrokerAddress;
@@ -44,6 +46,9 @@ final class ProduceResponses {
   private final Backoff backoff;
   private @Nullable RejectionListener rejections;
   private @Nullable RuntimeException failure;
+  private long acknowledgedRecords;
+  private long acknowledgedBytes;
+  private long retriedRecords;
 
   ProduceResponses(
       ProducerLimits limits, MetadataCore metadata, PartitionQueues queues, Backoff backoff) {
@@ -61,6 +66,12 @@ final class ProduceResponses {
   /** The failure that cannot be retried, or null. */
   @Nullable RuntimeException failure() {
     return failure;
+  }
+
+  void report(MetricSample sample) {
+    sample.add(StreamMetric.PRODUCER_RECORDS, acknowledgedRecords);
+    sample.add(StreamMetric.PRODUCER_BYTES, acknowledgedBytes);
+    sample.add(StreamMetric.PRODUCER_RECORDS_RETRIED, retriedRecords);
   }
 
   /** Processes a response. */
@@ -177,6 +188,7 @@ final class ProduceResponses {
   void retry(PendingProducerBatch batch, ApiException error, long nowMs) {
     PartitionQueue queue = queues.of(batch);
     batch.onRetry(error);
+    retriedRecords += batch.recordCount();
     if (batch.attempts() > limits.retries()) {
       failure = failure == null ? error : failure;
     }
@@ -184,6 +196,8 @@ final class ProduceResponses {
   }
 
   private void acknowledge(PendingProducerBatch batch, long baseOffset, long logAppendTimeMs) {
+    acknowledgedRecords += batch.recordCount();
+    acknowledgedBytes += batch.sizeInBytes();
     batch.onAcknowledged(baseOffset, logAppendTimeMs);
     queues.onAcknowledged(batch);
   }

@@ -5,6 +5,8 @@ import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.MetadataCore;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.cluster.TopicMetadata;
+import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.model.Backoff;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.ErrorCode;
@@ -235,6 +237,12 @@ public final class ProducerCore implements ClientCore {
   /** The producer id and epoch for batches; NONE before there is one. */
   private ProducerIdAndEpoch producer() {
     return transaction == null ? identity.current() : transaction.producer();
+  }
+
+  @Override
+  public void report(MetricSample sample) {
+    responses.report(sample);
+    sample.add(StreamMetric.PRODUCER_BUFFERED_BYTES, queues.bufferedBytes());
   }
 
   @Override

@@ -108,6 +108,7 @@ abstract class ProducingLogic<K, V, E> extends GraphStageLogic implements InHand
       fail(e);
       return;
     }
+    pump.addReporter(rejections::report);
     if (config.rejectionPolicy() != null) {
       pump.core().tolerate(rejections);
     }

@@ -4,6 +4,8 @@ import dev.ritsem.client.RejectedRecord;
 import dev.ritsem.client.RejectionPolicy;
 import dev.ritsem.client.RejectionPolicy.Decision;
 import dev.ritsem.client.RejectionPolicy.ToTopic;
+import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.internal.producer.PendingProducerBatch;
 import dev.ritsem.client.internal.producer.RejectionListener;
 import dev.ritsem.record.LogRecord;
@@ -33,6 +35,8 @@ final class Rejections<K, V> implements RejectionListener {
 
   /** The number of open dead letters of each rejected batch, or record without a batch. */
   private final Map<Object, Integer> open = new HashMap<>();
+
+  private long tolerated;
 
   /** A dead letter, with its rejected batch or record. */
   private static final class Pending {
@@ -73,7 +77,11 @@ final class Rejections<K, V> implements RejectionListener {
                 record.headers()));
       }
     }
-    return !(decision instanceof RejectionPolicy.Stop);
+    if (decision instanceof RejectionPolicy.Stop) {
+      return false;
+    }
+    tolerated += batch.recordCount();
+    return true;
   }
 
   private static boolean holds(Pending pending, PendingProducerBatch batch) {
@@ -92,6 +100,7 @@ final class Rejections<K, V> implements RejectionListener {
     if (decision instanceof RejectionPolicy.Stop) {
       return null;
     }
+    tolerated++;
     SentRecord<K, V> rejected = SentRecord.rejected(record, cause, this);
     if (decision instanceof ToTopic to) {
       add(rejected, sender.deadLetter(to.topic(), record, cause));
@@ -102,6 +111,10 @@ final class Rejections<K, V> implements RejectionListener {
   private void add(Object of, DeadLetter letter) {
     unsent.add(new Pending(of, letter));
     open.merge(of, 1, Integer::sum);
+  }
+
+  void report(MetricSample sample) {
+    sample.add(StreamMetric.PRODUCER_RECORDS_REJECTED, tolerated);
   }
 
   /** The next dead letter to send, or null. */

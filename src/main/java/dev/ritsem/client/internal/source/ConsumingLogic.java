@@ -20,6 +20,7 @@ import dev.ritsem.client.internal.consumer.FetchCore;
 import dev.ritsem.client.internal.consumer.FetchedRecords;
 import dev.ritsem.client.internal.consumer.SourceCore;
 import dev.ritsem.client.internal.group.GroupConsumerCore;
+import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.LogRecord;
 import java.util.ArrayList;
@@ -101,6 +102,7 @@ abstract class ConsumingLogic<K, V> extends GraphStageLogic implements OutHandle
             materializer().system(),
             bootstrap -> cores.create(bootstrap, nowMs()),
             StageCallbacks.create(this, this::onSignal));
+    pump.addReporter(sample -> sample.add(StreamMetric.CONSUMER_RECORDS, delivered));
     setKeepGoing(true);
     pump.poll();
   }

@@ -19,6 +19,8 @@ import dev.ritsem.client.internal.CorePump;
 import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.StageCallbacks;
 import dev.ritsem.client.internal.StageCalls;
+import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.internal.share.AcquiredRecord;
 import dev.ritsem.client.internal.share.HeldRecord;
 import dev.ritsem.client.internal.share.ShareConsumerCore;
@@ -104,6 +106,7 @@ public final class ShareStage<K, V>
                       new SplittableRandom(),
                       settings.nowMs()),
               StageCallbacks.create(this, this::onSignal));
+      pump.addReporter(this::report);
       setKeepGoing(true);
       pump.poll();
     }
@@ -219,6 +222,14 @@ public final class ShareStage<K, V>
     public void onDownstreamFinish(Throwable cause) {
       boolean wanted = cause instanceof SubscriptionWithCancelException.NonFailureCancellation;
       end(wanted ? new SourceControl.Stop() : new SourceControl.Shutdown());
+    }
+
+    private void report(MetricSample sample) {
+      ConsumerMetrics metrics = metrics();
+      sample.add(StreamMetric.CONSUMER_RECORDS, metrics.records());
+      sample.add(StreamMetric.CONSUMER_BYTES, metrics.bytesFetched());
+      sample.add(StreamMetric.CONSUMER_BUFFERED_BYTES, metrics.bytesBuffered());
+      sample.add(StreamMetric.COMMITS_LATE, metrics.lateCommits());
     }
 
     private ConsumerMetrics metrics() {

@@ -5,6 +5,8 @@ import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.CoordinatorLookup;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
+import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.internal.producer.ProducerCore;
 import dev.ritsem.client.internal.producer.ProducerLimits;
 import dev.ritsem.model.Backoff;
@@ -80,9 +82,13 @@ public final class TransactionalProducerCore implements ClientCore {
   /** Whether the core ends after the commit that was sent. */
   private boolean endsAfterCommit;
 
+  /** Whether the core has ended with a transaction that it did not see committed. */
+  private boolean endedInTransaction;
+
   private long retryAtMs = Long.MIN_VALUE;
   private long polledMs = Long.MIN_VALUE;
   private int failures;
+  private long commits;
   private @Nullable RuntimeException failure;
 
   public TransactionalProducerCore(
@@ -181,6 +187,7 @@ public final class TransactionalProducerCore implements ClientCore {
   }
 
   private void end() {
+    endedInTransaction |= scope.isKnown() || !producer.isIdle();
     state = State.ENDED;
     producer.abandon();
   }
@@ -316,12 +323,20 @@ public final class TransactionalProducerCore implements ClientCore {
   }
 
   private void committed(ProducerIdAndEpoch next, long nowMs) {
+    commits++;
     scope.next(next);
     producer.flush(false);
     enter(State.READY, nowMs);
     if (endsAfterCommit) {
       end();
     }
+  }
+
+  @Override
+  public void report(MetricSample sample) {
+    producer.report(sample);
+    sample.add(StreamMetric.TRANSACTIONS_COMMITTED, commits);
+    sample.add(StreamMetric.TRANSACTIONS_FAILED, endedInTransaction ? 1 : 0);
   }
 
   @Override

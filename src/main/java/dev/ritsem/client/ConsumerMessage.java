@@ -99,6 +99,10 @@ public final class ConsumerMessage {
       this.left = left;
     }
 
+    CommittableOffset whole() {
+      return whole;
+    }
+
     /** The record if all its other parts were committed before; otherwise nothing. */
     @Override
     public List<CommittableOffset> offsets() {

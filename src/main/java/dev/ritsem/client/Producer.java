@@ -23,6 +23,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * ProducerSettings#withRejectionPolicy} decides otherwise. A stream also fails if a record is not
  * acknowledged within {@code delivery.timeout.ms}.
  *
+ * <p>If a pass-through value is a consumed record or its offset, the produced records inherit its
+ * W3C trace headers; see {@link ProducerKeys#TRACE_PROPAGATION_ENABLE}.
+ *
  * @see SendProducer for writing without a stream
  */
 public final class Producer {
@@ -59,7 +62,7 @@ public final class Producer {
   public static <K, V, P>
       Flow<ProducerEnvelope<K, V, P>, ProducerResults<K, V, P>, NotUsed> flexiFlow(
           ProducerSettings<K, V> settings) {
-    return Flow.fromGraph(new EnvelopeFlowStage<>(settings.config()));
+    return TracePropagation.<K, V, P>flow(settings).via(new EnvelopeFlowStage<>(settings.config()));
   }
 
   /** A {@link #flow} for records with a context. */

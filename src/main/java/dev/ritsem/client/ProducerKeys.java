@@ -96,6 +96,13 @@ public final class ProducerKeys {
                   + " earlier.")
           .addTo(DECLARED);
 
+  public static final Setting<Boolean> TRACE_PROPAGATION_ENABLE =
+      Setting.ofBoolean("ritsem.client.trace.propagation.enable", true)
+          .documentation(
+              "Whether a record without a traceparent header inherits traceparent and tracestate"
+                  + " from the consumed record that its pass-through value stands for.")
+          .addTo(DECLARED);
+
   /** All settings of a producer. */
   public static final List<Setting<?>> ALL = List.copyOf(DECLARED);
 

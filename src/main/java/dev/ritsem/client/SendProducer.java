@@ -30,6 +30,7 @@ public final class SendProducer<K, V> implements AutoCloseable {
 
   private final BoundedSourceQueue<ProducerEnvelope<K, V, Call<K, V>>> queue;
   private final CompletionStage<Done> ended;
+  private final boolean propagatesTraces;
 
   /** Calls that are not answered, to be failed if the producer ends before. */
   private final Map<Call<K, V>, Boolean> open = new ConcurrentHashMap<>();
@@ -51,6 +52,7 @@ public final class SendProducer<K, V> implements AutoCloseable {
             .via(Producer.flexiFlow(withPolicy))
             .toMat(Sink.foreach(this::onResults), Keep.both())
             .run(system);
+    this.propagatesTraces = settings.get(ProducerKeys.TRACE_PROPAGATION_ENABLE);
     this.queue = running.first();
     this.ended = running.second().whenComplete((done, failure) -> onEnd(failure));
   }
@@ -95,7 +97,8 @@ public final class SendProducer<K, V> implements AutoCloseable {
     if (over != null) {
       fail(call, over);
     } else {
-      offer(new ProducerEnvelope<>(envelope.records(), call), call);
+      var traced = propagatesTraces ? TracePropagation.apply(envelope) : envelope;
+      offer(new ProducerEnvelope<>(traced.records(), call), call);
     }
     return call.answer.thenApply(results -> withPassThrough(results, envelope.passThrough()));
   }

@@ -111,7 +111,8 @@ public final class Transactional {
               ProducerResults<K, V, CommittableOffset>,
               NotUsed>
           flow(ProducerSettings<K, V> settings, TransactionalSourceSettings transactions) {
-    return Flow.fromGraph(new TransactionalStage<>(settings.config(), transactions));
+    return TracePropagation.<K, V, CommittableOffset>flow(settings)
+        .via(new TransactionalStage<>(settings.config(), transactions));
   }
 
   /**

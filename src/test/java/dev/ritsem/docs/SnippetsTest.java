@@ -32,6 +32,7 @@ class SnippetsTest {
         "develop/exactly-once.md",
         "develop/admin.md",
         "develop/client-metrics.md",
+        "develop/tracing.md",
         "develop/embed-a-node.md",
         "develop/test.md",
         "develop/queues.md",

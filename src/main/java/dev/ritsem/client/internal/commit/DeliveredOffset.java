@@ -4,9 +4,11 @@ import akka.Done;
 import dev.ritsem.client.CommitOrder;
 import dev.ritsem.client.ConsumerMessage.CommittableOffset;
 import dev.ritsem.client.ConsumerMessage.PartitionOffset;
+import dev.ritsem.client.internal.TraceContext;
 import dev.ritsem.client.internal.group.DeliveredRecord;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The offset of a delivered record, with the source that commits it.
@@ -15,8 +17,12 @@ import java.util.concurrent.CompletionStage;
  * @param sizeInBytes of key and value as they were stored
  */
 public record DeliveredOffset(
-    OffsetCommitter committer, DeliveredRecord delivered, String groupId, int sizeInBytes)
-    implements CommittableOffset {
+    OffsetCommitter committer,
+    DeliveredRecord delivered,
+    String groupId,
+    int sizeInBytes,
+    @Nullable TraceContext trace)
+    implements CommittableOffset, TraceContext.Carrier {
   /**
    * The offset with its source.
    *

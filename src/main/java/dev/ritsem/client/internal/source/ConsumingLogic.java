@@ -13,6 +13,7 @@ import dev.ritsem.client.Control;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.CorePump;
 import dev.ritsem.client.internal.StageCallbacks;
+import dev.ritsem.client.internal.TraceContext;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
 import dev.ritsem.client.internal.commit.DeliveredOffset;
 import dev.ritsem.client.internal.commit.StageCommitter;
@@ -174,7 +175,8 @@ abstract class ConsumingLogic<K, V> extends GraphStageLogic implements OutHandle
         committer,
         group().assignment(partition).delivered(record.offset()),
         groupId,
-        RecordDeserializer.sizeInBytes(record));
+        RecordDeserializer.sizeInBytes(record),
+        TraceContext.of(record));
   }
 
   /** Runs a function of a committer on the core. */

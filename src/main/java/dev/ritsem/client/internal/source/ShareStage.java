@@ -19,6 +19,7 @@ import dev.ritsem.client.internal.CorePump;
 import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.StageCallbacks;
 import dev.ritsem.client.internal.StageCalls;
+import dev.ritsem.client.internal.TraceContext;
 import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.internal.share.AcquiredRecord;
@@ -265,25 +266,30 @@ public final class ShareStage<K, V>
   }
 
   private record Message<K, V>(ConsumerRecord<K, V> record, HeldRecord held, Sender sender)
-      implements ShareMessage<K, V> {
+      implements ShareMessage<K, V>, TraceContext.Carrier {
+    @Override
+    public @Nullable TraceContext trace() {
+      return TraceContext.of(record.headers());
+    }
+
     @Override
     public Acknowledgement accept() {
-      return new Decision(held, AcknowledgeType.ACCEPT, sender);
+      return new Decision(held, AcknowledgeType.ACCEPT, sender, trace());
     }
 
     @Override
     public Acknowledgement release() {
-      return new Decision(held, AcknowledgeType.RELEASE, sender);
+      return new Decision(held, AcknowledgeType.RELEASE, sender, trace());
     }
 
     @Override
     public Acknowledgement reject() {
-      return new Decision(held, AcknowledgeType.REJECT, sender);
+      return new Decision(held, AcknowledgeType.REJECT, sender, trace());
     }
 
     @Override
     public Acknowledgement renew() {
-      return new Decision(held, AcknowledgeType.RENEW, sender);
+      return new Decision(held, AcknowledgeType.RENEW, sender, trace());
     }
 
     @Override
@@ -292,8 +298,9 @@ public final class ShareStage<K, V>
     }
   }
 
-  private record Decision(HeldRecord held, AcknowledgeType type, Sender sender)
-      implements Acknowledgement {
+  private record Decision(
+      HeldRecord held, AcknowledgeType type, Sender sender, @Nullable TraceContext trace)
+      implements Acknowledgement, TraceContext.Carrier {
     @Override
     public TopicPartition partition() {
       return held.partition().topicPartition();

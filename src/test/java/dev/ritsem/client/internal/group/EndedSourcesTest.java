@@ -57,7 +57,8 @@ class EndedSourcesTest {
     AssignedPartition partition =
         new AssignedPartition(new TopicPartition("t", 0), new Uuid(1, 2), false);
     DeliveredRecord record = new DeliveredRecord(partition, 0, 0);
-    assertThat(queue.offer(new DeliveredOffset(source, record, "g", 1)).isEnqueued()).isTrue();
+    assertThat(queue.offer(new DeliveredOffset(source, record, "g", 1, null)).isEnqueued())
+        .isTrue();
     return new WeakReference<>(source);
   }
 

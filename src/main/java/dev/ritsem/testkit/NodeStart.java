@@ -15,12 +15,19 @@ final class NodeStart implements StartObserver {
 
   private final CompletableFuture<String> console = new CompletableFuture<>();
 
-  private NodeStart() {}
+  CompletionStage<RitsemNode> run(Settings settings, Config akka, SystemResources resources) {
+    return RitsemNode.start(settings, akka, resources, this)
+        .thenCompose(node -> console.thenApply(place -> node));
+  }
 
-  static CompletionStage<RitsemNode> of(Settings settings, Config akka, SystemResources resources) {
-    NodeStart start = new NodeStart();
-    return RitsemNode.start(settings, akka, resources, start)
-        .thenCompose(node -> start.console.thenApply(place -> node));
+  /** The URL of the HTTP server of the started node. */
+  String httpUrl() {
+    String place = console.getNow("not started");
+    if (!place.startsWith("http")) {
+      throw new IllegalStateException("the node has no HTTP server: " + place);
+    }
+    // A note can follow the URL.
+    return place.split(" ", 2)[0];
   }
 
   @Override

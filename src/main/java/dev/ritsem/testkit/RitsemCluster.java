@@ -109,6 +109,18 @@ public final class RitsemCluster implements AutoCloseable {
     return nodes.values().stream().map(TestNode::bootstrapServer).collect(Collectors.joining(","));
   }
 
+  /**
+   * The value for {@code schema.registry.url}: the URLs of all nodes, running or not, separated by
+   * commas.
+   *
+   * @throws IllegalStateException if the settings disable HTTP
+   */
+  public String schemaRegistryUrl() {
+    return nodes.values().stream()
+        .map(TestNode::schemaRegistryUrl)
+        .collect(Collectors.joining(","));
+  }
+
   /** The way past the sockets to the first node that runs. */
   public Connector inProcess() {
     return runningNodes().get(0).inProcess();

@@ -37,7 +37,9 @@ final class TestNode implements AutoCloseable {
   private final Path data;
   private final Map<Kind, ReservedPort> ports = new EnumMap<>(Kind.class);
   private final Map<Kind, Link> links = new EnumMap<>(Kind.class);
+  private final ReservedPort httpPort = ReservedPort.next();
   private final FailingDisk disk = new FailingDisk(NioDisk.INSTANCE);
+  private NodeStart lastStart = new NodeStart();
   private @Nullable RitsemNode running;
 
   /**
@@ -83,6 +85,10 @@ final class TestNode implements AutoCloseable {
     return HOST + link(Kind.CLIENTS).port();
   }
 
+  String schemaRegistryUrl() {
+    return lastStart.httpUrl() + "/registry";
+  }
+
   /** Null while the node is stopped. */
   @Nullable RitsemNode running() {
     return running;
@@ -96,7 +102,9 @@ final class TestNode implements AutoCloseable {
   CompletionStage<RitsemNode> start(
       Map<String, String> wanted, List<TestNode> voters, Config akka, Clock clock) {
     ports.values().forEach(ReservedPort::awaitFree);
-    return NodeStart.of(settings(wanted, voters), akka, new SystemResources(clock, disk));
+    httpPort.awaitFree();
+    lastStart = new NodeStart();
+    return lastStart.run(settings(wanted, voters), akka, new SystemResources(clock, disk));
   }
 
   void started(RitsemNode node) {
@@ -116,6 +124,9 @@ final class TestNode implements AutoCloseable {
   private Settings settings(Map<String, String> wanted, List<TestNode> voters) {
     Map<String, String> values = new HashMap<>(QUICK);
     values.put("broker.rack", "rack-" + id);
+    values.put("ritsem.http.address", HOST + httpPort.port());
+    values.put("ritsem.registry.port", "0");
+    values.put("ritsem.rest.port", "0");
     values.putAll(wanted);
     values.put("node.id", Integer.toString(id));
     values.put(
@@ -167,5 +178,6 @@ final class TestNode implements AutoCloseable {
   public void close() {
     links.values().forEach(Link::close);
     ports.values().forEach(ReservedPort::close);
+    httpPort.close();
   }
 }

@@ -11,6 +11,7 @@ import dev.ritsem.client.Producer;
 import dev.ritsem.client.StopAt;
 import dev.ritsem.client.Subscriptions;
 import dev.ritsem.node.RitsemNode;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,10 +20,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Nested;
@@ -36,6 +39,18 @@ import org.junit.jupiter.api.Timeout;
 class SharedNodeTest {
   private static final Set<RitsemCluster> SEEN = ConcurrentHashMap.newKeySet();
   private static final Set<String> TOPICS = ConcurrentHashMap.newKeySet();
+
+  @Test
+  void httpLeavesTheUsualPortsToTheApplication(RitsemCluster cluster) throws Exception {
+    assertThat(URI.create(cluster.schemaRegistryUrl()).getPort()).isGreaterThanOrEqualTo(20_000);
+    ConfigResource node = new ConfigResource(ConfigResource.Type.BROKER, "1");
+    try (AdminClient admin =
+        AdminClient.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+      var config = admin.describeConfigs(List.of(node)).all().get().values().iterator().next();
+      assertThat(config.get("ritsem.registry.port").value()).isEqualTo("0");
+      assertThat(config.get("ritsem.rest.port").value()).isEqualTo("0");
+    }
+  }
 
   @Test
   void kafkasClientsConnectToTheNode(@BootstrapServers String servers, @TestTopic String topic)

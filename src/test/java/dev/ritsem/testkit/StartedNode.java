@@ -78,10 +78,11 @@ public final class StartedNode implements AutoCloseable {
     all.put("listeners", "PLAINTEXT://127.0.0.1:0");
     all.putAll(settings);
     return new StartedNode(
-        NodeStart.of(
-            NodeSettings.of(all),
-            ConfigFactory.empty(),
-            new SystemResources(clock, NioDisk.INSTANCE)));
+        new NodeStart()
+            .run(
+                NodeSettings.of(all),
+                ConfigFactory.empty(),
+                new SystemResources(clock, NioDisk.INSTANCE)));
   }
 
   /** Starts a node with these settings only. */

@@ -1,5 +1,6 @@
 package dev.ritsem.client;
 
+import dev.ritsem.client.serde.SchemaPendingException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,10 @@ public final class Deserialized<T> {
     this.failure = failure;
   }
 
-  /** A deserialiser that never fails: an exception of the given one becomes part of the result. */
+  /**
+   * A deserializer that makes the exceptions of the given one part of the result. A failure of the
+   * schema registry still fails the source, because the record is not at fault.
+   */
   public static <T> Deserializer<Deserialized<T>> by(Deserializer<T> deserializer) {
     return new Careful<>(deserializer);
   }
@@ -83,6 +87,8 @@ public final class Deserialized<T> {
     public Deserialized<T> deserialize(String topic, byte @Nullable [] data) {
       try {
         return new Deserialized<>(deserializer.deserialize(topic, data), data, null);
+      } catch (SchemaPendingException pending) {
+        throw pending;
       } catch (RuntimeException failure) {
         return new Deserialized<>(null, data, failure);
       }
@@ -92,6 +98,8 @@ public final class Deserialized<T> {
     public Deserialized<T> deserialize(String topic, Headers headers, byte @Nullable [] data) {
       try {
         return new Deserialized<>(deserializer.deserialize(topic, headers, data), data, null);
+      } catch (SchemaPendingException pending) {
+        throw pending;
       } catch (RuntimeException failure) {
         return new Deserialized<>(null, data, failure);
       }

@@ -34,6 +34,7 @@ public final class FetchedRecords {
   private @Nullable RecordBatch batch;
   private Iterator<LogRecord> records = List.<LogRecord>of().iterator();
   private RecordOrigin origin;
+  private @Nullable LogRecord returned;
 
   FetchedRecords(
       PartitionReader reader,
@@ -86,8 +87,9 @@ public final class FetchedRecords {
    */
   public @Nullable LogRecord next() {
     while (true) {
-      while (records.hasNext()) {
-        LogRecord record = records.next();
+      while (returned != null || records.hasNext()) {
+        LogRecord record = returned != null ? returned : records.next();
+        returned = null;
         if (record.offset() >= reader.stopOffset()) {
           reader.onDelivered(reader.stopOffset());
           return null;
@@ -106,6 +108,12 @@ public final class FetchedRecords {
       }
       open(batches.next());
     }
+  }
+
+  /** Undoes the last {@link #next}, so that the record counts as not delivered. */
+  public void putBack(LogRecord record) {
+    returned = record;
+    reader.onDelivered(record.offset());
   }
 
   private void open(RecordBatch next) {

@@ -99,9 +99,6 @@ public final class ShareConsumerCore implements ClientCore {
     while (next != null && !next.held().session.holds(next.held(), nowMs)) {
       next = ready.poll();
     }
-    if (ready.isEmpty()) {
-      releaseAtMs = Long.MAX_VALUE;
-    }
     if (next != null) {
       size.onTaken(nowMs);
     } else if (!isDemanded && !isStopped) {
@@ -109,6 +106,11 @@ public final class ShareConsumerCore implements ClientCore {
       size.onEmpty(nowMs);
     }
     return next;
+  }
+
+  /** Returns the last record of {@link #next}, which the stream could not take yet. */
+  public void putBack(AcquiredRecord record) {
+    ready.addFirst(record);
   }
 
   /**
@@ -227,7 +229,7 @@ public final class ShareConsumerCore implements ClientCore {
     if (lookup.coordinator() != null) {
       wake = Math.min(wake, membership.wakeAtMs());
     }
-    return Math.min(wake, Math.min(releaseAtMs, endBeforeMs));
+    return Math.min(wake, Math.min(ready.isEmpty() ? Long.MAX_VALUE : releaseAtMs, endBeforeMs));
   }
 
   @Override

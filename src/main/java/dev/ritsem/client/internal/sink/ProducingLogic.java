@@ -5,6 +5,7 @@ import akka.stream.Shape;
 import akka.stream.stage.GraphStageLogic;
 import akka.stream.stage.InHandler;
 import dev.ritsem.client.internal.CorePump;
+import dev.ritsem.client.internal.SchemaWait;
 import dev.ritsem.client.internal.StageCallbacks;
 import dev.ritsem.client.internal.producer.PendingProducerBatch;
 import dev.ritsem.client.internal.producer.ProducerCore;
@@ -27,6 +28,7 @@ abstract class ProducingLogic<K, V, E> extends GraphStageLogic implements InHand
   private final Inlet<E> in;
   private final ProducerConfig<K, V> config;
   private final Rejections<K, V> rejections;
+  private final SchemaWait schemaWait = new SchemaWait(this, () -> running().pump().requestPoll());
   private @Nullable Running<K, V> running;
 
   /** The element whose records are being taken. */
@@ -112,7 +114,7 @@ abstract class ProducingLogic<K, V, E> extends GraphStageLogic implements InHand
     if (config.rejectionPolicy() != null) {
       pump.core().tolerate(rejections);
     }
-    running = new Running<>(new RecordSender<>(config, pump.core()), pump);
+    running = new Running<>(new RecordSender<>(config, pump.core(), schemaWait), pump);
     // The end of the upstream does not end the stage while something is out.
     setKeepGoing(true);
     pump.poll();
@@ -173,11 +175,15 @@ abstract class ProducingLogic<K, V, E> extends GraphStageLogic implements InHand
   }
 
   /**
-   * Retries the record that waits for the metadata of its topic.
+   * Retries the record that waits for a schema or for the metadata of its topic.
    *
    * @return whether it was taken or rejected
    */
   private boolean retryWaiting(RecordSender<K, V> sender) {
+    // Checked first: a failure of the registry must not reach the rejection policy.
+    if (schemaWait.isPending()) {
+      return false;
+    }
     E element = current;
     if (letterWaits || element == null) {
       PendingProducerBatch batch = sender.retryWaiting();

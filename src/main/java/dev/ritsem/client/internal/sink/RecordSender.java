@@ -2,8 +2,10 @@ package dev.ritsem.client.internal.sink;
 
 import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.RejectedRecord;
+import dev.ritsem.client.internal.SchemaWait;
 import dev.ritsem.client.internal.producer.PendingProducerBatch;
 import dev.ritsem.client.internal.producer.ProducerCore;
+import dev.ritsem.client.serde.SchemaPendingException;
 import dev.ritsem.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serialises records for a producer core, one at a time. A record without metadata of its topic
- * waits here, at most for {@code max.block.ms}, and blocks the following ones.
+ * waits here, at most for {@code max.block.ms}, and blocks the following ones. So does a record
+ * whose serializer waits for a schema.
  */
 final class RecordSender<K, V> {
   private final ProducerConfig<K, V> config;
@@ -27,6 +30,14 @@ final class RecordSender<K, V> {
   private final long maxBlockMs;
   private @Nullable Serialized waiting;
   private long waitingSinceMs;
+  private final SchemaWait schemaWait;
+
+  /** The rest of the work on a record that waits for a schema. */
+  private @Nullable Continuation suspended;
+
+  private interface Continuation {
+    @Nullable PendingProducerBatch resume();
+  }
 
   /** A serialised record without a partition. */
   private static final class Serialized {
@@ -61,7 +72,8 @@ final class RecordSender<K, V> {
   }
 
   /** Hands records to this core. */
-  RecordSender(ProducerConfig<K, V> config, ProducerCore core) {
+  RecordSender(ProducerConfig<K, V> config, ProducerCore core, SchemaWait schemaWait) {
+    this.schemaWait = schemaWait;
     this.config = config;
     this.maxBlockMs = config.client().get(ProducerKeys.MAX_BLOCK_MS);
     this.core = core;
@@ -74,7 +86,29 @@ final class RecordSender<K, V> {
    * @throws org.apache.kafka.common.KafkaException if it can never be sent
    */
   @Nullable PendingProducerBatch take(ProducerRecord<K, V> record) {
-    return take(serialize(record));
+    byte[] key;
+    try {
+      key = serializeKey(record);
+    } catch (SchemaPendingException pending) {
+      suspend(pending, () -> take(record));
+      return null;
+    }
+    return take(record, key);
+  }
+
+  /** The key is serialized only once, because its serializer may add headers. */
+  private @Nullable PendingProducerBatch take(ProducerRecord<K, V> record, byte @Nullable [] key) {
+    byte[] value;
+    try {
+      value = serialize(config.valueSerializer(), "value", record, record.value());
+    } catch (SchemaPendingException pending) {
+      suspend(pending, () -> take(record, key));
+      return null;
+    }
+    Long timestamp = record.timestamp();
+    return take(
+        new Serialized(
+            record, timestamp != null ? timestamp : config.client().nowMs(), key, value));
   }
 
   /** Takes a dead letter, like a record. */
@@ -92,9 +126,14 @@ final class RecordSender<K, V> {
     return batch;
   }
 
-  /** Whether a record waits for the metadata of its topic. */
+  private void suspend(SchemaPendingException pending, Continuation rest) {
+    suspended = rest;
+    schemaWait.begin(pending);
+  }
+
+  /** Whether a record waits for a schema, or for the metadata of its topic. */
   boolean isWaiting() {
-    return waiting != null;
+    return waiting != null || suspended != null;
   }
 
   /**
@@ -104,6 +143,14 @@ final class RecordSender<K, V> {
    * @throws TimeoutException after {@code max.block.ms}
    */
   @Nullable PendingProducerBatch retryWaiting() {
+    if (schemaWait.isPending()) {
+      return null;
+    }
+    Continuation rest = suspended;
+    if (rest != null) {
+      suspended = null;
+      return rest.resume();
+    }
     Serialized held = waiting;
     if (held == null) {
       return null;
@@ -142,6 +189,8 @@ final class RecordSender<K, V> {
       Serializer<T> serializer, ProducerRecord<?, ?> record, @Nullable T data) {
     try {
       return serializer.serialize(record.topic(), record.headers(), data);
+    } catch (SchemaPendingException pending) {
+      throw pending;
     } catch (RuntimeException e) {
       // The other half of the record may be what went wrong, or this one.
       return null;
@@ -159,18 +208,24 @@ final class RecordSender<K, V> {
         config.client().nowMs());
   }
 
-  private Serialized serialize(ProducerRecord<K, V> record) {
-    byte[] key = serialize(config.keySerializer(), "key", record, record.key());
-    byte[] value = serialize(config.valueSerializer(), "value", record, record.value());
-    Long timestamp = record.timestamp();
-    return new Serialized(
-        record, timestamp != null ? timestamp : config.client().nowMs(), key, value);
+  private byte @Nullable [] serializeKey(ProducerRecord<K, V> record) {
+    try {
+      return serialize(config.keySerializer(), "key", record, record.key());
+    } catch (SerializationException e) {
+      // A dead letter needs the value, so wait for its schema before rejecting the record.
+      var unused =
+          orNull(
+              config.valueSerializer(), new ProducerRecord<>(record.topic(), null), record.value());
+      throw e;
+    }
   }
 
   private static <T> byte @Nullable [] serialize(
       Serializer<T> serializer, String part, ProducerRecord<?, ?> record, @Nullable T data) {
     try {
       return serializer.serialize(record.topic(), record.headers(), data);
+    } catch (SchemaPendingException pending) {
+      throw pending;
     } catch (RuntimeException e) {
       throw new SerializationException(
           "Can't serialize the %s of a record for topic %s with %s"

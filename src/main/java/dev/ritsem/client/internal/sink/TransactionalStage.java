@@ -18,6 +18,7 @@ import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.ProducerResults;
 import dev.ritsem.client.TransactionalSourceSettings;
 import dev.ritsem.client.internal.CorePump;
+import dev.ritsem.client.internal.SchemaWait;
 import dev.ritsem.client.internal.StageCallbacks;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.commit.DeliveredOffset;
@@ -136,6 +137,8 @@ public final class TransactionalStage<K, V>
         StageCallbacks.create(this, this::onMembers);
     private final AsyncCallback<SourceMembers> renewals =
         StageCallbacks.create(this, this::onRenewed);
+    private final SchemaWait schemaWait =
+        new SchemaWait(this, () -> running().pump().requestPoll());
 
     private @Nullable Running<K, V> running;
     private Phase phase = Phase.TAKING;
@@ -143,7 +146,7 @@ public final class TransactionalStage<K, V>
     /** The unsent records of the last element. */
     private Iterator<ProducerRecord<K, V>> unsent = List.<ProducerRecord<K, V>>of().iterator();
 
-    /** The record that waits for the metadata of its topic. */
+    /** The record that waits for a schema or for the metadata of its topic. */
     private @Nullable ProducerRecord<K, V> waiting;
 
     /** Whether the transaction is committed without further elements. */
@@ -175,7 +178,7 @@ public final class TransactionalStage<K, V>
                       new SplittableRandom(),
                       nowMs()),
               StageCallbacks.create(this, this::onSignal));
-      running = new Running<>(new RecordSender<>(config, pump.core().producer()), pump);
+      running = new Running<>(new RecordSender<>(config, pump.core().producer(), schemaWait), pump);
       // Neither end of the stream ends the stage while a transaction is open.
       setKeepGoing(true);
       pump.poll();

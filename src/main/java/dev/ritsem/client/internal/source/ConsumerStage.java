@@ -11,6 +11,7 @@ import dev.ritsem.client.internal.commit.DeliveredOffset;
 import dev.ritsem.client.internal.consumer.FetchedRecords;
 import dev.ritsem.client.internal.consumer.PartitionEnd;
 import dev.ritsem.client.internal.group.OffsetCommitListener;
+import dev.ritsem.client.serde.SchemaPendingException;
 import dev.ritsem.record.LogRecord;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -87,7 +88,7 @@ public final class ConsumerStage<K, V, E>
           break;
         }
         FetchedRecords ready = fetch().ready();
-        if (ready == null) {
+        if (ready == null || schemaWait.isPending()) {
           break;
         }
         LogRecord record = next(ready);
@@ -115,7 +116,14 @@ public final class ConsumerStage<K, V, E>
     }
 
     private void handOut(FetchedRecords from, LogRecord record) {
-      ConsumerRecord<K, V> read = reader.read(from.origin(), record);
+      ConsumerRecord<K, V> read;
+      try {
+        read = reader.read(from.origin(), record);
+      } catch (SchemaPendingException pending) {
+        from.putBack(record);
+        schemaWait.begin(pending);
+        return;
+      }
       if (mapper instanceof ElementMapper.Plain<K, V, E> plain) {
         send(plain.element().of(read));
       } else if (mapper instanceof ElementMapper.WithEnds<K, V, E> with) {

@@ -12,6 +12,7 @@ import dev.ritsem.client.ConsumerMetrics;
 import dev.ritsem.client.Control;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.CorePump;
+import dev.ritsem.client.internal.SchemaWait;
 import dev.ritsem.client.internal.StageCallbacks;
 import dev.ritsem.client.internal.TraceContext;
 import dev.ritsem.client.internal.cluster.OutgoingRequest;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 abstract class ConsumingLogic<K, V> extends GraphStageLogic implements OutHandler {
   final ClientConfig settings;
   final StageCommitter committer;
+  final SchemaWait schemaWait = new SchemaWait(this, this::proceed);
 
   /** The number of emitted records. */
   long delivered;

@@ -27,6 +27,7 @@ import dev.ritsem.client.internal.source.PartitionSource.Hold;
 import dev.ritsem.client.internal.source.PartitionSource.Report;
 import dev.ritsem.client.internal.source.PartitionSource.Requested;
 import dev.ritsem.client.internal.source.PartitionSource.Started;
+import dev.ritsem.client.serde.SchemaPendingException;
 import dev.ritsem.record.LogRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -220,7 +221,7 @@ public final class PartitionedStage<K, V, A, E>
           batch.add(next);
           continue;
         }
-        if (!batch.isEmpty() || failure() != null) {
+        if (!batch.isEmpty() || failure() != null || schemaWait.isPending()) {
           // Its bytes are added to the credit when the elements made from them are taken. Nothing
           // may follow a record that could not be read.
           break;
@@ -238,11 +239,21 @@ public final class PartitionedStage<K, V, A, E>
 
     private @Nullable Handed<E> take(FetchedRecords from) {
       try {
-        LogRecord record = next(from);
-        return record == null ? null : new Handed<>(record.offset(), element(from, record));
+        LogRecord record = schemaWait.isPending() ? null : next(from);
+        return record == null ? null : readOrPutBack(from, record);
       } catch (RuntimeException e) {
         // The stage fails, and with it the sources that it emitted, with the same cause.
         fail(e);
+        return null;
+      }
+    }
+
+    private @Nullable Handed<E> readOrPutBack(FetchedRecords from, LogRecord record) {
+      try {
+        return new Handed<>(record.offset(), element(from, record));
+      } catch (SchemaPendingException pending) {
+        from.putBack(record);
+        schemaWait.begin(pending);
         return null;
       }
     }

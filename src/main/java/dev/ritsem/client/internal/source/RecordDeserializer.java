@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.source;
 
 import dev.ritsem.client.internal.KafkaClients;
 import dev.ritsem.client.internal.consumer.RecordOrigin;
+import dev.ritsem.client.serde.SchemaPendingException;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordHeader;
 import java.nio.ByteBuffer;
@@ -88,6 +89,8 @@ final class RecordDeserializer<K, V> {
       return KafkaClients.DESERIALIZES_BUFFERS
           ? deserializer.deserialize(topic, headers, bytes)
           : deserializer.deserialize(topic, headers, Utils.toNullableArray(bytes));
+    } catch (SchemaPendingException pending) {
+      throw pending;
     } catch (RuntimeException e) {
       throw failure(part, from, record, headers, e);
     }

@@ -17,6 +17,7 @@ import dev.ritsem.client.Subscription;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.CorePump;
 import dev.ritsem.client.internal.KafkaClients;
+import dev.ritsem.client.internal.SchemaWait;
 import dev.ritsem.client.internal.StageCallbacks;
 import dev.ritsem.client.internal.StageCalls;
 import dev.ritsem.client.internal.TraceContext;
@@ -26,6 +27,7 @@ import dev.ritsem.client.internal.share.AcquiredRecord;
 import dev.ritsem.client.internal.share.HeldRecord;
 import dev.ritsem.client.internal.share.ShareConsumerCore;
 import dev.ritsem.client.internal.share.ShareConsumerLimits;
+import dev.ritsem.client.serde.SchemaPendingException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -79,6 +81,7 @@ public final class ShareStage<K, V>
         new SourceControl(StageCallbacks.create(this, this::onCommand)::invoke);
     private final StageCalls<ShareConsumerCore> calls =
         new StageCalls<>(StageCallbacks.create(this, this::onCall));
+    private final SchemaWait schemaWait = new SchemaWait(this, this::onSchemaOutcome);
     private @Nullable CorePump<ShareConsumerCore> pump;
     private @Nullable RuntimeException failure;
     private long delivered;
@@ -131,6 +134,12 @@ public final class ShareStage<K, V>
       proceed();
     }
 
+    private void onSchemaOutcome() {
+      if (isAvailable(out)) {
+        onPull();
+      }
+    }
+
     private void proceed() {
       ShareConsumerCore core = pump().core();
       pump().poll();
@@ -148,6 +157,16 @@ public final class ShareStage<K, V>
 
     /** Pushes the next record, if there is one. */
     private boolean emit() {
+      try {
+        // Acquiring records while waiting would use up their delivery attempts.
+        return !schemaWait.isPending() && pushNext();
+      } catch (RuntimeException e) {
+        fail(e);
+        return true;
+      }
+    }
+
+    private boolean pushNext() {
       AcquiredRecord next = pump().core().next(settings.nowMs());
       if (next == null) {
         return false;
@@ -157,8 +176,10 @@ public final class ShareStage<K, V>
             reader.read(next.origin(), next.record(), Optional.of(next.deliveryCount()));
         delivered++;
         push(out, new Message<>(record, next.held(), this::send));
-      } catch (RuntimeException e) {
-        fail(e);
+      } catch (SchemaPendingException pending) {
+        pump().core().putBack(next);
+        pump().arm();
+        schemaWait.begin(pending);
       }
       return true;
     }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.config.SettingsException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -25,14 +24,18 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Reads schemas over the HTTP API of Confluent's registry, which others have, too. Blocks. */
-final class RegistryClient implements SchemaLookup {
+/**
+ * A blocking client for the HTTP API of Confluent's schema registry. If the registry responds with
+ * an error, the cause of the {@link IOException} is a {@link RegistryException}.
+ */
+public final class RegistryClient implements SchemaLookup {
   private static final Duration CONNECT = Duration.ofSeconds(2);
   private static final Duration RESPONSE = Duration.ofSeconds(5);
-  private static final int RESPONSE_BYTES_MAX = 4_000_000;
 
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
+  private static final int SERVER_ERRORS = 500;
+  private static final Set<Integer> RETRIABLE = Set.of(408, 429);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final List<URI> urls;
@@ -44,7 +47,7 @@ final class RegistryClient implements SchemaLookup {
    * @throws SettingsException if a URL cannot be used
    * @throws org.apache.kafka.common.KafkaException if a key cannot be used
    */
-  RegistryClient(Map<String, String> properties) {
+  public RegistryClient(Map<String, String> properties) {
     this.urls =
         Stream.of(property(properties, SchemaSettings.URL).orElse("").split(",", -1))
             .map(RegistryClient::url)
@@ -105,33 +108,64 @@ final class RegistryClient implements SchemaLookup {
 
   @Override
   public JsonNode withId(int id) throws IOException, InterruptedException {
-    return get("/schemas/ids/" + id);
+    return call("/schemas/ids/" + id, null);
+  }
+
+  /** Like {@link #withId}, but a Protobuf schema is the base64 of its file descriptor. */
+  public JsonNode serializedWithId(int id) throws IOException, InterruptedException {
+    return call("/schemas/ids/" + id + "?format=serialized", null);
   }
 
   @Override
   public JsonNode version(String subject, int version) throws IOException, InterruptedException {
-    return get(
-        "/subjects/%s/versions/%d"
-            .formatted(
-                URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20"), version));
+    return call(pathOf(subject) + "/versions/" + version, null);
   }
 
-  /** Asks one registry after the other. */
-  private JsonNode get(String path) throws IOException, InterruptedException {
+  /** The version numbers of a subject. */
+  public JsonNode versions(String subject) throws IOException, InterruptedException {
+    return call(pathOf(subject) + "/versions", null);
+  }
+
+  /** The version of a subject that has this schema. */
+  public JsonNode find(String subject, JsonNode schema) throws IOException, InterruptedException {
+    return call(pathOf(subject), schema);
+  }
+
+  /** Adds a schema to a subject, unless the subject has it already. */
+  public void register(String subject, JsonNode schema) throws IOException, InterruptedException {
+    call(pathOf(subject) + "/versions", schema);
+  }
+
+  private static String pathOf(String subject) {
+    return "/subjects/" + URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  /** Asks one registry after the other, until one gives a final response. */
+  private JsonNode call(String path, @Nullable JsonNode posted)
+      throws IOException, InterruptedException {
     IOException failure = null;
     for (URI url : urls) {
       try {
-        return get(url, path);
-      } catch (FileNotFoundException e) {
-        throw e;
+        return call(url, path, posted);
       } catch (IOException e) {
+        if (isFinal(e)) {
+          throw e;
+        }
         failure = e;
       }
     }
     throw Objects.requireNonNull(failure);
   }
 
-  private JsonNode get(URI url, String path) throws IOException, InterruptedException {
+  /** Whether the registry has refused a request, so that repeating it is pointless. */
+  public static boolean isFinal(IOException failure) {
+    return failure.getCause() instanceof RegistryException refusal
+        && refusal.status() < SERVER_ERRORS
+        && !RETRIABLE.contains(refusal.status());
+  }
+
+  private JsonNode call(URI url, String path, @Nullable JsonNode posted)
+      throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path))
             .timeout(RESPONSE)
@@ -139,22 +173,38 @@ final class RegistryClient implements SchemaLookup {
     if (authorization != null) {
       request.header("Authorization", authorization);
     }
-    HttpResponse<InputStream> response;
+    if (posted != null) {
+      request
+          .header("Content-Type", "application/vnd.schemaregistry.v1+json")
+          .POST(HttpRequest.BodyPublishers.ofString(posted.toString()));
+    }
+    HttpResponse<byte[]> response;
     try {
-      response = http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+      response = http.send(request.build(), headers -> new BoundedBody(RESPONSE));
     } catch (IOException e) {
       throw new IOException(
           "the schema registry at %s:%d does not respond".formatted(url.getHost(), url.getPort()),
           e);
     }
-    try (InputStream body = response.body()) {
-      if (response.statusCode() == NOT_FOUND) {
-        throw new FileNotFoundException("not found in the schema registry");
-      }
-      if (response.statusCode() != OK) {
-        throw new IOException("the schema registry responded with status " + response.statusCode());
-      }
-      return JSON.readTree(body.readNBytes(RESPONSE_BYTES_MAX));
+    int status = response.statusCode();
+    if (status == OK) {
+      return JSON.readTree(response.body());
+    }
+    IOException failure =
+        status == NOT_FOUND
+            ? new FileNotFoundException("not found in the schema registry")
+            : new IOException("the schema registry responded with status " + status);
+    failure.initCause(refusal(status, response.body()));
+    throw failure;
+  }
+
+  private static RegistryException refusal(int status, byte[] body) {
+    try {
+      JsonNode error = JSON.readTree(body);
+      return new RegistryException(
+          status, error.path("error_code").asInt(status), error.path("message").asText());
+    } catch (IOException e) {
+      return new RegistryException(status, status, "the response is not JSON");
     }
   }
 }

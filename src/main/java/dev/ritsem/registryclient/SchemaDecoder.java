@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * and the value. Schemas come from a registry. Thread-safe.
  */
 public final class SchemaDecoder {
-  private static final int PREFIX_BYTES = 5;
-
   /** What the schemas may take. */
   private static final int PART_OF_HEAP = 16;
 
@@ -153,13 +151,6 @@ public final class SchemaDecoder {
     return new SchemaDecoder(schemas, certain, permissions, true);
   }
 
-  /** The id of the schema of a key or value; 0 if it has none. */
-  private static int schemaOf(@Nullable ByteBuffer bytes) {
-    return bytes == null || bytes.remaining() < PREFIX_BYTES || bytes.get(bytes.position()) != 0
-        ? 0
-        : Math.max(0, bytes.getInt(bytes.position() + 1));
-  }
-
   /**
    * Decodes a key or value.
    *
@@ -168,7 +159,7 @@ public final class SchemaDecoder {
    * @return null if the bytes have no schema
    */
   public @Nullable Decoded decode(@Nullable ByteBuffer bytes, Collection<Integer> missing) {
-    int id = schemaOf(bytes);
+    int id = SchemaPrefix.idOf(bytes);
     if (bytes == null || id == 0) {
       return null;
     }
@@ -195,7 +186,7 @@ public final class SchemaDecoder {
     if (!mayRead) {
       return new Decoded(id, "", null, "the user is not authorized to read its schema");
     }
-    return decode(id, parsed, bytes.slice().position(PREFIX_BYTES));
+    return decode(id, parsed, bytes.slice().position(SchemaPrefix.BYTES));
   }
 
   private static Decoded notKnown(int id, Collection<Integer> missing) {

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Looks schemas up in a registry, in the form of Confluent's API. Blocks. */
-interface SchemaLookup {
+public interface SchemaLookup {
   /**
    * A schema that was read.
    *

@@ -25,7 +25,6 @@ import org.apache.kafka.common.errors.InvalidRequestException;
  * @param id of the schema in the registry
  */
 public record ValueEncoder(int id, ParsedSchema schema) {
-  private static final int PREFIX_BYTES = 5;
   private static final int NOT_FOUND = 404;
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -91,11 +90,7 @@ public record ValueEncoder(int id, ParsedSchema schema) {
   public ByteBuffer encode(String json) {
     try {
       ByteBuffer value = schema.readJson(JSON.readTree(json));
-      return ByteBuffer.allocate(PREFIX_BYTES + value.remaining())
-          .put((byte) 0)
-          .putInt(id)
-          .put(value)
-          .flip();
+      return ByteBuffer.wrap(SchemaPrefix.prepend(id, value));
     } catch (JsonProcessingException e) {
       throw new InvalidRequestException("The value is not JSON: " + e.getOriginalMessage(), e);
     } catch (IOException e) {

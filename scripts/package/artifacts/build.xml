@@ -13,6 +13,8 @@
     <include name="dev/ritsem/calls/**"/>
     <include name="dev/ritsem/placement/**"/>
     <include name="dev/ritsem/routing/**"/>
+    <include name="dev/ritsem/registryclient/**"/>
+    <include name="dev/ritsem/schema/**"/>
     <include name="dev/ritsem/transport/**"/>
     <include name="dev/ritsem/protocol/**"/>
     <include name="dev/ritsem/record/**"/>
@@ -62,7 +64,7 @@
   </macrodef>
 
   <target name="all">
-    <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client,dev.ritsem.calls,dev.ritsem.insight"/>
+    <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client,dev.ritsem.client.serde,dev.ritsem.calls,dev.ritsem.insight"/>
     <artifact id="ritsem" module="dev.ritsem" api="dev.ritsem.node,dev.ritsem.testkit"/>
     <copy todir="${out}" overwrite="true">
       <fileset dir="${here}" includes="ritsem*.xml"/>

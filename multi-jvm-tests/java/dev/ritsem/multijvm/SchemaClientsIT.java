@@ -2,11 +2,34 @@ package dev.ritsem.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ActorSystem;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import dev.ritsem.client.Consumer;
+import dev.ritsem.client.ConsumerSettings;
+import dev.ritsem.client.Producer;
+import dev.ritsem.client.ProducerSettings;
+import dev.ritsem.client.Subscriptions;
+import dev.ritsem.client.serde.AvroSerde;
+import dev.ritsem.client.serde.JsonSchemaSerde;
+import dev.ritsem.client.serde.JsonSerde;
+import dev.ritsem.client.serde.ProtobufSerde;
+import dev.ritsem.client.serde.SchemaRegistry;
+import dev.ritsem.client.serde.ShopSchemas;
 import dev.ritsem.testkit.FreePorts;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +50,7 @@ class SchemaClientsIT {
 
   @RegisterExtension static final RealNodes NODES = new RealNodes();
   @TempDir static Path directory;
+  @TempDir static Path serdeDirectory;
   private static RealNode node;
   private static String registry;
 
@@ -78,6 +102,68 @@ class SchemaClientsIT {
       SchemaClient.PYTHON.run("read", registry, node, format, python, IN_HEADERS, confluent);
       SchemaClient.CONFLUENT.run("read", registry, node, format, python, IN_HEADERS, confluent);
       SchemaClient.KAFKAJS.run("read", registry, node, format, kafkajs);
+    }
+  }
+
+  @Test
+  void ritsemsSerdesExchangeRecordsWithConfluents() throws Exception {
+    String http = "127.0.0.1:" + FreePorts.next();
+    String url = "http://" + http + "/registry";
+    RealNode own =
+        NODES.start(
+            serdeDirectory,
+            NodeOptions.defaults()
+                .with("ritsem.http.address", http)
+                .with("ritsem.registry.port", "0")
+                .with("ritsem.rest.port", "0"));
+    SchemaRegistry schemas = SchemaRegistry.create(url);
+    ActorSystem system = ActorSystem.create("serdes");
+    try {
+      Exchange exchange = new Exchange(own, url, system);
+      exchange.check("avro", AvroSerde.of(ShopSchemas.ORDER_AVRO, schemas), ShopSchemas::avro);
+      exchange.check(
+          "protobuf", ProtobufSerde.of(ShopSchemas.protobuf(0), schemas), ShopSchemas::protobuf);
+      exchange.check(
+          "json",
+          JsonSchemaSerde.of(
+              JsonSerde.of(ShopSchemas.Order.class),
+              ShopSchemas.ORDER_JSON,
+              schemas,
+              ShopSchemas.MONEY_JSON),
+          ShopSchemas::json);
+    } finally {
+      system.terminate();
+    }
+  }
+
+  private record Exchange(RealNode broker, String url, ActorSystem system) {
+    <T> void check(String format, Serde<T> serde, IntFunction<T> order) throws Exception {
+      List<T> orders = IntStream.range(0, 3).mapToObj(order).toList();
+      for (String writer : List.of("python", IN_HEADERS, "ritsem")) {
+        Clients.createTopic(
+            broker, format + "-" + writer, 1, Map.of("ritsem.value.schema.validation", "full"));
+      }
+      SchemaClient.PYTHON.run("write", url, broker, format);
+      var consumer =
+          ConsumerSettings.create(new StringDeserializer(), serde.deserializer())
+              .withBootstrapServers(broker.bootstrap())
+              .withAutoOffsetReset("earliest");
+      var read =
+          Consumer.plainSource(consumer, Subscriptions.topics(format + "-python"))
+              .map(ConsumerRecord::value)
+              .take(orders.size())
+              .runWith(Sink.seq(), system);
+      assertThat(read.toCompletableFuture().get()).isEqualTo(orders);
+
+      var producer =
+          ProducerSettings.create(new StringSerializer(), serde.serializer())
+              .withBootstrapServers(broker.bootstrap());
+      Source.from(orders)
+          .map(value -> new ProducerRecord<String, T>(format + "-ritsem", value))
+          .runWith(Producer.sink(producer), system)
+          .toCompletableFuture()
+          .get();
+      SchemaClient.PYTHON.run("read", url, broker, format, "ritsem");
     }
   }
 

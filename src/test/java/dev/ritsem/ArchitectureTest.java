@@ -155,6 +155,9 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackage(inside("schema"))
+          // The libraries are optional for the client, so only these two classes may load them.
+          .and()
+          .haveNameNotMatching("dev.ritsem.client.serde.(Avro|Protobuf)Serde([$].*)?")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(

@@ -41,7 +41,9 @@ class LayerRules {
           Map.entry("transport", "model config record protocol"),
           Map.entry("routing", "model"),
           Map.entry("insight", "model placement calls record protocol routing"),
-          Map.entry("client", "model config calls record protocol transport routing insight"),
+          Map.entry(
+              "client",
+              "model config calls record protocol transport routing insight schema registryclient"),
           Map.entry("registryclient", "model config schema routing"),
           Map.entry("connectclient", "model config insight"),
           Map.entry("browse", "model record protocol routing insight registryclient"));

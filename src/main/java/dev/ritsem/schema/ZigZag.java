@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Numbers as Avro and Protobuf write them: seven bits a byte, and the sign in the lowest one. */
-final class ZigZag {
+public final class ZigZag {
   private static final int LONG_BITS = 64;
 
   private ZigZag() {}
 
-  static void writeLong(long value, ByteArrayOutputStream out) {
+  public static void writeLong(long value, ByteArrayOutputStream out) {
     long left = (value << 1) ^ (value >> (LONG_BITS - 1));
     while ((left & ~0x7fL) != 0) {
       out.write((int) ((left & 0x7f) | 0x80));
@@ -41,7 +41,7 @@ final class ZigZag {
    *
    * @throws IOException if it has more than 32 bits
    */
-  static int readInt(ByteBuffer in) throws IOException {
+  public static int readInt(ByteBuffer in) throws IOException {
     long value = readLong(in);
     if (value != (int) value) {
       throw new IOException("a number has more than 32 bits");

@@ -110,6 +110,10 @@ public final class SecuredNode implements AutoCloseable {
         .body();
   }
 
+  public String registryUrl() {
+    return "https://127.0.0.1:" + httpPort + "/registry";
+  }
+
   /** A PEM file with the node's certificate. */
   public Path authorities() throws Exception {
     return certificate.pemFile();

@@ -29,6 +29,7 @@ class SnippetsTest {
         "develop/configure.md",
         "develop/produce.md",
         "develop/consume.md",
+        "develop/serialize.md",
         "develop/exactly-once.md",
         "develop/admin.md",
         "develop/client-metrics.md",

@@ -12,10 +12,11 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Serde;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class JsonSerdeTest {
-  private record Order(long cents, Instant at) {}
+  private record Order(long cents, @Nullable Instant at) {}
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
   @JsonSubTypes(@JsonSubTypes.Type(Paid.class))
@@ -37,7 +38,7 @@ class JsonSerdeTest {
     Event paid = new Paid(ZonedDateTime.parse("2026-03-01T10:00+01:00[Europe/Stockholm]"));
     assertRoundTrip(JsonSerde.of(Event.class), paid);
     assertRoundTrip(JsonSerde.of(new TypeReference<List<Event>>() {}), List.of(paid));
-    assertRoundTrip(orders, null);
+    assertThat(orders.deserializer().deserialize("t", null)).isNull();
     assertThat(orders.serializer().serialize("t", null)).isNull();
   }
 

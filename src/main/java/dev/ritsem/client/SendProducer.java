@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.ClassicActorSystemProvider;
 import akka.stream.BoundedSourceQueue;
 import akka.stream.QueueOfferResult;
+import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
@@ -38,18 +39,17 @@ public final class SendProducer<K, V> implements AutoCloseable {
   private volatile @Nullable RuntimeException end;
 
   /** A call and its answer; equal to itself only. */
-  private static final class Call<K, V> {
+  static final class Call<K, V> {
     private final CompletableFuture<ProducerResults<K, V, Done>> answer = new CompletableFuture<>();
   }
 
-  private SendProducer(ProducerSettings<K, V> settings, ClassicActorSystemProvider system) {
-    ProducerSettings<K, V> withPolicy =
-        settings.config().rejectionPolicy() != null
-            ? settings
-            : settings.withRejectionPolicy(RejectionPolicy.skip());
+  SendProducer(
+      ProducerSettings<K, V> settings,
+      Flow<ProducerEnvelope<K, V, Call<K, V>>, ProducerResults<K, V, Call<K, V>>, ?> flow,
+      ClassicActorSystemProvider system) {
     var running =
         Source.<ProducerEnvelope<K, V, Call<K, V>>>queue(WAITING_MAX)
-            .via(Producer.flexiFlow(withPolicy))
+            .via(flow)
             .toMat(Sink.foreach(this::onResults), Keep.both())
             .run(system);
     this.propagatesTraces = settings.get(ProducerKeys.TRACE_PROPAGATION_ENABLE);
@@ -60,7 +60,11 @@ public final class SendProducer<K, V> implements AutoCloseable {
   /** Starts a producer with connections of its own. Close it after use. */
   public static <K, V> SendProducer<K, V> create(
       ProducerSettings<K, V> settings, ClassicActorSystemProvider system) {
-    return new SendProducer<>(settings, system);
+    ProducerSettings<K, V> withPolicy =
+        settings.config().rejectionPolicy() != null
+            ? settings
+            : settings.withRejectionPolicy(RejectionPolicy.skip());
+    return new SendProducer<K, V>(settings, Producer.flexiFlow(withPolicy), system);
   }
 
   /**
@@ -74,7 +78,7 @@ public final class SendProducer<K, V> implements AutoCloseable {
         .thenApply(results -> acknowledged(results.results().get(0)));
   }
 
-  private static <K, V> ProducerResult<K, V, Done> acknowledged(ProducerResult<K, V, Done> result) {
+  static <K, V> ProducerResult<K, V, Done> acknowledged(ProducerResult<K, V, Done> result) {
     result
         .rejection()
         .ifPresent(
@@ -156,6 +160,10 @@ public final class SendProducer<K, V> implements AutoCloseable {
   private void fail(Call<K, V> call, RuntimeException cause) {
     open.remove(call);
     call.answer.completeExceptionally(cause);
+  }
+
+  CompletionStage<Done> whenTerminated() {
+    return ended;
   }
 
   /** Accepts no more calls; completes when all earlier ones are answered. */

@@ -30,6 +30,8 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>Any other failure aborts the open transaction and fails the stream. When restarted, for
  * example by {@link akka.stream.javadsl.RestartSource}, it continues from the committed offsets.
+ *
+ * @see TransactionalProducer for transactions without an input record
  */
 public final class Transactional {
   private Transactional() {}

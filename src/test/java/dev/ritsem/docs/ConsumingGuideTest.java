@@ -21,11 +21,13 @@ import dev.ritsem.client.Deserialized;
 import dev.ritsem.client.DrainingControl;
 import dev.ritsem.client.Producer;
 import dev.ritsem.client.ProducerEnvelope;
+import dev.ritsem.client.ProducerResult;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.StartAt;
 import dev.ritsem.client.StopAt;
 import dev.ritsem.client.Subscriptions;
 import dev.ritsem.client.Transactional;
+import dev.ritsem.client.TransactionalProducer;
 import dev.ritsem.testkit.BootstrapServers;
 import dev.ritsem.testkit.RitsemTest;
 import dev.ritsem.testkit.TestTopic;
@@ -103,6 +105,30 @@ class ConsumingGuideTest {
             .runWith(Sink.seq(), system);
 
     assertThat(get(firstRides)).isEqualTo(lines);
+  }
+
+  @Test
+  void aTransactionWithoutAnInputRecord(
+      ActorSystem<Void> system,
+      @BootstrapServers String servers,
+      @TestTopic String orders,
+      @TestTopic String payments)
+      throws Exception {
+    ProducerSettings<String, String> producerSettings =
+        ProducerSettings.create(new StringSerializer(), new StringSerializer())
+            .withBootstrapServers(servers);
+
+    TransactionalProducer<String, String> producer =
+        TransactionalProducer.create(producerSettings, "checkout-1", system);
+
+    CompletionStage<List<ProducerResult<String, String, Done>>> committed =
+        producer.send(
+            List.of(
+                new ProducerRecord<>(orders, "order-17", "placed"),
+                new ProducerRecord<>(payments, "order-17", "requested")));
+
+    assertThat(get(committed)).map(ProducerResult::topic).containsExactly(orders, payments);
+    get(producer.closeAsync());
   }
 
   @Test

@@ -149,10 +149,14 @@ final class ProduceResponses {
     }
   }
 
+  static boolean isRejection(ErrorCode error) {
+    return ABOUT_RECORDS.contains(error) || ABOUT_TOPICS.contains(error);
+  }
+
   /** Processes a batch that the broker never accepts. */
   private void reject(PendingProducerBatch batch, ErrorCode error, ApiException cause, long nowMs) {
     boolean aboutRecords = ABOUT_RECORDS.contains(error);
-    if (rejections == null || !(aboutRecords || ABOUT_TOPICS.contains(error))) {
+    if (rejections == null || !isRejection(error)) {
       failure = cause;
     } else if (aboutRecords && batch.recordCount() > 1) {
       // Some records are invalid: the batch is split until only these are left.

@@ -137,6 +137,11 @@ public final class ProducerCore implements ClientCore {
     return failure;
   }
 
+  /** Whether a failure is a broker's rejection of certain records or their topic. */
+  public static boolean isRejection(RuntimeException failure) {
+    return ProduceResponses.isRejection(ErrorCode.of(Errors.forException(failure).code()));
+  }
+
   /** Whether something became sendable since the last poll. */
   public boolean isPollDue() {
     return pollDue;

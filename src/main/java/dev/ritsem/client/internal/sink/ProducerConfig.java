@@ -6,6 +6,7 @@ import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.RejectionPolicy;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.internal.producer.ProducerLimits;
+import dev.ritsem.client.internal.transaction.TransactionLimits;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.record.Compression;
 import java.util.Optional;
@@ -38,6 +39,15 @@ public record ProducerConfig<K, V>(
                     obstacle + "; otherwise set enable.idempotence to false");
               });
     }
+  }
+
+  TransactionLimits transactionLimits(String transactionalId) {
+    return new TransactionLimits(
+        transactionalId,
+        client.get(ProducerKeys.TRANSACTION_TIMEOUT_MS),
+        client.get(ProducerKeys.MAX_BLOCK_MS),
+        client.get(ConnectionKeys.RETRY_BACKOFF_MS),
+        client.get(ConnectionKeys.RETRY_BACKOFF_MAX_MS));
   }
 
   public ProducerConfig<K, V> with(ClientConfig changed) {

@@ -11,7 +11,6 @@ import akka.stream.stage.InHandler;
 import akka.stream.stage.OutHandler;
 import akka.stream.stage.TimerGraphStageLogic;
 import dev.ritsem.client.CommitOrder;
-import dev.ritsem.client.ConnectionKeys;
 import dev.ritsem.client.ConsumerMessage.CommittableOffset;
 import dev.ritsem.client.ProducerEnvelope;
 import dev.ritsem.client.ProducerKeys;
@@ -26,7 +25,6 @@ import dev.ritsem.client.internal.commit.OffsetCommitter;
 import dev.ritsem.client.internal.group.ArrivalOrder;
 import dev.ritsem.client.internal.group.AssignedPartition;
 import dev.ritsem.client.internal.producer.PendingProducerBatch;
-import dev.ritsem.client.internal.transaction.TransactionLimits;
 import dev.ritsem.client.internal.transaction.TransactionOffsets;
 import dev.ritsem.client.internal.transaction.TransactionalProducerCore;
 import java.util.ArrayDeque;
@@ -99,15 +97,6 @@ public final class TransactionalStage<K, V>
     return new Logic();
   }
 
-  private TransactionLimits limits() {
-    return new TransactionLimits(
-        transactions.transactionalId(),
-        config.client().get(ProducerKeys.TRANSACTION_TIMEOUT_MS),
-        config.client().get(ProducerKeys.MAX_BLOCK_MS),
-        config.client().get(ConnectionKeys.RETRY_BACKOFF_MS),
-        config.client().get(ConnectionKeys.RETRY_BACKOFF_MAX_MS));
-  }
-
   /** The parts that exist while the stage runs. */
   private record Running<K, V>(
       RecordSender<K, V> sender, CorePump<TransactionalProducerCore> pump) {}
@@ -173,7 +162,7 @@ public final class TransactionalStage<K, V>
                   new TransactionalProducerCore(
                       bootstrap,
                       config.limits(),
-                      limits(),
+                      config.transactionLimits(transactions.transactionalId()),
                       config.partitioner(),
                       new SplittableRandom(),
                       nowMs()),

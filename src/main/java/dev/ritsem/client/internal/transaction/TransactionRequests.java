@@ -53,12 +53,14 @@ final class TransactionRequests {
         new TransactionCall.AskVersions());
   }
 
-  OutgoingRequest init(BrokerAddress coordinator) {
+  OutgoingRequest init(BrokerAddress coordinator, ProducerIdAndEpoch previous) {
     return request(
         coordinator,
         ApiKeys.INIT_PRODUCER_ID,
         new InitProducerIdRequestData()
             .setTransactionalId(limits.transactionalId())
+            .setProducerId(previous.producerId())
+            .setProducerEpoch(previous.producerEpoch())
             .setTransactionTimeoutMs(limits.transactionTimeoutMs()),
         new TransactionCall.InitProducerId());
   }

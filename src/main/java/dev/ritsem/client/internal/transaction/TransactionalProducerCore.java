@@ -69,6 +69,7 @@ public final class TransactionalProducerCore implements ClientCore {
 
   private State state = State.INITIALIZING;
   private boolean versionsKnown;
+  private ProducerIdAndEpoch previous = ProducerIdAndEpoch.NONE;
 
   /** The time limit of the current state; {@link Long#MAX_VALUE} for READY. */
   private long changeBeforeMs;
@@ -112,6 +113,15 @@ public final class TransactionalProducerCore implements ClientCore {
             new TransactionCall.FindCoordinator());
     this.groups = new GroupCoordinators(producer.metadata(), backoff);
     this.changeBeforeMs = Clock.later(nowMs, limits.maxBlockMs());
+  }
+
+  /**
+   * Continues after a core that aborted its transaction; call it before the first poll. If another
+   * producer has taken over the transactional id, this core is fenced instead of fencing it
+   * (KIP-360).
+   */
+  public void continueFrom(TransactionalProducerCore aborted) {
+    previous = aborted.scope.producer();
   }
 
   /** The producer of the records; use it only while {@link #takesRecords}. */
@@ -253,7 +263,9 @@ public final class TransactionalProducerCore implements ClientCore {
   private void askNext(BrokerAddress coordinator, long nowMs, Consumer<OutgoingRequest> out) {
     switch (state) {
       case INITIALIZING ->
-          ask(versionsKnown ? requests.init(coordinator) : requests.versions(coordinator), out);
+          ask(
+              versionsKnown ? requests.init(coordinator, previous) : requests.versions(coordinator),
+              out);
       case READY -> registerPartitions(coordinator, out);
       case COMMITTING -> {
         if (!registerPartitions(coordinator, out) && !commitOffsets(coordinator, nowMs, out)) {
@@ -420,12 +432,13 @@ public final class TransactionalProducerCore implements ClientCore {
   private void onEnded(
       TransactionCall.End ended, BrokerAddress broker, EndTxnResponseData response, long nowMs) {
     ErrorCode error = ErrorCode.of(response.errorCode());
-    boolean given = response.producerId() >= 0;
+    ProducerIdAndEpoch next =
+        error == ErrorCode.NONE && response.producerId() >= 0
+            ? new ProducerIdAndEpoch(response.producerId(), response.producerEpoch())
+            : scope.producer();
     if (ended.committed()) {
       if (settled(error, broker, "committing", nowMs)) {
-        ProducerIdAndEpoch next =
-            new ProducerIdAndEpoch(response.producerId(), response.producerEpoch());
-        committed(given ? next : scope.producer(), nowMs);
+        committed(next, nowMs);
       } else if (TransactionVerdict.of(error) == TransactionVerdict.ABORTABLE) {
         commitSent = false;
         abort(null, nowMs);
@@ -440,6 +453,7 @@ public final class TransactionalProducerCore implements ClientCore {
         // All earlier failures have this cause.
         failure = TransactionVerdict.exception(error, limits.transactionalId(), "aborting");
       }
+      scope.next(next);
       end();
     }
   }

@@ -173,6 +173,26 @@ class ArchitectureTest {
           .resideInAnyPackage("org.apache.maven..", "org.eclipse.aether..");
 
   @ArchTest
+  static final ArchRule sharding_is_optional_for_the_client =
+      noClasses()
+          .that()
+          .resideInAPackage(inside("client"))
+          .and()
+          .resideOutsideOfPackage(inside("client.sharding"))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("akka.cluster.sharding..", inside("client.sharding"));
+
+  @ArchTest
+  static final ArchRule projections_are_optional =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(inside("client.projection"))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("akka.projection..", inside("client.projection"));
+
+  @ArchTest
   static final ArchRule only_the_client_uses_its_internals =
       noClasses()
           .that()

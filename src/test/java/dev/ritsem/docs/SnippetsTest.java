@@ -31,6 +31,8 @@ class SnippetsTest {
         "develop/consume.md",
         "develop/serialize.md",
         "develop/exactly-once.md",
+        "develop/cluster-sharding.md",
+        "develop/projections.md",
         "develop/admin.md",
         "develop/client-metrics.md",
         "develop/tracing.md",

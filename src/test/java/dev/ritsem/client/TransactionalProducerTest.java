@@ -21,6 +21,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +71,7 @@ class TransactionalProducerTest {
       assertThat(stored)
           .map(record -> record.value() + "@" + record.offset())
           .isEqualTo(acknowledged);
+      assertThat(stored).map(record -> record.headers().toArray().length).containsOnly(1);
       assertThat(stored.get(597).offset() - stored.get(498).offset())
           .as("100 writes share transactions, so few markers lie between them")
           .isLessThan(190);
@@ -126,7 +128,15 @@ class TransactionalProducerTest {
 
   private ProducerSettings<String, String> settings(int protocol) {
     var tcp = TcpConnector.plaintext(cluster.bootstrapServers());
-    return ProducerSettings.create(new StringSerializer(), new StringSerializer())
+    var addingHeader =
+        new StringSerializer() {
+          @Override
+          public byte[] serialize(String topic, Headers headers, String value) {
+            headers.add("type", new byte[0]);
+            return serialize(topic, value);
+          }
+        };
+    return ProducerSettings.create(new StringSerializer(), addingHeader)
         .withConnector(protocol == 1 ? new FirstProtocolConnector(tcp) : tcp);
   }
 

@@ -70,6 +70,17 @@ public final class AtomicWriteStage<K, V, P>
     return new Logic();
   }
 
+  /** A serializer can add headers, which must not accumulate when a write is repeated. */
+  private static <K, V> ProducerRecord<K, V> copy(ProducerRecord<K, V> record) {
+    return new ProducerRecord<>(
+        record.topic(),
+        record.partition(),
+        record.timestamp(),
+        record.key(),
+        record.value(),
+        record.headers());
+  }
+
   /** A core with its connections. Each abort starts a new session. */
   private record Session<K, V>(
       RecordSender<K, V> sender, CorePump<TransactionalProducerCore> pump) {}
@@ -196,7 +207,7 @@ public final class AtomicWriteStage<K, V, P>
       while (write.sent().size() < records.size() && core().producer().hasRoom()) {
         ProducerRecord<K, V> record = records.get(write.sent().size());
         PendingProducerBatch batch =
-            sender.isWaiting() ? sender.retryWaiting() : sender.take(record);
+            sender.isWaiting() ? sender.retryWaiting() : sender.take(copy(record));
         if (batch == null) {
           return false;
         }

@@ -121,4 +121,4 @@ def with_javadoc_links(markdown):
         package, artifact = match.groups()
         return f"| [`{package}`](../javadoc/{artifact}/{package.replace('.', '/')}/package-summary.html) | `{artifact}`"
 
-    return re.sub(r"^\| `(dev\.ritsem\.\w+)` \| `([\w-]+)`", replace, markdown, flags=re.MULTILINE)
+    return re.sub(r"^\| `(dev\.ritsem\.[\w.]+)` \| `([\w-]+)`", replace, markdown, flags=re.MULTILINE)

@@ -14,6 +14,7 @@ import akka.cluster.Cluster;
 import akka.cluster.sharding.external.ExternalShardAllocation;
 import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
+import akka.pattern.Patterns;
 import akka.stream.javadsl.Flow;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.client.Committer;
@@ -35,9 +36,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -72,6 +75,9 @@ class ShardingGuideTest {
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private final Map<String, Delivery> deliveries = new ConcurrentHashMap<>();
+
+  /** A hand-off drops messages only sometimes, so the test always drops one itself. */
+  private final AtomicBoolean dropNext = new AtomicBoolean(true);
 
   @SuppressWarnings("serial") // Akka's implementation of ActorRef is serializable.
   private record Deposit(String amount, ActorRef<Done> replyTo) implements Serializable {}
@@ -146,12 +152,16 @@ class ShardingGuideTest {
         Flow.<CommittableMessage<String, String>>create()
             .mapAsync(
                 1,
-                message ->
-                    sharding
-                        .entityRefFor(ACCOUNT, message.record().key())
-                        .<Done>ask(
-                            replyTo -> new Deposit(message.record().value(), replyTo), TIMEOUT)
-                        .thenApply(done -> message.committableOffset()));
+                message -> {
+                  var account = sharding.entityRefFor(ACCOUNT, message.record().key());
+                  String amount = message.record().value();
+                  Callable<CompletionStage<Done>> ask =
+                      () ->
+                          account.ask(
+                              replyTo -> new Deposit(amount, replyTo), Duration.ofSeconds(3));
+                  return Patterns.retry(ask, 10, system.executionContext())
+                      .thenApply(done -> message.committableOffset());
+                });
     DrainingControl<Done> control =
         Consumer.committablePartitionedSource(
                 consumerSettings.withGroupId("accounts"),
@@ -167,6 +177,9 @@ class ShardingGuideTest {
   private Behavior<Deposit> account(String id) {
     return Behaviors.receive(
         (context, deposit) -> {
+          if (dropNext.getAndSet(false)) {
+            return Behaviors.same();
+          }
           boolean local = deposit.replyTo().path().address().hasLocalScope();
           deliveries.put(id, new Delivery(context.getSystem().address(), local));
           deposit.replyTo().tell(Done.getInstance());

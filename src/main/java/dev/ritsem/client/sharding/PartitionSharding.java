@@ -27,7 +27,8 @@ import org.apache.kafka.common.TopicPartition;
  * Record keys must be entity ids in UTF-8, partitioned by Kafka's default (murmur2).
  *
  * <p>Placement only saves a network hop. A shard follows its partition at the next {@code
- * akka.cluster.sharding.rebalance-interval}, and receives its messages remotely until then.
+ * akka.cluster.sharding.rebalance-interval}, and receives its messages remotely until then. Cluster
+ * Sharding can drop messages while it moves a shard, so retry requests that time out.
  *
  * @param <M> type of the entities' messages
  */

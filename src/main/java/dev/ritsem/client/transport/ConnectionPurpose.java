@@ -11,5 +11,7 @@ public enum ConnectionPurpose {
   /** Fetches that wait at the broker until there are records. */
   LONG_POLL,
   /** Fetches for partitions that became able to take more while a long poll is out. */
-  CATCH_UP
+  CATCH_UP,
+  /** Reads by key, which must not wait for the replication of earlier appends. */
+  LOOKUPS
 }

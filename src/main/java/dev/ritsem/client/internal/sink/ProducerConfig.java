@@ -71,7 +71,7 @@ public record ProducerConfig<K, V>(
     return client.get(ProducerKeys.ENABLE_IDEMPOTENCE) && obstacle(client).isEmpty();
   }
 
-  ProducerLimits limits() {
+  public ProducerLimits limits() {
     return new ProducerLimits(
         acks(client),
         idempotent(),

@@ -21,6 +21,7 @@
     <include name="dev/ritsem/config/**"/>
     <include name="dev/ritsem/model/**"/>
     <include name="dev/ritsem/shaded/**"/>
+    <include name="reference.conf"/>
   </patternset>
 
   <!-- Everything else, except the command line. -->
@@ -64,7 +65,7 @@
   </macrodef>
 
   <target name="all">
-    <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client,dev.ritsem.client.projection,dev.ritsem.client.serde,dev.ritsem.client.sharding,dev.ritsem.client.state,dev.ritsem.calls,dev.ritsem.insight"/>
+    <artifact id="ritsem-client" module="dev.ritsem.client" api="dev.ritsem.client,dev.ritsem.client.persistence,dev.ritsem.client.projection,dev.ritsem.client.serde,dev.ritsem.client.sharding,dev.ritsem.client.state,dev.ritsem.calls,dev.ritsem.insight"/>
     <artifact id="ritsem" module="dev.ritsem" api="dev.ritsem.node,dev.ritsem.testkit"/>
     <copy todir="${out}" overwrite="true">
       <fileset dir="${here}" includes="ritsem*.xml"/>

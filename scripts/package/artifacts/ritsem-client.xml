@@ -43,6 +43,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-persistence-query_${scala.binary}</artifactId>
+      <version>${akka.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>com.lightbend.akka</groupId>
       <artifactId>akka-projection-core_${scala.binary}</artifactId>
       <version>${akka-projection.version}</version>

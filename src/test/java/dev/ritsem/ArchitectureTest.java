@@ -184,6 +184,17 @@ class ArchitectureTest {
           .resideInAnyPackage("akka.cluster.sharding..", inside("client.sharding"));
 
   @ArchTest
+  static final ArchRule persistence_is_optional_for_the_client =
+      noClasses()
+          .that()
+          .resideInAPackage(inside("client"))
+          .and()
+          .resideOutsideOfPackage(inside("client..persistence"))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("akka.persistence..", inside("client..persistence"));
+
+  @ArchTest
   static final ArchRule projections_are_optional =
       noClasses()
           .that()

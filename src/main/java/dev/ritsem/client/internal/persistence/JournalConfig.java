@@ -1,0 +1,59 @@
+package dev.ritsem.client.internal.persistence;
+
+import akka.actor.ActorSystem;
+import com.typesafe.config.Config;
+import dev.ritsem.client.AdminSettings;
+import dev.ritsem.client.ConsumerKeys;
+import dev.ritsem.client.ConsumerSettings;
+import dev.ritsem.client.ProducerKeys;
+import dev.ritsem.client.ProducerSettings;
+import dev.ritsem.client.internal.ClientBlock;
+import dev.ritsem.client.internal.ClientConfig;
+import dev.ritsem.client.transport.Connector;
+import java.util.Optional;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/** The settings in a block with the layout of {@code ritsem.persistence}. */
+record JournalConfig(JournalTopics topics, Config client, Optional<Connector> connector) {
+  static JournalConfig of(ActorSystem system, String path, Optional<Connector> connector) {
+    Config block = system.settings().config().getConfig(path);
+    return new JournalConfig(
+        new JournalTopics(block.getString("topic"), block.getInt("partitions")),
+        block.getConfig("client").withFallback(ClientBlock.of(system)),
+        connector);
+  }
+
+  /** Always idempotent: compaction would remove the referenced copy of a duplicated snapshot. */
+  ProducerSettings<String, byte[]> producer() {
+    ProducerSettings<String, byte[]> settings =
+        ProducerSettings.create(client, new StringSerializer(), new ByteArraySerializer())
+            .withAcks("all")
+            .with(ProducerKeys.RETRIES, Integer.MAX_VALUE)
+            .with(ProducerKeys.MAX_IN_FLIGHT, 5)
+            .with(ProducerKeys.ENABLE_IDEMPOTENCE, true);
+    return connector.map(settings::withConnector).orElse(settings);
+  }
+
+  /** For a client that only sends queries. */
+  ClientConfig lookups() {
+    ClientConfig config = ClientConfig.of(client, "producer", ProducerKeys.ALL);
+    return connector.map(config::withConnector).orElse(config);
+  }
+
+  ConsumerSettings<String, byte[]> consumer() {
+    ConsumerSettings<String, byte[]> settings =
+        ConsumerSettings.create(client, new StringDeserializer(), new ByteArrayDeserializer())
+            .withGroupId("")
+            .withAutoOffsetReset("none")
+            .with(ConsumerKeys.ALLOW_AUTO_CREATE_TOPICS, false);
+    return connector.map(settings::withConnector).orElse(settings);
+  }
+
+  AdminSettings admin() {
+    AdminSettings settings = AdminSettings.create(client);
+    return connector.map(settings::withConnector).orElse(settings);
+  }
+}

@@ -178,10 +178,14 @@ class ProjectionGuideTest {
     }
   }
 
-  private record OrderSession(Connection connection) implements JdbcSession {
+  record OrderSession(Connection connection) implements JdbcSession {
     static OrderSession open() {
+      return connect(DATABASE);
+    }
+
+    static OrderSession connect(String url) {
       try {
-        Connection connection = DriverManager.getConnection(DATABASE);
+        Connection connection = DriverManager.getConnection(url);
         connection.setAutoCommit(false);
         return new OrderSession(connection);
       } catch (SQLException e) {

@@ -41,6 +41,7 @@ class SnippetsTest {
         "develop/queues.md",
         "develop/state.md",
         "develop/state-operators.md",
+        "develop/event-sourcing.md",
         "migrate/from-alpakka-kafka.md"
       })
   void everySnippetIsPartOfARunningTest(String guide) throws IOException {

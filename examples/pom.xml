@@ -10,13 +10,13 @@
 
   <groupId>dev.ritsem.examples</groupId>
   <artifactId>ritsem-examples</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <name>Examples of Ritsem</name>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <ritsem.version>0.1.0</ritsem.version>
+    <ritsem.version>0.2.0</ritsem.version>
     <junit.version>5.13.4</junit.version>
     <assertj.version>3.27.6</assertj.version>
   </properties>

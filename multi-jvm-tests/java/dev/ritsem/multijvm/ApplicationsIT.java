@@ -87,15 +87,31 @@ class ApplicationsIT {
   @Test
   void theClientNeedsFewJarsAndNoLoggingBackend() throws IOException {
     Path classPath = directory.resolve("class-path");
+    Path application =
+        Files.writeString(
+            directory.resolve("pom.xml"),
+            """
+        <project>
+          <modelVersion>4.0.0</modelVersion>
+          <groupId>example</groupId><artifactId>application</artifactId><version>1</version>
+          <dependencies><dependency>
+            <groupId>dev.ritsem</groupId><artifactId>ritsem-client</artifactId><version>%s</version>
+          </dependency></dependencies>
+        </project>
+        """
+                .formatted(version()));
     ExternalProgram.build(
-            ARTIFACTS.resolve("ritsem-client.xml"),
+            application,
             "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",
             "-Dmdep.outputFile=" + classPath)
         .mustSucceed();
 
     assertThat(Files.readString(classPath).split(File.pathSeparator))
         .hasSizeLessThan(25)
-        .noneMatch(jar -> jar.matches(".*(logback|log4j|netty|akka-cluster).*"));
+        .noneMatch(
+            jar ->
+                jar.matches(
+                    ".*(logback|log4j|netty|akka-cluster|akka-persistence|akka-projection|avro|micrometer|rocksdb).*"));
   }
 
   private static String version() throws IOException {

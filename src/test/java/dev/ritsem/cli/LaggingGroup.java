@@ -1,6 +1,5 @@
 package dev.ritsem.cli;
 
-
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;

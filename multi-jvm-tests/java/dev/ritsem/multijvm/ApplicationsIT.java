@@ -41,6 +41,8 @@ class ApplicationsIT {
             StartedNode.with(
                 "log.dirs=" + directory.resolve("data"),
                 "listeners=PLAINTEXT://127.0.0.1:0,SASL_SSL://127.0.0.1:0",
+                "group.streams.initial.rebalance.delay.ms=0",
+                "group.streams.assignment.interval.ms=0",
                 "ssl.keystore.type=PEM",
                 "ssl.keystore.location=" + certificate.pemFile(),
                 "sasl.enabled.mechanisms=SCRAM-SHA-256",

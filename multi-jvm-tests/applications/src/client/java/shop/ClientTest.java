@@ -29,6 +29,7 @@ class ClientTest {
       orders.placeAndShip();
 
       assertEquals(Orders.CODECS, orders.shipped(new StringDeserializer()));
+      assertEquals(Orders.CODECS.size(), orders.count());
       assertInstanceOf(
           TopicExistsException.class,
           assertThrows(ExecutionException.class, orders::createTopics).getCause());

@@ -11,6 +11,10 @@ import dev.ritsem.client.ProducerEnvelope;
 import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.Subscriptions;
 import dev.ritsem.client.Transactional;
+import dev.ritsem.client.state.State;
+import dev.ritsem.client.state.StateSettings;
+import dev.ritsem.client.state.StatefulApplication;
+import dev.ritsem.client.state.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -21,6 +25,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -74,6 +79,33 @@ public final class Orders {
             .take(CODECS.size())
             .map(ConsumerRecord::value)
             .runWith(Sink.seq(), system));
+  }
+
+  /** Counts the orders with a stateful application. */
+  public long count() throws Exception {
+    var orders = new Topic<>(placed, Serdes.String(), Serdes.String());
+    var count = State.json("count", Long.class);
+    var counts = Topic.json(placed + "-counts", Long.class);
+    var counter =
+        StatefulApplication.start(
+            StateSettings.create("count-" + placed, connection),
+            app ->
+                app.add(
+                    app.source(orders)
+                        .map(order -> order.withKey("all"))
+                        .via(app.aggregate(count, () -> 0L, (sum, order) -> sum + 1))
+                        .to(app.sink(counts))),
+            system);
+    try {
+      return await(
+              Consumer.plainSource(
+                      consumer(counts.values().deserializer()), Subscriptions.topics(counts.name()))
+                  .take(CODECS.size())
+                  .runWith(Sink.last(), system))
+          .value();
+    } finally {
+      await(counter.shutdown());
+    }
   }
 
   private ProducerSettings<String, String> producer() {

@@ -10,11 +10,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.stream.javadsl.Sink;
+import dev.ritsem.client.ClientMetrics;
+import dev.ritsem.client.ConnectionKeys;
 import dev.ritsem.client.internal.store.RocksStores;
 import dev.ritsem.client.internal.task.TaskStores;
 import dev.ritsem.routing.KeyPartitioner;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -133,7 +136,10 @@ class StatefulApplicationTest {
 
   @Test
   void aFencedOwnerRepeatsItsBatchOnce() {
-    test.start();
+    SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    ClientMetrics.register(cluster.system(), meters);
+    StatefulApplication instance =
+        test.start(test.settings.with(ConnectionKeys.CLIENT_ID, "sums"), test::sums);
     test.send("a", 1);
     test.results(1);
 
@@ -145,6 +151,12 @@ class StatefulApplicationTest {
     test.send("a", 100);
 
     assertThat(test.results(3)).containsExactly("a=1", "a=11", "a=111");
+    get(instance.shutdown());
+    assertThat(meters.get("ritsem.client.transactions.failed").counter().count()).isEqualTo(1);
+    assertThat(
+            meters.get("ritsem.client.consumer.records").tag("client.id", "sums").counter().count())
+        .as("including the repeated batch")
+        .isBetween(4.0, 5.0);
   }
 
   @Test

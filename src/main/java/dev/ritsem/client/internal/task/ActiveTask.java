@@ -1,6 +1,7 @@
 package dev.ritsem.client.internal.task;
 
 import dev.ritsem.client.internal.cluster.ClientCore;
+import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.state.BatchResult;
 import dev.ritsem.client.internal.state.TaskBatch;
 import dev.ritsem.client.internal.store.StoreChanges;
@@ -94,6 +95,11 @@ final class ActiveTask extends CompositeCore {
   /** Whether this owner has committed progress. */
   boolean hasCommitted() {
     return hasCommitted;
+  }
+
+  @Override
+  public void report(MetricSample sample) {
+    inputs.report(sample);
   }
 
   @Override

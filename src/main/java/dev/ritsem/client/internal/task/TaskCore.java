@@ -2,6 +2,8 @@ package dev.ritsem.client.internal.task;
 
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
+import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.metrics.RetiredCounters;
 import dev.ritsem.client.internal.state.StateQuery;
 import dev.ritsem.client.internal.store.Store;
 import dev.ritsem.client.state.TaskStatus;
@@ -37,6 +39,7 @@ final class TaskCore extends CompositeCore {
   private final int partition;
   private final TaskStore store;
   private final ActiveTask.BatchProcessor graph;
+  private final RetiredCounters formerOwners = new RetiredCounters();
   private ChangelogFollower follower;
   private boolean assigned;
 
@@ -95,6 +98,21 @@ final class TaskCore extends CompositeCore {
   }
 
   @Override
+  public void report(MetricSample sample) {
+    formerOwners.report(sample);
+    reportOwner(sample);
+  }
+
+  private void reportOwner(MetricSample sample) {
+    if (writer != null) {
+      writer.report(sample);
+    }
+    if (active != null) {
+      active.report(sample);
+    }
+  }
+
+  @Override
   void advance(long nowMs, Consumer<ClientCore> poll) {
     if (active == null) {
       follower.read(nowMs);
@@ -142,6 +160,7 @@ final class TaskCore extends CompositeCore {
       failures = active.hasCommitted() ? 0 : failures;
       follower = new ChangelogFollower(cores, partition, store, nowMs);
     }
+    formerOwners.add(this::reportOwner);
     writer = null;
     takeover = null;
     active = null;

@@ -6,6 +6,8 @@ import dev.ritsem.client.internal.cluster.TopicMetadata;
 import dev.ritsem.client.internal.consumer.FetchCore;
 import dev.ritsem.client.internal.consumer.FetchedRecords;
 import dev.ritsem.client.internal.consumer.Position;
+import dev.ritsem.client.internal.metrics.MetricSample;
+import dev.ritsem.client.internal.metrics.StreamMetric;
 import dev.ritsem.client.internal.state.TaskBatch;
 import dev.ritsem.client.state.StateKeys;
 import dev.ritsem.record.LogRecord;
@@ -44,6 +46,7 @@ final class TaskInputs extends CompositeCore {
   private final long bytesMax;
   private int records;
   private long bytes;
+  private long recordsTaken;
   private long caughtUpMs;
   private long lastCaughtUpAtMs = -1;
 
@@ -200,9 +203,16 @@ final class TaskInputs extends CompositeCore {
       batch.put(input.partition.topic(), input.batch);
       input.batch = new ArrayList<>();
     }
+    recordsTaken += records;
     records = 0;
     bytes = 0;
     return batch;
+  }
+
+  @Override
+  public void report(MetricSample sample) {
+    fetch.report(sample);
+    sample.add(StreamMetric.CONSUMER_RECORDS, recordsTaken);
   }
 
   @Override

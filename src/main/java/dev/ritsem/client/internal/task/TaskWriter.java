@@ -3,6 +3,7 @@ package dev.ritsem.client.internal.task;
 import dev.ritsem.client.internal.cluster.ClientCore;
 import dev.ritsem.client.internal.cluster.GroupMemberIdentity;
 import dev.ritsem.client.internal.cluster.MetadataCore;
+import dev.ritsem.client.internal.metrics.MetricSample;
 import dev.ritsem.client.internal.producer.PendingProducerBatch;
 import dev.ritsem.client.internal.state.RawRecord;
 import dev.ritsem.client.internal.store.StoreChanges;
@@ -104,6 +105,11 @@ final class TaskWriter extends CompositeCore {
   /** The reason why this writer has ended, once its transaction is aborted. */
   @Nullable RuntimeException failure() {
     return transactions.isEnded() ? transactions.failure() : null;
+  }
+
+  @Override
+  public void report(MetricSample sample) {
+    transactions.report(sample);
   }
 
   @Override

@@ -82,6 +82,10 @@ public final class JsonSerde<T> implements Serde<T> {
     return new JsonSerde<>(type, mapper);
   }
 
+  /** Does nothing, because a serde owns no resources. */
+  @Override
+  public void close() {}
+
   @Override
   public Serializer<T> serializer() {
     return serializer;

@@ -75,6 +75,10 @@ public final class SchemaSerde<T> implements Serde<T> {
     return new SchemaSerde<>(format, registry, "-key");
   }
 
+  /** Does nothing, because a serde owns no resources. */
+  @Override
+  public void close() {}
+
   @Override
   public Serializer<T> serializer() {
     return this::write;

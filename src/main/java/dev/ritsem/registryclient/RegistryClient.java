@@ -3,6 +3,7 @@ package dev.ritsem.registryclient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.ritsem.config.SettingsException;
+import dev.ritsem.model.BoundedBody;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.URI;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryClient implements SchemaLookup {
   private static final Duration CONNECT = Duration.ofSeconds(2);
   private static final Duration RESPONSE = Duration.ofSeconds(5);
+  private static final int RESPONSE_BYTES_MAX = 4_000_000;
 
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
@@ -180,7 +182,8 @@ public final class RegistryClient implements SchemaLookup {
     }
     HttpResponse<byte[]> response;
     try {
-      response = http.send(request.build(), headers -> new BoundedBody(RESPONSE));
+      response =
+          http.send(request.build(), headers -> new BoundedBody(RESPONSE_BYTES_MAX, RESPONSE));
     } catch (IOException e) {
       throw new IOException(
           "the schema registry at %s:%d does not respond".formatted(url.getHost(), url.getPort()),

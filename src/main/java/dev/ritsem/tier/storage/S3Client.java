@@ -2,6 +2,7 @@ package dev.ritsem.tier.storage;
 
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.Backoff;
+import dev.ritsem.model.BoundedBody;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.IdleThreads;

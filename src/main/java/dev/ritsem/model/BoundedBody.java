@@ -1,31 +1,37 @@
-package dev.ritsem.tier.storage;
+package dev.ritsem.model;
 
 import java.io.IOException;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Subscription;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /** The body of a response in memory, which fails when it becomes larger than expected. */
-final class BoundedBody implements BodySubscriber<byte[]> {
+public final class BoundedBody implements BodySubscriber<byte[]> {
   private final int bytesMax;
   private final AtomicLong progress;
   private final CompletableFuture<byte[]> body = new CompletableFuture<>();
-  private @Nullable Subscription subscription;
   private byte[] bytes = {};
   private int count;
 
   /**
    * @param progress counts the bytes that have arrived
    */
-  BoundedBody(int bytesMax, AtomicLong progress) {
+  public BoundedBody(int bytesMax, AtomicLong progress) {
     this.bytesMax = bytesMax;
     this.progress = progress;
+  }
+
+  /** A body that also has a time limit, because the JDK's timeout covers only the headers. */
+  public BoundedBody(int bytesMax, Duration timeout) {
+    this(bytesMax, new AtomicLong());
+    var unused = body.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -35,7 +41,13 @@ final class BoundedBody implements BodySubscriber<byte[]> {
 
   @Override
   public void onSubscribe(Subscription given) {
-    subscription = given;
+    var unused =
+        body.whenComplete(
+            (all, failure) -> {
+              if (failure != null) {
+                given.cancel();
+              }
+            });
     given.request(Long.MAX_VALUE);
   }
 
@@ -45,9 +57,6 @@ final class BoundedBody implements BodySubscriber<byte[]> {
       int more = buffer.remaining();
       progress.addAndGet(more);
       if (more > bytesMax - count) {
-        if (subscription != null) {
-          subscription.cancel();
-        }
         body.completeExceptionally(
             new IOException("the response has more than %,d bytes".formatted(bytesMax)));
         return;

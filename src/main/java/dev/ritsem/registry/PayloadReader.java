@@ -53,7 +53,7 @@ final class PayloadReader {
   /** Of the memory for schemas: JSON takes some fifty times as much as its text. */
   private static final int VALUE_PART = 32;
 
-  private final SchemaRegistry registry;
+  private final NodeRegistry registry;
   private final Clock clock;
   private final SchemaCache<NamedSchema, Known> schemas;
   private final int valueBytesMax;
@@ -68,7 +68,7 @@ final class PayloadReader {
    */
   private record Known(String guid, ParsedSchema parsed, long length) {}
 
-  PayloadReader(SchemaRegistry registry, Clock clock, long schemasBytesMax) {
+  PayloadReader(NodeRegistry registry, Clock clock, long schemasBytesMax) {
     this.registry = registry;
     this.clock = clock;
     this.schemas = new SchemaCache<>(schemasBytesMax);
@@ -95,7 +95,7 @@ final class PayloadReader {
       boolean values,
       List<NamedSchema> used,
       RequestAccess client) {
-    Executor place = task -> threads.place(SchemaRegistry.ownerOf(client)).execute(task);
+    Executor place = task -> threads.place(NodeRegistry.ownerOf(client)).execute(task);
     Map<NamedSchema, Known> parsed = new HashMap<>();
     CompletionStage<Long> length = CompletableFuture.completedFuture(0L);
     for (NamedSchema schema : used) {

@@ -30,7 +30,7 @@ public final class RegisteredSchemas implements TopicSchemas {
   /** When a known schema is looked up again, because it may have been deleted. */
   private static final long FRESH_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private final SchemaRegistry registry;
+  private final NodeRegistry registry;
   private final Clock clock;
   private final PayloadReader reader;
 
@@ -42,7 +42,7 @@ public final class RegisteredSchemas implements TopicSchemas {
   /**
    * @param schemasBytesMax what all schemas in the registry may take
    */
-  public RegisteredSchemas(SchemaRegistry registry, Clock clock, long schemasBytesMax) {
+  public RegisteredSchemas(NodeRegistry registry, Clock clock, long schemasBytesMax) {
     this.registry = registry;
     this.clock = clock;
     this.reader = new PayloadReader(registry, clock, schemasBytesMax);

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Version 0 of Envelope, which Apache Kafka's controllers use for other requests.
  */
 public final class RegistryEnvelopeHandler implements RequestHandler<EnvelopeRequestData> {
-  private final SchemaRegistry registry;
+  private final NodeRegistry registry;
 
-  public RegistryEnvelopeHandler(SchemaRegistry registry) {
+  public RegistryEnvelopeHandler(NodeRegistry registry) {
     this.registry = registry;
   }
 

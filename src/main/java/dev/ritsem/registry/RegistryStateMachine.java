@@ -52,7 +52,7 @@ public final class RegistryStateMachine
       // Without the registry, but not out of memory.
       throw new IllegalStateException(
           "the schemas in topic %s exceed %,d bytes: delete records from the topic, or increase the nodes' heap size"
-              .formatted(SchemaRegistry.TOPIC, sizeMax));
+              .formatted(NodeRegistry.TOPIC, sizeMax));
     }
   }
 

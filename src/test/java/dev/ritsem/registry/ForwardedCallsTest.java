@@ -31,7 +31,7 @@ class ForwardedCallsTest {
   private final LeaderElsewhere leader = new LeaderElsewhere();
   private final RequestAccess ada = new RequestAccess(new SomeRequest("ada"), null);
 
-  private String answer(SchemaRegistry registry, RegistryCall call) throws Exception {
+  private String answer(NodeRegistry registry, RegistryCall call) throws Exception {
     return text(registry.answer(call, ada));
   }
 
@@ -43,7 +43,7 @@ class ForwardedCallsTest {
 
   @Test
   void theLeaderAnswersAndIdsAreKnownWithoutIt() throws Exception {
-    SchemaRegistry registry = leader.registry();
+    NodeRegistry registry = leader.registry();
     assertThat(answer(registry, SCHEMA)).isEqualTo("answer 1");
     assertThat(answer(registry, SUBJECTS)).isEqualTo("answer 2");
     assertThat(answer(registry, SUBJECTS)).isEqualTo("answer 3");
@@ -59,7 +59,7 @@ class ForwardedCallsTest {
 
   @Test
   void onlyWhatCanBeRepeatedIsSentAgain() throws Exception {
-    SchemaRegistry registry = leader.registry();
+    NodeRegistry registry = leader.registry();
     leader.failures = 2;
     assertThat(answer(registry, SUBJECTS)).isEqualTo("answer 3");
 
@@ -70,20 +70,20 @@ class ForwardedCallsTest {
 
   @Test
   void aUserWithManyCallsDoesNotHoldUpTheOthers() throws Exception {
-    SchemaRegistry registry = leader.registry();
+    NodeRegistry registry = leader.registry();
     List<CompletableFuture<ApiMessage>> waiting = new CopyOnWriteArrayList<>();
     leader.held = waiting;
     List<CompletionStage<RegistryReply>> many = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       many.add(registry.answer(SUBJECTS, ada));
     }
-    assertThat(waiting).hasSize(SchemaRegistry.FORWARDED_OF_USER_MAX);
+    assertThat(waiting).hasSize(NodeRegistry.FORWARDED_OF_USER_MAX);
 
     CompletionStage<RegistryReply> other =
         registry.answer(SUBJECTS, new RequestAccess(new SomeRequest("bob"), null));
-    assertThat(waiting).hasSize(SchemaRegistry.FORWARDED_OF_USER_MAX + 1);
+    assertThat(waiting).hasSize(NodeRegistry.FORWARDED_OF_USER_MAX + 1);
     waiting
-        .get(SchemaRegistry.FORWARDED_OF_USER_MAX)
+        .get(NodeRegistry.FORWARDED_OF_USER_MAX)
         .complete(RegistryReply.text("for bob").toEnvelope());
     assertThat(text(other)).isEqualTo("for bob");
 
@@ -100,7 +100,7 @@ class ForwardedCallsTest {
   /** It does not depend on the user's permissions. */
   @Test
   void onlyBrokersAskForTheSchemasOfRecords() throws Exception {
-    SchemaRegistry registry = leader.registry();
+    NodeRegistry registry = leader.registry();
     RegistryCall content =
         ValidationReads.call(
             ValidationReads.CONTENT, Map.of(), Stream.of(new NamedSchema(1, null)));

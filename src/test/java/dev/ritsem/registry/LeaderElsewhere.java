@@ -56,7 +56,7 @@ final class LeaderElsewhere {
   private ClusterImage image = ClusterImage.EMPTY;
 
   /** The registry of the node. */
-  SchemaRegistry registry() {
+  NodeRegistry registry() {
     Controller none =
         new Controller() {
           @Override
@@ -77,12 +77,12 @@ final class LeaderElsewhere {
               : CompletableFuture.completedFuture(
                   RegistryReply.text(reply.apply(asked.size())).toEnvelope());
         };
-    return new SchemaRegistry(
-        new SchemaRegistry.Parts(
+    return new NodeRegistry(
+        new NodeRegistry.Parts(
             new BrokerId(1),
             new NoStates(),
             new CoordinatorLocator(
-                new CoordinatorTopic(SchemaRegistry.TOPIC, 1, 1, Map.of()), images, none, clock),
+                new CoordinatorTopic(NodeRegistry.TOPIC, 1, 1, Map.of()), images, none, clock),
             images,
             brokers,
             clock,
@@ -97,7 +97,7 @@ final class LeaderElsewhere {
     publish(
         new TopicEvent.TopicCreated(
             new TopicImage(
-                SchemaRegistry.TOPIC,
+                NodeRegistry.TOPIC,
                 new TopicId(1, 2),
                 List.of(PartitionRegistration.initial(List.of(LEADER), List.of(LEADER))),
                 Map.of())));

@@ -62,7 +62,7 @@ final class Workload {
     }
     if (cluster.scenario().transactions()) {
       producers.add(
-          new TransactionalProducer(
+          new CommittingProducer(
               client(partition, 2),
               "transactions-" + byPartition.size(),
               cluster.scenario().groups(),

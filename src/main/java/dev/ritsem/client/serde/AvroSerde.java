@@ -65,7 +65,7 @@ public final class AvroSerde {
 
   private record AvroPayloads<T extends GenericContainer>(
       Class<T> valueType, Schema own, GenericData model, RegistryClient client)
-      implements PayloadFormat<T> {
+      implements SchemaPayload<T> {
     @Override
     public SchemaType type() {
       return SchemaType.AVRO;

@@ -5,9 +5,9 @@ import dev.ritsem.http.HttpCall;
 import dev.ritsem.http.HttpMethod;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.HttpReply;
+import dev.ritsem.registry.NodeRegistry;
 import dev.ritsem.registry.RegistryCall;
 import dev.ritsem.registry.RegistryOperation;
-import dev.ritsem.registry.SchemaRegistry;
 import dev.ritsem.registryclient.RegistryReply;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ public final class RegistryPaths {
    *
    * @param prefix in front of each; may be empty
    */
-  public static List<HttpPath> of(SchemaRegistry registry, String prefix) {
+  public static List<HttpPath> of(NodeRegistry registry, String prefix) {
     return new BodySchemas(RegistryPaths.class, prefix)
         .describe(
             registry.operations().stream()
@@ -35,7 +35,7 @@ public final class RegistryPaths {
   }
 
   private static HttpPath path(
-      SchemaRegistry registry, RegistryOperation operation, String template) {
+      NodeRegistry registry, RegistryOperation operation, String template) {
     HttpMethod method = HttpMethod.valueOf(operation.method());
     HttpPath.Plan plan =
         method == HttpMethod.GET

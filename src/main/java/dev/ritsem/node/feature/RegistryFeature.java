@@ -8,13 +8,13 @@ import dev.ritsem.coordinator.CoordinatorTopic;
 import dev.ritsem.coordinator.StateMachineFactories;
 import dev.ritsem.http.registry.RegistryPaths;
 import dev.ritsem.record.Compression;
+import dev.ritsem.registry.NodeRegistry;
 import dev.ritsem.registry.RegisteredSchemas;
 import dev.ritsem.registry.RegistryEnvelopeHandler;
 import dev.ritsem.registry.RegistryEvent;
 import dev.ritsem.registry.RegistryRecordFormat;
 import dev.ritsem.registry.RegistryRequest;
 import dev.ritsem.registry.RegistryStateMachine;
-import dev.ritsem.registry.SchemaRegistry;
 import dev.ritsem.server.handler.record.TopicSchemas;
 import java.util.List;
 import java.util.Map;
@@ -81,9 +81,9 @@ public final class RegistryFeature implements Feature {
             StateMachineFactories.always(
                 entity -> new RegistryStateMachine(COPIED_PART * bytesMax)));
     node.shutdown().onUnbind("schema registry", states::close);
-    SchemaRegistry registry =
-        new SchemaRegistry(
-            new SchemaRegistry.Parts(
+    NodeRegistry registry =
+        new NodeRegistry(
+            new NodeRegistry.Parts(
                 node.nodeId(),
                 states,
                 node.coordinatorLocator(topic),
@@ -103,7 +103,7 @@ public final class RegistryFeature implements Feature {
   CoordinatorTopic topic(int voters) {
     int replicas = Math.min(REPLICAS, voters);
     return new CoordinatorTopic(
-        SchemaRegistry.TOPIC,
+        NodeRegistry.TOPIC,
         1,
         replicas,
         Map.of(

@@ -122,7 +122,7 @@ public final class Blueprint {
       State<K, S> state,
       Kind kind,
       List<Duration> window,
-      Function<KeyedState<K, S>, Operator<K, V, S, R>> create,
+      Function<KeyedState<K, S>, KeyedOperator<K, V, S, R>> create,
       Sink<Keyed<K, V>, ?> late) {
     if (kind != Kind.VALUE && state.timeToLive().isPresent()) {
       throw new IllegalArgumentException(

@@ -8,7 +8,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** One value per key, with a timer for the application and a timer for the value's expiry. */
-public final class ProcessOperator<K, V, S, R> extends Operator<K, V, S, R> {
+public final class ProcessOperator<K, V, S, R> extends KeyedOperator<K, V, S, R> {
   private final BiFunction<KeyContext<K, S>, V, List<R>> onRecord;
   private final Function<KeyContext<K, S>, List<R>> onTimer;
 

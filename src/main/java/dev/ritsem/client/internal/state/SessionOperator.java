@@ -10,7 +10,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 
 /** Session windows. A result has the timestamp of its session's last record. */
-public final class SessionOperator<K, V, A> extends Operator<K, V, A, Windowed<A>> {
+public final class SessionOperator<K, V, A> extends KeyedOperator<K, V, A, Windowed<A>> {
   private final long gapMs;
   private final long graceMs;
   private final Supplier<A> initial;

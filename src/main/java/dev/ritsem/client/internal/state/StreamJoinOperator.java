@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.Serde;
  * deletes it, when the windows of all possible partners have closed as well.
  */
 public final class StreamJoinOperator<K, L, R>
-    extends Operator<K, JoinSide<L, R>, byte[], Joined<L, R>> {
+    extends KeyedOperator<K, JoinSide<L, R>, byte[], Joined<L, R>> {
   private static final long LEFT = 0;
   private static final long RIGHT = 4 * KeyedState.TIME_MAX_MS;
   private static final byte UNMATCHED = 0;

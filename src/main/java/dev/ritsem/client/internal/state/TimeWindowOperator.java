@@ -8,7 +8,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Tumbling and hopping windows. A result has its window's last millisecond as the timestamp. */
-public final class TimeWindowOperator<K, V, A> extends Operator<K, V, A, Windowed<A>> {
+public final class TimeWindowOperator<K, V, A> extends KeyedOperator<K, V, A, Windowed<A>> {
   private final long sizeMs;
   private final long advanceMs;
   private final long graceMs;

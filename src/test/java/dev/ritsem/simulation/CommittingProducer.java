@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * few batches, one at a time, and sometimes an offset of a group. After an error it sometimes
  * aborts or starts over, so that batches in flight arrive after their marker.
  */
-final class TransactionalProducer implements SimulatedProducer {
+final class CommittingProducer implements SimulatedProducer {
   private static final int BATCHES_MAX = 8;
   private static final int RECORDS_MAX = 3;
   private static final int LINGER_MS = 80;
@@ -40,7 +40,7 @@ final class TransactionalProducer implements SimulatedProducer {
   private boolean done;
   private ErrorCode lastError = ErrorCode.NONE;
 
-  TransactionalProducer(
+  CommittingProducer(
       Client client, String transactionalId, boolean commitsOffsets, ClusterObserver observer) {
     this.client = client;
     this.coordinator = client.ofCoordinator(CoordinatorType.TRANSACTION, transactionalId);

@@ -9,7 +9,7 @@ import dev.ritsem.client.state.Keyed;
  * <p>A batch fires a limited number of timers, so that a transaction fits in memory. Subclasses
  * must therefore expect state whose timer is overdue.
  */
-public abstract class Operator<K, V, S, R>
+public abstract class KeyedOperator<K, V, S, R>
     extends GraphPart<Keyed<K, V>, Keyed<K, R>, Keyed<K, V>> {
   static final int TIMERS_PER_BATCH = 20_000;
 
@@ -18,7 +18,7 @@ public abstract class Operator<K, V, S, R>
   /** Grows with the input, so that timers keep up with the records that set them. */
   private int timersLeft = TIMERS_PER_BATCH;
 
-  Operator(KeyedState<K, S> state) {
+  KeyedOperator(KeyedState<K, S> state) {
     this.state = state;
   }
 

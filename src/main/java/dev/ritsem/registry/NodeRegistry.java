@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While there is no leader, calls wait for the next one, but not for long.
  */
-public final class SchemaRegistry {
-  private static final Logger log = LoggerFactory.getLogger(SchemaRegistry.class);
+public final class NodeRegistry {
+  private static final Logger log = LoggerFactory.getLogger(NodeRegistry.class);
 
   /** The topic of Confluent's registry. */
   public static final String TOPIC = SystemTopics.SCHEMAS;
@@ -90,7 +90,7 @@ public final class SchemaRegistry {
       Timers timers,
       long sizeMax) {}
 
-  public SchemaRegistry(Parts parts) {
+  public NodeRegistry(Parts parts) {
     this.parts = parts;
     this.operations =
         new Lazy<>(() -> RegistryOperations.all(() -> parts.images().current().clusterId()));
@@ -173,7 +173,7 @@ public final class SchemaRegistry {
     return answer
         .apply(operation)
         .whenComplete((reply, failure) -> calls.end(owner, call))
-        .handle(SchemaRegistry::withFaults)
+        .handle(NodeRegistry::withFaults)
         .thenCompose(reply -> reply);
   }
 
@@ -295,7 +295,7 @@ public final class SchemaRegistry {
         new RegistryWriter() {
           @Override
           public <R> CompletionStage<R> decide(Function<RegistryState, Decision<R>> decide) {
-            return SchemaRegistry.this.decide(decide, operation.isRepeatable());
+            return NodeRegistry.this.decide(decide, operation.isRepeatable());
           }
         },
         workers(user),

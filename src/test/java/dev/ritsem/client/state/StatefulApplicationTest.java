@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serdes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,34 @@ class StatefulApplicationTest {
   @AfterEach
   void stopInstances() {
     test.close();
+  }
+
+  @Test
+  void bytesThatAreModifiedInPlaceCanBeRestored() {
+    State<String, byte[]> counts = new State<>("counts", Serdes.String(), Serdes.ByteArray());
+    Consumer<Topology> counting =
+        app ->
+            app.add(
+                app.source(test.in)
+                    .via(
+                        app.process(
+                            counts,
+                            (key, value) -> {
+                              byte[] count = key.value().orElseGet(() -> new byte[1]);
+                              count[0]++;
+                              key.update(count);
+                              return List.of((long) count[0]);
+                            }))
+                    .to(app.sink(test.out)));
+    StatefulApplication first = test.start(test.settings, counting);
+    for (int sent = 1; sent <= 2; sent++) {
+      test.send("a", 0);
+      test.results(sent);
+    }
+    get(first.shutdown());
+
+    assertThat(get(test.start(test.settings, counting).state().get(counts, "a")))
+        .contains(new byte[] {2});
   }
 
   @Test

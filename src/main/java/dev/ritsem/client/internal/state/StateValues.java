@@ -73,8 +73,11 @@ final class StateValues<S> {
     if (cell == null) {
       cell = new Cell<>();
       byte[] stored = buffer.get(layout.value(slot));
+      // A deserializer may return the array itself, which the application may then modify.
       cell.value =
-          stored == null ? null : format.values().deserializer().deserialize(format.name(), stored);
+          stored == null
+              ? null
+              : format.values().deserializer().deserialize(format.name(), stored.clone());
       cells.put(slot, cell);
     }
     return cell;

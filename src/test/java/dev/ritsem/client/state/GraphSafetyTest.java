@@ -93,6 +93,15 @@ class GraphSafetyTest {
   }
 
   @Test
+  void aSinkForDivertedRecordsDoesNotEndAGraph() {
+    assertFails(
+        "cannot tell when",
+        app ->
+            app.add(
+                app.source(IN, app.sink(Topic.ofBytes("unreadable"))).async().to(Sink.ignore())));
+  }
+
+  @Test
   void anOperatorInTwoGraphsFails() {
     assertFails(
         "appears twice",
@@ -121,7 +130,7 @@ class GraphSafetyTest {
   }
 
   @Test
-  void aPendingSchemaRepeatsTheBatchInsteadOfDivertingTheRecord() {
+  void aPendingSchemaDelaysTheRecordInsteadOfDivertingIt() {
     AtomicInteger calls = new AtomicInteger();
     Topic<String, Long> registered =
         new Topic<>(

@@ -22,6 +22,14 @@ public abstract class GraphPart<I, O, D> {
     return false;
   }
 
+  /**
+   * Whether {@link #emitMore} can be called again after a pending schema. Otherwise, the whole
+   * batch runs again.
+   */
+  boolean resumesAfterSchema() {
+    return false;
+  }
+
   /** Called once, after all output has been emitted. */
   BatchResult finish() {
     return BatchResult.of(List.of());

@@ -15,6 +15,8 @@ import akka.stream.javadsl.Sink;
 import akka.stream.stage.AbstractGraphStageWithMaterializedValue;
 import akka.stream.stage.AbstractInOutHandler;
 import akka.stream.stage.GraphStageLogic;
+import dev.ritsem.client.internal.SchemaWait;
+import dev.ritsem.client.serde.SchemaPendingException;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -29,6 +31,9 @@ final class GraphPartStage<I, O, D>
   private final String description;
   private final Function<GraphRun, GraphPart<I, O, D>> create;
 
+  /** Marks the stages behind a second outlet. */
+  private record Diverted() implements Attributes.Attribute {}
+
   GraphPartStage(String description, Function<GraphRun, GraphPart<I, O, D>> create) {
     this.description = description;
     this.create = create;
@@ -39,7 +44,7 @@ final class GraphPartStage<I, O, D>
     return Flow.fromGraph(
         GraphDSL.create(
             this,
-            sink,
+            sink.addAttributes(Attributes.apply(new Diverted())),
             GraphRun::alsoAwait,
             (graph, part, diverted) -> {
               graph.from(part.out1()).to(diverted);
@@ -63,7 +68,8 @@ final class GraphPartStage<I, O, D>
                     new IllegalStateException(
                         "The %s cannot run on its own. Pass its graph to Topology.add."
                             .formatted(description)));
-    CompletableFuture<BatchResult> outcome = run.register(this);
+    CompletableFuture<BatchResult> outcome =
+        run.register(this, attributes.getAttribute(Diverted.class).isPresent());
     return Pair.create(new Logic(create.apply(run), outcome), run);
   }
 
@@ -74,6 +80,7 @@ final class GraphPartStage<I, O, D>
 
   private final class Logic extends GraphStageLogic {
     private final Inlet<I> in = shape.in();
+    private final SchemaWait schemaWait = new SchemaWait(this, this::advance);
     private final GraphPart<I, O, D> part;
     private final CompletableFuture<BatchResult> outcome;
 
@@ -88,7 +95,9 @@ final class GraphPartStage<I, O, D>
 
     private void advance() {
       try {
-        while (drain(part.diverted, shape.out1()) && drain(part.output, shape.out0())) {
+        while (!schemaWait.isPending()
+            && drain(part.diverted, shape.out1())
+            && drain(part.output, shape.out0())) {
           if (isAvailable(in)) {
             part.onElement(grab(in));
           } else if (!isClosed(in)) {
@@ -101,6 +110,12 @@ final class GraphPartStage<I, O, D>
             completeStage();
             return;
           }
+        }
+      } catch (SchemaPendingException pending) {
+        if (part.resumesAfterSchema()) {
+          schemaWait.begin(pending);
+        } else {
+          abort(pending);
         }
       } catch (RuntimeException | AssertionError e) {
         abort(e);

@@ -35,6 +35,7 @@ public final class GraphRun implements Attributes.Attribute {
   private final Set<String> claimed = new HashSet<>();
   private final List<CompletableFuture<BatchResult>> outcomes = new ArrayList<>();
   private int sinks;
+  private boolean lastStageIsDiverted;
 
   GraphRun(Blueprint application, TaskBatch batch, Map<String, Store> globalTables) {
     this.application = application;
@@ -87,12 +88,13 @@ public final class GraphRun implements Attributes.Attribute {
   }
 
   /** Returns the future that a stage completes with its outcome. */
-  CompletableFuture<BatchResult> register(GraphPartStage<?, ?, ?> stage) {
+  CompletableFuture<BatchResult> register(GraphPartStage<?, ?, ?> stage, boolean isDiverted) {
     if (!Thread.currentThread().equals(materializing)) {
       result.completeExceptionally(misplaced(stage));
       throw misplaced(stage);
     }
     stages.add(stage);
+    lastStageIsDiverted = isDiverted;
     CompletableFuture<BatchResult> outcome = new CompletableFuture<>();
     await(outcome);
     return outcome;
@@ -121,7 +123,8 @@ public final class GraphRun implements Attributes.Attribute {
   }
 
   <K, V> SinkPart<K, V> open(Topic<K, V> sink) {
-    sinks++;
+    // A sink for late or unreadable records says nothing about the rest of its graph.
+    sinks += lastStageIsDiverted ? 0 : 1;
     return new SinkPart<>(sink);
   }
 

@@ -7,8 +7,8 @@ import dev.ritsem.client.state.Keyed;
 import dev.ritsem.client.state.Topic;
 import dev.ritsem.record.LogRecord;
 import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
 import java.util.List;
+import java.util.ListIterator;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -18,19 +18,25 @@ import org.apache.kafka.common.utils.Utils;
 public final class SourcePart<K, V> extends GraphPart<Void, Keyed<K, V>, Keyed<byte[], byte[]>> {
   private final Topic<K, V> topic;
   private final int partition;
-  private final Iterator<LogRecord> records;
+  private final ListIterator<LogRecord> records;
   private final boolean divertsUnreadable;
 
   SourcePart(Topic<K, V> topic, TaskBatch batch, boolean divertsUnreadable) {
     this.topic = topic;
     this.partition = batch.partition();
-    this.records = batch.records().getOrDefault(topic.name(), List.of()).iterator();
+    this.records = batch.records().getOrDefault(topic.name(), List.of()).listIterator();
     this.divertsUnreadable = divertsUnreadable;
   }
 
   @Override
   void onElement(Void none) {
     throw new IllegalStateException("A source has no input");
+  }
+
+  /** Producers choose the schema IDs, so repeating the batch for each of them might never end. */
+  @Override
+  boolean resumesAfterSchema() {
+    return true;
   }
 
   @Override
@@ -42,6 +48,7 @@ public final class SourcePart<K, V> extends GraphPart<Void, Keyed<K, V>, Keyed<b
     try {
       output.add(deserialize(topic, record));
     } catch (SchemaPendingException pending) {
+      records.previous();
       throw pending;
     } catch (RuntimeException cause) {
       onUnreadable(record, cause);

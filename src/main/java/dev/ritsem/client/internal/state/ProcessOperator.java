@@ -9,6 +9,9 @@ import java.util.function.Function;
 
 /** One value per key, with a timer for the application and a timer for the value's expiry. */
 public final class ProcessOperator<K, V, S, R> extends KeyedOperator<K, V, S, R> {
+  /** These timers fire in one transaction, so their output must fit in memory. */
+  private static final int OVERDUE_TIMERS_MAX = 1_000_000;
+
   private final BiFunction<KeyContext<K, S>, V, List<R>> onRecord;
   private final Function<KeyContext<K, S>, List<R>> onTimer;
 
@@ -38,7 +41,7 @@ public final class ProcessOperator<K, V, S, R> extends KeyedOperator<K, V, S, R>
 
   /** A record never overtakes the timers of its own key. */
   private void fireOverdue(StateSlot expiry, StateSlot timer) {
-    while (true) {
+    for (int fired = 0; fired < OVERDUE_TIMERS_MAX; fired++) {
       StateSlot first =
           state.timers.deadlineMs(expiry) <= state.timers.deadlineMs(timer) ? expiry : timer;
       long atMs = state.timers.deadlineMs(first);
@@ -47,6 +50,13 @@ public final class ProcessOperator<K, V, S, R> extends KeyedOperator<K, V, S, R>
       }
       onTimer(first, atMs);
     }
+    throw new IllegalStateException(
+        "The timer of the key %s in the state '%s' has fired %d times without reaching the stream time %d. Filter records with very old timestamps, or stop repeating the timer."
+            .formatted(
+                state.keyOf(timer),
+                state.declared.name(),
+                OVERDUE_TIMERS_MAX,
+                state.streamTimeMs()));
   }
 
   @Override

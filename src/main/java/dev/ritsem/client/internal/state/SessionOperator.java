@@ -3,8 +3,14 @@ package dev.ritsem.client.internal.state;
 import dev.ritsem.client.state.Keyed;
 import dev.ritsem.client.state.SessionWindows;
 import dev.ritsem.client.state.Windowed;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
@@ -16,6 +22,12 @@ public final class SessionOperator<K, V, A> extends KeyedOperator<K, V, A, Windo
   private final Supplier<A> initial;
   private final BiFunction<A, V, A> add;
   private final BinaryOperator<A> merge;
+
+  /**
+   * The sessions of each key by their start, so that a batch scans the store once per key. Some may
+   * have closed.
+   */
+  private final Map<StateSlot, NavigableMap<Long, StateSlot>> sessions = new HashMap<>();
 
   public SessionOperator(
       KeyedState<K, A> state,
@@ -35,25 +47,52 @@ public final class SessionOperator<K, V, A> extends KeyedOperator<K, V, A, Windo
   void onRecord(byte[] key, Keyed<K, V> record) {
     long timeMs = record.timestampMs();
     StateSlot session = new StateSlot(key, timeMs, timeMs);
-    List<A> parts = new ArrayList<>();
-    for (StateSlot other : state.values.slots(key, 0, timeMs + gapMs)) {
-      if (other.endMs() >= timeMs - gapMs && isOpen(other)) {
-        session =
-            new StateSlot(
-                key,
-                Math.min(session.startMs(), other.startMs()),
-                Math.max(session.endMs(), other.endMs()));
-        parts.add(state.values.take(other));
-        state.timers.cancel(other, closesMs(other));
-      }
+    NavigableMap<Long, StateSlot> known = sessions.computeIfAbsent(StateSlot.of(key), this::load);
+    Deque<A> parts = new ArrayDeque<>();
+    for (StateSlot other : removeNear(known, timeMs)) {
+      session =
+          new StateSlot(
+              key,
+              Math.min(session.startMs(), other.startMs()),
+              Math.max(session.endMs(), other.endMs()));
+      parts.addFirst(state.values.take(other));
+      state.timers.cancel(other, closesMs(other));
     }
     if (isOpen(session)) {
       state.values.put(
           session, add.apply(parts.stream().reduce(merge).orElseGet(initial), record.value()));
       state.timers.set(session, closesMs(session));
+      known.put(session.startMs(), session);
     } else {
       diverted.add(record);
     }
+  }
+
+  private NavigableMap<Long, StateSlot> load(StateSlot key) {
+    NavigableMap<Long, StateSlot> open = new TreeMap<>();
+    state.values.slots(key.key(), 0, KeyedState.TIME_MAX_MS).stream()
+        .filter(this::isOpen)
+        .forEach(session -> open.put(session.startMs(), session));
+    return open;
+  }
+
+  /**
+   * Removes the open sessions within the gap of a time, latest first. Open sessions never overlap.
+   */
+  private List<StateSlot> removeNear(NavigableMap<Long, StateSlot> known, long timeMs) {
+    List<StateSlot> near = new ArrayList<>();
+    var earlier = known.headMap(timeMs + gapMs, true).descendingMap().values().iterator();
+    while (earlier.hasNext()) {
+      StateSlot other = earlier.next();
+      if (isOpen(other)) {
+        if (other.endMs() < timeMs - gapMs) {
+          break;
+        }
+        near.add(other);
+      }
+      earlier.remove();
+    }
+    return near;
   }
 
   private boolean isOpen(StateSlot session) {

@@ -17,9 +17,13 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Loads a global table from the start of its topic, and then keeps it up to date. */
 final class GlobalTableCore extends CompositeCore {
+  private static final Logger LOG = LoggerFactory.getLogger(GlobalTableCore.class);
+
   private final String topic;
   private final Store rows;
   private final FetchCore fetch;
@@ -33,6 +37,7 @@ final class GlobalTableCore extends CompositeCore {
 
   private @Nullable Uuid topicId;
   private boolean loaded;
+  private boolean hasSkipped;
 
   GlobalTableCore(CoreFactory cores, String topic, Store rows, long nowMs) {
     this.topic = topic;
@@ -51,11 +56,7 @@ final class GlobalTableCore extends CompositeCore {
   void advance(long nowMs, Consumer<ClientCore> poll) {
     checkTopicId();
     for (FetchedRecords records = fetch.ready(); records != null; records = fetch.ready()) {
-      StoreChanges changes = new StoreChanges();
-      for (LogRecord record = records.next(); record != null; record = records.next()) {
-        changes.put(records.partition(), record);
-      }
-      rows.apply(changes);
+      apply(records);
       fetch.onConsumed(records);
     }
     poll.accept(fetch);
@@ -65,6 +66,22 @@ final class GlobalTableCore extends CompositeCore {
       waiting.update(obstacle, nowMs);
       loaded = obstacle == null;
     }
+  }
+
+  private void apply(FetchedRecords records) {
+    StoreChanges changes = new StoreChanges();
+    for (LogRecord record = records.next(); record != null; record = records.next()) {
+      if (record.key() != null) {
+        changes.put(records.partition(), record);
+      } else if (!hasSkipped) {
+        hasSkipped = true;
+        LOG.warn(
+            "The global table ignores records without a key, such as that at offset {} of {}",
+            record.offset(),
+            records.partition());
+      }
+    }
+    rows.apply(changes);
   }
 
   private void checkTopicId() {

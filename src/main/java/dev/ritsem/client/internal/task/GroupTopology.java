@@ -22,6 +22,9 @@ final class GroupTopology {
   /** Small segments, because only closed segments are compacted or deleted. */
   private static final String SEGMENT_BYTES = Integer.toString(64 * 1024 * 1024);
 
+  /** Event times can come from values, and a rejected one would stop the application. */
+  private static final String ANY_TIME = Long.toString(Long.MAX_VALUE);
+
   private static final Map<String, String> CHANGELOG = Map.of("cleanup.policy", "compact");
   private static final Map<String, String> REPARTITION =
       Map.of(
@@ -32,7 +35,11 @@ final class GroupTopology {
           "retention.bytes",
           "-1",
           "message.timestamp.type",
-          "CreateTime");
+          "CreateTime",
+          "message.timestamp.before.max.ms",
+          ANY_TIME,
+          "message.timestamp.after.max.ms",
+          ANY_TIME);
   private static final Map<String, String> QUERIES =
       Map.of("cleanup.policy", "delete", "retention.ms", "60000", "segment.ms", "600000");
 

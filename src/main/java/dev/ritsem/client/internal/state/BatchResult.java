@@ -3,6 +3,7 @@ package dev.ritsem.client.internal.state;
 import dev.ritsem.client.internal.store.StoreChanges;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a graph, or a part of it, has produced from a batch.
@@ -30,5 +31,15 @@ public record BatchResult(List<RawRecord> output, StoreChanges changes, long nex
   /** The number of records to write. */
   public int size() {
     return output.size() + changes.size();
+  }
+
+  /** The size of the keys and values to write. */
+  public long sizeInBytes() {
+    return output.stream().mapToLong(record -> sizeOf(record.key(), record.value())).sum()
+        + changes.sum(BatchResult::sizeOf);
+  }
+
+  private static long sizeOf(byte @Nullable [] key, byte @Nullable [] value) {
+    return (key == null ? 0L : key.length) + (value == null ? 0L : value.length);
   }
 }

@@ -161,7 +161,7 @@ final class ActiveTask extends CompositeCore {
   }
 
   private void commit(Processing input, BatchResult result, long nowMs) {
-    limit.onProcessed(input.records(), result.size(), nowMs - lastBatchMs);
+    limit.onProcessed(input.records(), result, nowMs - lastBatchMs);
     nextTimerMs = result.nextTimerMs();
     if (input.offsets().isEmpty() && result.size() == 0) {
       step = null;

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
 import akka.stream.javadsl.Sink;
+import dev.ritsem.client.serde.AvroSerde;
+import dev.ritsem.client.serde.SchemaRegistry;
+import dev.ritsem.client.serde.SchemaRegistryException;
+import dev.ritsem.client.serde.ShopSchemas;
 import dev.ritsem.client.transport.TcpConnector;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
@@ -16,11 +20,13 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.LongStream;
+import org.apache.avro.generic.GenericRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -42,6 +48,42 @@ class TransactionalProducerTest {
     orders = cluster.createTopic(1);
     compacted = orders + "-compacted";
     cluster.createTopic(compacted, 1, 1, Map.of("cleanup.policy", "compact"));
+  }
+
+  @Test
+  @Tag("nightly")
+  void aValueOfAnotherSchemaFailsItsWriteAndARegistryFailureTerminates() throws Exception {
+    SchemaRegistry registry = SchemaRegistry.create(cluster.schemaRegistryUrl());
+    GenericRecord order = ShopSchemas.avro(1);
+    GenericRecord money = (GenericRecord) order.get("price");
+    try (var producer = startAvro(order, registry)) {
+      var mixed =
+          producer.send(
+              List.of(new ProducerRecord<>(orders, order), new ProducerRecord<>(orders, money)));
+      var valid =
+          producer.send(
+              List.of(
+                  new ProducerRecord<>(orders, order),
+                  new ProducerRecord<>(compacted, "k", order)));
+
+      assertThatThrownBy(() -> get(mixed)).hasCauseInstanceOf(SerializationException.class);
+      assertThat(get(valid)).hasSize(2);
+    }
+    var incompatible = startAvro(money, registry);
+    var write = incompatible.send(List.of(new ProducerRecord<>(orders, money)));
+
+    assertThatThrownBy(() -> get(write)).hasCauseInstanceOf(SchemaRegistryException.class);
+    assertThatThrownBy(() -> get(incompatible.closeAsync()))
+        .hasCauseInstanceOf(SchemaRegistryException.class);
+  }
+
+  private TransactionalProducer<String, GenericRecord> startAvro(
+      GenericRecord example, SchemaRegistry registry) {
+    return TransactionalProducer.create(
+        cluster.producerSettings(
+            new StringSerializer(), AvroSerde.of(example.getSchema(), registry).serializer()),
+        orders,
+        cluster.system());
   }
 
   @ParameterizedTest

@@ -18,6 +18,7 @@ import dev.ritsem.client.internal.producer.PendingProducerBatch;
 import dev.ritsem.client.internal.producer.ProducerCore;
 import dev.ritsem.client.internal.transaction.TransactionLimits;
 import dev.ritsem.client.internal.transaction.TransactionalProducerCore;
+import dev.ritsem.client.serde.SchemaRegistryException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -188,6 +189,9 @@ public final class AtomicWriteStage<K, V, P>
           if (!send(open.get(i))) {
             return;
           }
+        } catch (SchemaRegistryException e) {
+          core().abort(e, config.client().nowMs());
+          return;
         } catch (RuntimeException e) {
           reject(open.remove(i).envelope(), e);
           core().abort(null, config.client().nowMs());

@@ -230,9 +230,15 @@ final class StreamsMemberCore implements ClientCore {
   private ApiException refused(ErrorCode error, String what, @Nullable String detail) {
     Errors kafka = Errors.forCode(error.code());
     String advice =
-        error == ErrorCode.INVALID_REQUEST
-            ? " If its input topics or repartition steps have changed, stop all instances and delete the group. The changelog keeps the state and the offsets."
-            : "";
+        switch (error) {
+          case INVALID_REQUEST ->
+              " If its input topics or repartition steps have changed, stop all instances and delete the group. The changelog keeps the state and the offsets.";
+          case TOPIC_AUTHORIZATION_FAILED ->
+              " It reads %s, writes %s, and also uses %s and %s."
+                  .formatted(
+                      topics.inputs(), topics.outputs(), topics.changelog(), topics.queries());
+          default -> "";
+        };
     return kafka.exception(
         "The application %s %s: %s%s"
             .formatted(

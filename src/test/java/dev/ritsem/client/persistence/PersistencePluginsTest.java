@@ -3,10 +3,12 @@ package dev.ritsem.client.persistence;
 import static dev.ritsem.client.persistence.Diary.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import akka.actor.ExtendedActorSystem;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.japi.Pair;
+import akka.pattern.Patterns;
 import akka.persistence.Persistence;
 import akka.persistence.SaveSnapshotFailure;
 import akka.persistence.SnapshotSelectionCriteria;
@@ -25,6 +27,7 @@ import dev.ritsem.testkit.RitsemTest;
 import java.io.NotSerializableException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,10 +36,12 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The behavior of the plugins that Akka's TCK does not cover. */
@@ -136,6 +141,21 @@ class PersistencePluginsTest {
   }
 
   @Test
+  void aFailedSaveKeepsTheAcknowledgedSnapshot() {
+    Diary.Instance instance = recover("saved twice");
+    instance.write("a");
+    instance.run(diary -> diary.saveSnapshot("up to a"));
+    instance.run(diary -> diary.deleteMessages(1));
+
+    assertThat(instance.run(diary -> diary.saveSnapshot("x".repeat(2_000_000))))
+        .isInstanceOf(SaveSnapshotFailure.class);
+
+    assertThat(recover("saved twice").recovered()).containsExactly("up to a");
+    instance.run(diary -> diary.deleteSnapshot(1));
+    assertThat(recover("saved twice").recovered()).isEmpty();
+  }
+
+  @Test
   void consumersSeeThePlainEventUnderItsPersistenceId(RitsemCluster cluster) {
     recover("Cart|plain").write("{\"item\":1}");
 
@@ -222,6 +242,76 @@ class PersistencePluginsTest {
   }
 
   @Test
+  void aNewJournalDoesNotInheritDeletionMarks(RitsemCluster cluster) {
+    var config = Diary.config(cluster, "ritsem.persistence { topic = reset, partitions = 1 }");
+    ActorTestKit before = ActorTestKit.create("before", config);
+    ActorTestKit after = ActorTestKit.create("after", config);
+    try {
+      // An interrupted first start leaves this behind.
+      cluster.createTopic("reset-metadata", 1, 1, Map.of("ritsem.key.index", "true"));
+      Diary.Instance old = Diary.recover(before, "a");
+      old.write("old");
+      old.run(diary -> diary.deleteMessages(1));
+      get(cluster.admin().deleteTopic("reset"));
+
+      assertThatThrownBy(() -> Diary.recover(after, "a"))
+          .hasMessageContaining("delete reset-metadata and reset-snapshots");
+
+      get(cluster.admin().deleteTopic("reset-metadata"));
+      Diary.recover(after, "a").write("new");
+      assertThat(Diary.recover(after, "a").recovered()).containsExactly("new");
+    } finally {
+      before.shutdownTestKit();
+      after.shutdownTestKit();
+    }
+  }
+
+  @Test
+  @Tag("nightly")
+  @RitsemTest(
+      settings = {
+        "log.cleaner.backoff.ms=50",
+        "log.cleaner.min.cleanable.ratio=0",
+        "log.cleaner.delete.retention.ms=0",
+        "log.roll.ms=1"
+      })
+  void compactionRemovesOnlyUnlistedSnapshots(RitsemCluster cluster) {
+    ActorTestKit other =
+        ActorTestKit.create(
+            Diary.config(
+                cluster,
+                "ritsem.persistence { partitions = 1, snapshot-store.keep = 1, client.producer.linger.ms = 50 }"));
+    try {
+      var instances =
+          Stream.of("replaced", "kept", "deleted").map(id -> Diary.recover(other, id)).toList();
+      instances.forEach(instance -> instance.write("event"));
+      // Concurrent snapshots share a batch, which compaction has to rewrite.
+      Diary.Action save = diary -> diary.saveSnapshot(diary.persistenceId());
+      instances.stream()
+          .map(instance -> Patterns.ask(instance.actor(), save, Duration.ofSeconds(60)))
+          .toList()
+          .forEach(Diary::get);
+      instances.get(2).run(diary -> diary.deleteSnapshot(1));
+
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .untilAsserted(
+              () -> {
+                instances.get(0).run(diary -> diary.saveSnapshot("replacement"));
+                assertThat(records(cluster, "akka-journal-snapshots"))
+                    .map(ConsumerRecord::value)
+                    .doesNotContain("replaced", "deleted");
+              });
+
+      assertThat(Diary.recover(other, "replaced").recovered()).containsExactly("replacement");
+      assertThat(Diary.recover(other, "kept").recovered()).containsExactly("kept");
+      assertThat(Diary.recover(other, "deleted").recovered()).containsExactly("event");
+    } finally {
+      other.shutdownTestKit();
+    }
+  }
+
+  @Test
   void aConnectorCannotBeSetAfterTheStart(RitsemCluster cluster) {
     assertThatThrownBy(() -> RitsemPersistence.useConnector(kit.system(), cluster.inProcess()))
         .isInstanceOf(IllegalStateException.class);
@@ -277,11 +367,16 @@ class PersistencePluginsTest {
   /** What compaction would leave of a topic. */
   private static Map<String, String> compacted(RitsemCluster cluster, String topic) {
     Map<String, String> values = new HashMap<>();
-    all(Consumer.plainSource(
-            cluster.consumerSettings(new StringDeserializer(), new StringDeserializer()),
-            Subscriptions.topics(topic).stoppingAt(StopAt.endAsOfNow())))
+    records(cluster, topic)
         .forEach(record -> values.compute(record.key(), (key, old) -> record.value()));
     return values;
+  }
+
+  private static List<ConsumerRecord<String, String>> records(RitsemCluster cluster, String topic) {
+    return all(
+        Consumer.plainSource(
+            cluster.consumerSettings(new StringDeserializer(), new StringDeserializer()),
+            Subscriptions.topics(topic).stoppingAt(StopAt.endAsOfNow())));
   }
 
   private static <T> List<T> all(Source<T, ?> source) {

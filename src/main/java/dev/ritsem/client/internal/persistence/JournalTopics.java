@@ -8,6 +8,7 @@ import akka.actor.ActorSystem;
 import akka.pattern.Patterns;
 import dev.ritsem.calls.KeySequences;
 import dev.ritsem.client.Admin;
+import dev.ritsem.client.OffsetQuery;
 import dev.ritsem.config.SettingsException;
 import dev.ritsem.model.CompletionCause;
 import java.time.Duration;
@@ -17,9 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
@@ -73,10 +76,38 @@ record JournalTopics(String events, int partitions) {
     return admin
         .describeTopicConfigs(all())
         .thenCompose(
-            found -> found.containsKey(events) ? completedFuture(found) : createAll(admin, system))
+            found ->
+                found.containsKey(events)
+                    ? completedFuture(found)
+                    : checkUnused(admin, found).thenCompose(unused -> createAll(admin, system)))
         .thenAccept(found -> all().forEach(topic -> check(topic, found.get(topic))))
         .thenCompose(checked -> admin.describeTopic(events))
         .thenApply(description -> description.partitions().size());
+  }
+
+  /** The deletion marks and snapshots of an earlier journal would hide the events of a new one. */
+  private CompletionStage<?> checkUnused(Admin admin, Map<String, Config> found) {
+    if (!found.containsKey(metadata())) {
+      return completedFuture(Done.getInstance());
+    }
+    return admin
+        .describeTopic(metadata())
+        .thenCompose(
+            topic ->
+                admin.listOffsets(
+                    topic.partitions().stream()
+                        .collect(
+                            Collectors.toMap(
+                                partition -> new TopicPartition(metadata(), partition.partition()),
+                                partition -> OffsetQuery.latest()))))
+        .thenAccept(
+            ends -> {
+              if (ends.values().stream().anyMatch(end -> end.offset() > 0)) {
+                throw new SettingsException(
+                    "The topic %s is missing, but its journal has been used. Restore it, or, for a new journal, delete %s and %s too"
+                        .formatted(events, metadata(), snapshots()));
+              }
+            });
   }
 
   /** The events come last, so their topic never exists alone unless another one was deleted. */

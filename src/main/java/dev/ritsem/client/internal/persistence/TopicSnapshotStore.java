@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import akka.actor.ActorSystem;
+import akka.japi.pf.ReceiveBuilder;
+import akka.persistence.SaveSnapshotFailure;
 import akka.persistence.SelectedSnapshot;
 import akka.persistence.SnapshotMetadata;
 import akka.persistence.SnapshotSelectionCriteria;
@@ -23,9 +25,12 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.PartialFunction;
 import scala.concurrent.Future;
+import scala.runtime.BoxedUnit;
 
 /**
  * The snapshot store plugin. It writes a snapshot before listing it in the catalog, and unlists it
@@ -39,6 +44,7 @@ public final class TopicSnapshotStore extends SnapshotStore {
   private final int keep;
   private final JournalConnection journal;
   private final SnapshotRecords records;
+  private @Nullable SnapshotMetadata failedSave;
 
   public TopicSnapshotStore(Config config, String pluginId) {
     // With this setting, Akka leaves the deletion of older snapshots to the store.
@@ -97,8 +103,25 @@ public final class TopicSnapshotStore extends SnapshotStore {
                         update(persistenceId, List.of(item), catalog -> catalog.with(item, keep))));
   }
 
+  /** Akka passes a failure here just before it deletes the snapshot that it could not save. */
   @Override
+  public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
+    return ReceiveBuilder.create()
+        .match(SaveSnapshotFailure.class, failure -> failedSave = failure.metadata())
+        .build()
+        .onMessage();
+  }
+
+  /**
+   * Skips Akka's cleanup after a failed save. A listed snapshot is always complete, and it may be
+   * an acknowledged one with the same number, or have replaced the entity's only other snapshot.
+   */
+  @Override
+  @SuppressWarnings("ReferenceEquality") // An entity's own deletion can have equal metadata.
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
+    if (metadata == failedSave) {
+      return EntityCalls.toScala(completedFuture(null));
+    }
     return delete(metadata.persistenceId(), item -> item.sequenceNr() == metadata.sequenceNr());
   }
 

@@ -16,8 +16,14 @@ import java.util.Map;
 
 /** The conditions of a batch for a topic with a key index. */
 public final class ConditionalBatch {
-  /** Bounds what decompression and headers add to a batch whenever the broker reads it. */
-  private static final int EXPANSION_BYTES_MAX = 64 << 20;
+  /** Bounds the heap that a batch takes whenever the broker reads it, whatever the topic allows. */
+  private static final int BATCH_BYTES_MAX = 64 << 20;
+
+  /** Encoding a page takes several times the size of its records. */
+  private static final int RECORD_BYTES_MAX = 8 << 20;
+
+  /** For all headers of a record together. JSON can take six bytes for each character. */
+  private static final int HEADER_NAME_CHARS_MAX = 1 << 16;
 
   private static final int MALFORMED_NAMED_MAX = 100;
 
@@ -68,11 +74,20 @@ public final class ConditionalBatch {
     try (RecordIterator records = RecordIterator.bounded(batch)) {
       while (records.hasNext()) {
         LogRecord record = records.next();
-        bytes += record.bytesInMemory();
-        if (records.isCut() || bytes - batch.sizeInBytes() > EXPANSION_BYTES_MAX) {
+        long recordBytes = record.bytesInMemory();
+        bytes += recordBytes;
+        if (records.isCut()
+            || recordBytes > RECORD_BYTES_MAX
+            || Math.max(bytes, batch.sizeInBytes()) > BATCH_BYTES_MAX) {
           throw tooLarge(
               "%d MB, or %d MB per record, after decompression"
-                  .formatted(EXPANSION_BYTES_MAX >> 20, RecordIterator.BOUNDED_BYTES_MAX >> 20));
+                  .formatted(BATCH_BYTES_MAX >> 20, RECORD_BYTES_MAX >> 20));
+        }
+        if (recordBytes > HEADER_NAME_CHARS_MAX
+            && record.headers().stream().mapToInt(header -> header.key().length()).sum()
+                > HEADER_NAME_CHARS_MAX) {
+          throw tooLarge(
+              "%d characters of header names per record".formatted(HEADER_NAME_CHARS_MAX));
         }
         add(KeyEntry.of(record), errors);
       }

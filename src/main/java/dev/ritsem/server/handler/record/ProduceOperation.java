@@ -1,5 +1,6 @@
 package dev.ritsem.server.handler.record;
 
+import dev.ritsem.calls.KeySequences;
 import dev.ritsem.config.Settings;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.ErrorCode;
@@ -88,6 +89,9 @@ final class ProduceOperation {
   private final Supplier<Settings> settings;
   private final TopicPermissions permissions;
   private final ProduceResponseData response = new ProduceResponseData();
+
+  /** A small compressed request can contain millions of rejected records. */
+  private final AtomicInteger recordErrorsLeft = new AtomicInteger(KeySequences.BATCH_RECORDS_MAX);
 
   /** The parts that were not passed on yet. Used on the event loop. */
   private List<Part> parts = new ArrayList<>();
@@ -359,6 +363,13 @@ final class ProduceOperation {
     }
   }
 
+  /** As many record errors as the response has room for, but always the first. */
+  private List<RecordError> errorsToName(BatchRejected rejection) {
+    List<RecordError> errors = rejection.recordErrors();
+    int room = recordErrorsLeft.getAndUpdate(left -> Math.max(1, left - errors.size()));
+    return errors.stream().limit(room).toList();
+  }
+
   private void finishOne() {
     if (unfinished.decrementAndGet() == 0) {
       finish();
@@ -441,7 +452,7 @@ final class ProduceOperation {
           refusal.recordErrors().isEmpty() && refusal.fault() != Fault.SCHEMAS
               ? null
               : refusal.getMessage(),
-          refusal.recordErrors());
+          errorsToName(refusal));
     }
 
     /**
@@ -471,13 +482,17 @@ final class ProduceOperation {
 
     /** A deposed leader would report conflicts with outdated sequence numbers. */
     private void rejectIfConfirmed(BatchRejected rejection, @Nullable LeaderClaim claim) {
+      // The omitted errors must not stay on the heap during the confirmation.
+      List<RecordError> named = errorsToName(rejection);
+      ErrorCode error = rejection.error();
+      String message = rejection.getMessage();
       CompletableFuture<Void> confirmed =
           claim == null ? CompletableFuture.completedFuture(null) : confirmation.confirm(claim);
       var unused =
           confirmed.whenComplete(
               (nothing, failure) -> {
                 if (failure == null) {
-                  reject(rejection.error(), rejection.getMessage(), rejection.recordErrors());
+                  reject(error, message, named);
                 } else {
                   reject(ErrorCode.NOT_LEADER_OR_FOLLOWER, null, List.of());
                 }

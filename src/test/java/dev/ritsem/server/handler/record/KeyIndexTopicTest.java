@@ -9,13 +9,20 @@ import dev.ritsem.calls.KeyRead;
 import dev.ritsem.calls.KeySequences;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.log.KeyedBatches;
+import dev.ritsem.log.config.KeyIndexRules;
 import dev.ritsem.model.SystemClock;
+import dev.ritsem.protocol.WireRecords;
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.Compression;
+import dev.ritsem.record.MemoryRecordsSlice;
 import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import dev.ritsem.transport.BlockingBrokerConnection;
 import dev.ritsem.transport.BrokerAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -29,8 +36,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequiredAcksException;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,6 +142,8 @@ class KeyIndexTopicTest {
             "true",
             "ritsem.record.ttl.ms",
             "1",
+            "errors.deadletterqueue.group.enable",
+            "true",
             "ritsem.delayed.delivery.enable",
             "true")
         .forEach(
@@ -165,6 +180,55 @@ class KeyIndexTopicTest {
         .hasCauseInstanceOf(PolicyViolationException.class);
   }
 
+  @Test
+  void tieringIsRefused() {
+    assertThatThrownBy(
+            () ->
+                KeyIndexRules.complete(
+                    topic,
+                    Map.of(KeySequences.TOPIC_CONFIG, "true", "remote.storage.enable", " TRUE")))
+        .hasMessageContaining("remote.storage.enable must be");
+  }
+
+  @Test
+  void aRecordWhosePageWouldFillTheHeapIsRefused() throws Exception {
+    alter(topic, "max.message.bytes", "20000000", AlterConfigOp.OpType.SET);
+    // JSON needs six bytes for each of these characters.
+    ProducerRecord<String, String> escaped = record(0, "v");
+    escaped.headers().add("\0".repeat(1 << 16), new byte[0]);
+    try (KafkaProducer<String, String> producer = producer("max.request.size", "20000000")) {
+      for (var record : List.of(escaped, record(0, "x".repeat(8 << 20)))) {
+        assertThatThrownBy(() -> producer.send(record).get())
+            .hasCauseInstanceOf(RecordBatchTooLargeException.class);
+      }
+    }
+  }
+
+  @Test
+  void aResponseNamesABoundedNumberOfConflicts() {
+    ByteBuffer conflicts =
+        KeyedBatches.of(
+            new BatchBuilder(Compression.GZIP),
+            0,
+            IntStream.range(0, KeySequences.BATCH_RECORDS_MAX)
+                .mapToObj(i -> new KeyedBatches.Numbered("k", i + 2L, ""))
+                .toList());
+    TopicProduceData data = new TopicProduceData().setName(topic);
+    for (int i = 0; i < 2; i++) {
+      data.partitionData()
+          .add(
+              new PartitionProduceData()
+                  .setRecords(new WireRecords(new MemoryRecordsSlice(conflicts.duplicate()))));
+    }
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
+    request.topicData().add(data);
+
+    assertThat(((ProduceResponseData) exchange(topic, request, 12)).responses())
+        .flatMap(response -> response.partitionResponses())
+        .map(response -> response.recordErrors().size())
+        .containsExactly(KeySequences.BATCH_RECORDS_MAX, 1);
+  }
+
   private void alter(String name, String config, String value, AlterConfigOp.OpType type)
       throws Exception {
     admin
@@ -190,16 +254,19 @@ class KeyIndexTopicTest {
   }
 
   private KeyPage read(String name) {
+    KeyRead read = new KeyRead(name, 0, "cart".getBytes(UTF_8), 1, Long.MAX_VALUE, 10, false);
+    return RitsemCalls.READ_KEY.result(
+        (EnvelopeResponseData) exchange(name, RitsemCalls.READ_KEY.request(read), 0));
+  }
+
+  private ApiMessage exchange(String name, ApiMessage request, int version) {
     BlockingBrokerConnection connection =
         new BlockingBrokerConnection(
             BrokerAddress.parseList(cluster.bootstrapServers()).get(cluster.leader(name, 0) - 1),
-            new BlockingBrokerConnection.Limits("test", 30_000, 30_000, 1 << 20),
+            new BlockingBrokerConnection.Limits("test", 30_000, 30_000, 16 << 20),
             SystemClock.INSTANCE);
     try {
-      KeyRead read = new KeyRead(name, 0, "cart".getBytes(UTF_8), 1, Long.MAX_VALUE, 10, false);
-      return RitsemCalls.READ_KEY.result(
-          (EnvelopeResponseData)
-              connection.exchange(ApiKeys.ENVELOPE, RitsemCalls.READ_KEY.request(read), (short) 0));
+      return connection.exchange(ApiKeys.forId(request.apiKey()), request, (short) version);
     } finally {
       connection.close();
     }

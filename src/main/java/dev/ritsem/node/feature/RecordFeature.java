@@ -3,6 +3,7 @@ package dev.ritsem.node.feature;
 import dev.ritsem.calls.KeyRead;
 import dev.ritsem.calls.RitsemCalls;
 import dev.ritsem.config.SettingsCatalogue;
+import dev.ritsem.model.IdleThreads;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.record.DeleteRecordsHandler;
@@ -15,10 +16,16 @@ import dev.ritsem.server.handler.record.ProduceHandler;
 import dev.ritsem.server.handler.record.ReadKeyHandler;
 import dev.ritsem.server.handler.transaction.DescribeProducersHandler;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Producing, fetching and deleting records. */
 public final class RecordFeature implements Feature {
+  /** Each can hold a decompressed batch and an encoded page on the heap. */
+  private static final int KEY_READERS = 4;
+
+  private static final int KEY_READS_WAITING_MAX = 1_000;
+
   private final TransactionFeature transactions;
   private final RegistryFeature registry;
 
@@ -46,13 +53,16 @@ public final class RecordFeature implements Feature {
     PartitionLookup partitions = new PartitionLookup(node.replicas(), node.images());
     BrokerClient followers = node.cluster().brokers().withOwnConnections();
     LeaderConfirmation confirmation = new LeaderConfirmation(partitions, followers);
+    ExecutorService keyReaders =
+        IdleThreads.of("ritsem-key-reads", KEY_READERS, KEY_READS_WAITING_MAX, 0);
+    node.shutdown().onEnd(keyReaders::shutdown);
     node.handlers()
         .calls()
         .add(RitsemCalls.CONFIRM_LEADER, confirmation::answer)
         .addRead(
             RitsemCalls.READ_KEY,
             KeyRead::topic,
-            new ReadKeyHandler(partitions, confirmation, node.blockingIo())::read);
+            new ReadKeyHandler(partitions, confirmation, keyReaders)::read);
     FetchHandler fetch =
         new FetchHandler(
             partitions,

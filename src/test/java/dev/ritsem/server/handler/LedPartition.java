@@ -1,5 +1,6 @@
 package dev.ritsem.server.handler;
 
+import dev.ritsem.calls.KeyRead;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.SimulatedDisk;
@@ -15,6 +16,7 @@ import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.replication.BrokerTopicMetrics;
 import dev.ritsem.replication.DeleteRecordsResult;
+import dev.ritsem.replication.KeyLookup;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
 import dev.ritsem.replication.Role;
@@ -30,6 +32,7 @@ import dev.ritsem.replication.role.VerificationGuard;
 import dev.ritsem.testing.ManualClock;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,12 +51,17 @@ public final class LedPartition implements Partition {
   private final Log log;
   private final RefusedBatches refused = new RefusedBatches();
   private final LeaderReplica leading;
-  private LogConfig config = LogConfig.defaults();
+  private LogConfig config;
   private final BrokerTopicMetrics metrics = BrokerTopicMetrics.ofAllTopics();
   private final LongAdder readBytes = new LongAdder();
   private boolean leads = true;
 
   public LedPartition(TopicIdPartition id) {
+    this(id, LogConfig.defaults());
+  }
+
+  LedPartition(TopicIdPartition id, LogConfig config) {
+    this.config = config;
     ManualClock clock = new ManualClock(1_700_000_000_000L);
     this.log =
         Log.open(
@@ -155,6 +163,12 @@ public final class LedPartition implements Partition {
   @Override
   public CompletionStage<List<ProducerListing>> producers() {
     return CompletableFuture.completedFuture(log.producers());
+  }
+
+  @Override
+  public CompletionStage<KeyLookup> findKey(KeyRead read) {
+    return CompletableFuture.completedFuture(
+        new KeyLookup(Objects.requireNonNull(log.keyIndex()).locate(read), leading.claim()));
   }
 
   @Override

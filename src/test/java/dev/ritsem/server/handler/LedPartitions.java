@@ -1,5 +1,6 @@
 package dev.ritsem.server.handler;
 
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.testing.ReplicasInMemory;
@@ -20,7 +21,11 @@ public final class LedPartitions extends ReplicasInMemory {
   }
 
   public LedPartition add(TopicId topicId, String topic, int partition) {
-    LedPartition added = new LedPartition(new TopicIdPartition(topicId, topic, partition));
+    return add(new TopicIdPartition(topicId, topic, partition), LogConfig.defaults());
+  }
+
+  public LedPartition add(TopicIdPartition id, LogConfig config) {
+    LedPartition added = new LedPartition(id, config);
     partitions.add(added);
     return added;
   }

@@ -3,7 +3,9 @@ package dev.ritsem.server.handler.record;
 import dev.ritsem.calls.KeyPage;
 import dev.ritsem.calls.KeyRead;
 import dev.ritsem.calls.KeySequences;
+import dev.ritsem.log.LocatedPage;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.FairExecutor;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.BrokerTopicMetrics;
 import dev.ritsem.replication.Partition;
@@ -11,6 +13,7 @@ import dev.ritsem.server.RequestContext;
 import dev.ritsem.server.handler.PartitionLookup;
 import dev.ritsem.server.handler.RequestDeadline;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -21,13 +24,16 @@ public final class ReadKeyHandler {
 
   private final PartitionLookup partitions;
   private final LeaderConfirmation confirmation;
-  private final Executor blockingIo;
+  private final FairExecutor readers;
 
+  /**
+   * @param readers read and encode pages; their number and their queue must be bounded
+   */
   public ReadKeyHandler(
-      PartitionLookup partitions, LeaderConfirmation confirmation, Executor blockingIo) {
+      PartitionLookup partitions, LeaderConfirmation confirmation, Executor readers) {
     this.partitions = partitions;
     this.confirmation = confirmation;
-    this.blockingIo = blockingIo;
+    this.readers = FairExecutor.inOrder(readers);
   }
 
   /** The caller has checked the ACL. */
@@ -39,6 +45,7 @@ public final class ReadKeyHandler {
           "Topic %s has no key index. Create a topic with %s=true."
               .formatted(read.topic(), KeySequences.TOPIC_CONFIG));
     }
+    Object owner = context.connection().owner();
     CompletionStage<Optional<KeyPage>> page =
         partition
             .findKey(read)
@@ -46,13 +53,24 @@ public final class ReadKeyHandler {
                 found ->
                     confirmation
                         .confirm(found.claim())
-                        .thenApplyAsync(confirmed -> Optional.of(found.page().read()), blockingIo));
+                        .thenCompose(confirmed -> readInTurn(found.page(), owner)));
     return RequestDeadline.within(TIMEOUT_MS, context, page, Optional.empty())
         .thenApply(
             inTime ->
                 counted(
                     partition,
                     inTime.orElseThrow(() -> new WireException(ErrorCode.REQUEST_TIMED_OUT))));
+  }
+
+  private CompletionStage<Optional<KeyPage>> readInTurn(LocatedPage located, Object owner) {
+    CompletableFuture<Optional<KeyPage>> page = new CompletableFuture<>();
+    Runnable refuse =
+        () ->
+            page.completeExceptionally(
+                new WireException(
+                    ErrorCode.REQUEST_TIMED_OUT, "Too many reads by key are pending"));
+    return page.completeAsync(
+        () -> Optional.of(located.read()), task -> readers.executeOrShed(owner, task, refuse));
   }
 
   private static KeyPage counted(Partition partition, KeyPage page) {

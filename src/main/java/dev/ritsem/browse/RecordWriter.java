@@ -99,7 +99,12 @@ public final class RecordWriter {
 
   private static RecordPlace written(ProduceResponseData response, TopicPartition to) {
     PartitionProduceResponse written = RecordRequests.onlyResult(response);
-    ClusterClient.throwIfFailed(written.errorCode(), to.toString(), written.errorMessage());
+    // The broker's summary of rejected records is a dump of Java objects, as in Apache Kafka.
+    String reason =
+        written.recordErrors().isEmpty()
+            ? written.errorMessage()
+            : written.recordErrors().get(0).batchIndexErrorMessage();
+    ClusterClient.throwIfFailed(written.errorCode(), to.toString(), reason);
     return new RecordPlace(to.topic(), to.partition(), written.baseOffset());
   }
 }

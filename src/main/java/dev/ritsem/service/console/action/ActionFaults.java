@@ -10,7 +10,6 @@ import java.util.Map;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
-import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
@@ -34,7 +33,6 @@ final class ActionFaults {
           NotEnoughReplicasException.class, "Try again when more nodes are up; see Health.",
           TopicExistsException.class, "Choose another name.",
           InvalidReplicationFactorException.class, "Choose fewer replicas, or start more nodes.",
-          InvalidPartitionsException.class, "Topics can only grow: choose a larger number.",
           GroupNotEmptyException.class, "Stop the members of the group first.",
           UnknownMemberIdException.class, "Stop the members of the group first.",
           UnknownTopicOrPartitionException.class, "It may have been deleted.");
@@ -43,13 +41,7 @@ final class ActionFaults {
 
   /** The response to an action that has failed; null if it is none of the brokers' errors. */
   static @Nullable HttpException explain(Throwable failure, HttpCall call, Permission permission) {
-    Throwable cause = CompletionCause.of(failure);
-    if (cause instanceof WireException refusal) {
-      cause = Errors.forCode(refusal.error().code()).exception(refusal.getMessage());
-    }
-    if (cause instanceof PartitionsRejectedException rejected) {
-      cause = rejected.failures().values().iterator().next();
-    }
+    Throwable cause = causeOf(failure);
     if (cause instanceof RegistryException fault) {
       return new HttpException(fault.status(), sentence(fault));
     }
@@ -66,6 +58,18 @@ final class ActionFaults {
     return cause instanceof ApiException
         ? new HttpException(BAD_REQUEST, sentence(cause) + next(cause))
         : null;
+  }
+
+  /** Unwraps a failure, down to the error that a broker returned. */
+  static Throwable causeOf(Throwable failure) {
+    Throwable cause = CompletionCause.of(failure);
+    if (cause instanceof WireException refusal) {
+      cause = Errors.forCode(refusal.error().code()).exception(refusal.getMessage());
+    }
+    if (cause instanceof PartitionsRejectedException rejected) {
+      cause = rejected.failures().values().iterator().next();
+    }
+    return cause;
   }
 
   private static String sentence(Throwable cause) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** What users do with topics. */
@@ -126,6 +128,8 @@ final class TopicActions {
               return cluster
                   .admin()
                   .deleteRecords(all)
+                  .exceptionallyCompose(
+                      failure -> CompletableFuture.failedStage(explainRefusal(failure, topic)))
                   .thenApply(
                       left -> {
                         String text = "%,d records deleted".formatted(sum(before.values()));
@@ -133,6 +137,15 @@ final class TopicActions {
                             "Emptied %s: %s.".formatted(topic, text), "records", topic, text);
                       });
             });
+  }
+
+  /** A DeleteRecords response has no error message. */
+  private static Throwable explainRefusal(Throwable failure, String topic) {
+    return ActionFaults.causeOf(failure) instanceof PolicyViolationException
+        ? new PolicyViolationException(
+            "Cannot empty %s: the topic has a key index, or its cleanup.policy does not include delete"
+                .formatted(topic))
+        : failure;
   }
 
   private static CompletionStage<Outcome> delete(HttpCall call, UserCluster cluster) {

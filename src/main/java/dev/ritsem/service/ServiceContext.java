@@ -14,6 +14,7 @@ import dev.ritsem.model.Clock;
 import dev.ritsem.registryclient.SchemaDecoder;
 import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.routing.LocalMetadata;
+import dev.ritsem.routing.Retries;
 import dev.ritsem.security.access.RequestAccess;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,9 @@ public interface ServiceContext {
   Settings settings();
 
   Clock clock();
+
+  /** Repeats calls for long enough to outlast a leader change. The node closes it. */
+  Retries retries();
 
   UUID nextUuid();
 

@@ -105,6 +105,11 @@ final class NodeServiceContext implements ServiceContext {
   }
 
   @Override
+  public Retries retries() {
+    return retries;
+  }
+
+  @Override
   public Clock clock() {
     return node.clock();
   }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,12 +55,17 @@ record ProducePaths(
             .option("partition", "The target partition, chosen by key by default.")
             .option(PARTITION_KEY, "If set, uses a CloudEvent's partitionkey attribute as the key.")
             .answerLater(this::writeBody),
-        post(prefix + "/topics/{topic}", "Produces records to a topic.")
-            .of(TYPES)
+        postRecords(prefix + "/topics/{topic}", "Produces records to a topic.")
             .answerLater(call -> writeRecords(call, null)),
-        post(prefix + "/topics/{topic}/partitions/{partition}", "Produces records to a partition.")
-            .of(TYPES)
+        postRecords(
+                prefix + "/topics/{topic}/partitions/{partition}",
+                "Produces records to a partition.")
             .answerLater(call -> writeRecords(call, partition(call.part("partition")))));
+  }
+
+  /** An endpoint whose body has records in a format of REST Proxy v2. */
+  static HttpPath.Plan postRecords(String path, String about) {
+    return post(path, about).of(TYPES);
   }
 
   private static HttpPath.Plan post(String path, String about) {
@@ -90,22 +96,9 @@ record ProducePaths(
 
   private CompletionStage<HttpReply> writeEncoded(
       HttpCall call, @Nullable Integer partition, SchemaType type) {
-    SchemaFields schemas = SchemaFields.of(call.body(), type);
-    List<TypedRecord> records =
-        ProduceBody.parse(call.body(), EmbeddedFormat.JSON, partition).stream()
-            .map(schemas::typed)
-            .toList();
-    return encode(call, records, call.body().length)
+    return encodeAll(call, ProduceBody.parse(call.body(), EmbeddedFormat.JSON, partition), type)
         .thenCompose(
             encoded -> {
-              encoded.stream()
-                  .map(EncodedRecord::fault)
-                  .filter(Objects::nonNull)
-                  .findFirst()
-                  .ifPresent(
-                      fault -> {
-                        throw fault;
-                      });
               EncodedRecord first = encoded.get(0);
               return write(
                       call,
@@ -119,6 +112,25 @@ record ProducePaths(
                               written,
                               idOf(first.keySchema()),
                               idOf(first.valueSchema())));
+            });
+  }
+
+  /** Applies the schemas that the body names, and fails unless all records match them. */
+  CompletionStage<List<EncodedRecord>> encodeAll(
+      HttpCall call, List<RecordToWrite> records, SchemaType type) {
+    SchemaFields schemas = SchemaFields.of(call.body(), type);
+    return encode(call, records.stream().map(schemas::typed).toList(), call.body().length)
+        .thenApply(
+            encoded -> {
+              encoded.stream()
+                  .map(EncodedRecord::fault)
+                  .filter(Objects::nonNull)
+                  .findFirst()
+                  .ifPresent(
+                      fault -> {
+                        throw fault;
+                      });
+              return encoded;
             });
   }
 
@@ -178,25 +190,31 @@ record ProducePaths(
    */
   CompletionStage<List<WrittenRecord>> write(
       HttpCall call, List<RecordToWrite> records, int sentBytes) {
-    long stored = records.stream().mapToLong(RecordToWrite::bytes).sum();
+    int bytes = chargedBytes(sentBytes, records.stream().mapToLong(RecordToWrite::bytes).sum());
+    return topics
+        .toWrite(call.access(), call.part("topic"))
+        .thenCompose(topic -> withinLimits(call, bytes, bytes, () -> writer.write(topic, records)));
+  }
+
+  /** The size of a write for the quota. Rejects a write that is too large. */
+  static int chargedBytes(int sentBytes, long stored) {
     if (stored > BODY_BYTES_MAX) {
       throw new HttpException(
           TOO_LONG,
           "The keys and values exceed %,d bytes in total: send fewer records per request"
               .formatted(BODY_BYTES_MAX));
     }
-    int bytes = (int) Math.max(sentBytes, stored);
-    return topics
-        .toWrite(call.access(), call.part("topic"))
-        .thenCompose(
-            topic ->
-                waiting.during(
-                    call.owner(),
-                    bytes,
-                    () ->
-                        quotas
-                            .mayWrite(call.access())
-                            .thenCompose(may -> writer.write(topic, records))))
+    return (int) Math.max(sentBytes, stored);
+  }
+
+  /** Runs a write when the user's quota and share of the heap allow it, and charges its bytes. */
+  <T> CompletionStage<T> withinLimits(
+      HttpCall call, int bytes, int heapBytes, Supplier<CompletionStage<T>> write) {
+    return waiting
+        .during(
+            call.owner(),
+            heapBytes,
+            () -> quotas.mayWrite(call.access()).thenCompose(may -> write.get()))
         .thenApply(
             written -> {
               int unused = quotas.written(call.access(), bytes);

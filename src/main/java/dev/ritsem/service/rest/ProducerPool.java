@@ -46,8 +46,7 @@ final class ProducerPool {
     this.producers = () -> SendProducer.create(settings(connector, clock), system);
   }
 
-  private static ProducerSettings<ByteBuffer, ByteBuffer> settings(
-      Connector connector, Clock clock) {
+  static ProducerSettings<ByteBuffer, ByteBuffer> settings(Connector connector, Clock clock) {
     Serializer<ByteBuffer> bytes = (topic, buffer) -> Utils.toNullableArray(buffer);
     return ProducerSettings.create(bytes, bytes)
         .withConnector(connector)

@@ -28,7 +28,18 @@ final class ReadableRecord {
     json.writeNumberField("offset", record.offset());
     json.writeNumberField("timestamp", record.timestamp());
     write(json, "key", record.key(), readable.key(), false);
+    writeValue(json, record, readable);
+    writeHeaders(json, record, readable);
+    json.writeEndObject();
+  }
+
+  static void writeValue(JsonGenerator json, LogRecord record, FoundRecord readable)
+      throws IOException {
     write(json, "value", record.value(), readable.value(), true);
+  }
+
+  static void writeHeaders(JsonGenerator json, LogRecord record, FoundRecord readable)
+      throws IOException {
     if (!record.headers().isEmpty()) {
       json.writeArrayFieldStart("headers");
       for (int i = 0; i < record.headers().size(); i++) {
@@ -44,7 +55,6 @@ final class ReadableRecord {
       }
       json.writeEndArray();
     }
-    json.writeEndObject();
   }
 
   /** Writes the place of a record that is too large to be shown. */

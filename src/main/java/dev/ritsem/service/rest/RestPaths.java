@@ -7,8 +7,10 @@ import dev.ritsem.client.transport.NodeConnector;
 import dev.ritsem.http.BodySchemas;
 import dev.ritsem.http.HttpPath;
 import dev.ritsem.http.UserLimit;
+import dev.ritsem.insight.KeyReader;
 import dev.ritsem.model.PatternThread;
 import dev.ritsem.registryclient.RemoteRegistry;
+import dev.ritsem.routing.BrokerClient;
 import dev.ritsem.service.ServiceContext;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +24,12 @@ final class RestPaths {
 
   private static final int WAITING_OF_USER_PART_OF_HEAP = 32;
 
+  /** The heap for the pages of reads by key. One user may take half of it. */
+  private static final int PAGES_PART_OF_HEAP = 8;
+
   private final ProducePaths produce;
+  private final KeyAppendPath appendToKey;
+  private final KeyReadPath readKey;
   private final ProducerPool producers;
   private final FollowPaths follow;
   private final LocalConsumers consumers;
@@ -71,6 +78,23 @@ final class RestPaths {
                 "bytes of pending writes",
                 partOfHeap(WAITING_PART_OF_HEAP),
                 partOfHeap(WAITING_OF_USER_PART_OF_HEAP)));
+    // A ReadKey call can occupy its connection for seconds, which must not delay the node's other
+    // calls.
+    BrokerClient keyLeaders = node.brokers().withOwnConnections();
+    this.appendToKey =
+        new KeyAppendPath(
+            produce,
+            ProducerPool.settings(new NodeConnector(keyLeaders, node.nodeId()), node.clock()),
+            node.system());
+    int pages = partOfHeap(PAGES_PART_OF_HEAP) / KeyPageReply.PAGE_BYTES;
+    this.readKey =
+        new KeyReadPath(
+            node,
+            new KeyReader(keyLeaders, threads),
+            topics,
+            quotas,
+            new UserLimit("reads by key", pages, pages / 2),
+            threads);
   }
 
   private static int partOfHeap(int part) {
@@ -98,6 +122,7 @@ final class RestPaths {
         Stream.of(
                 produce.below(prefix),
                 follow.below(prefix),
+                List.of(appendToKey.path(prefix), readKey.path(prefix)),
                 consume.below(prefix),
                 cluster.below(prefix),
                 configs.below(prefix),

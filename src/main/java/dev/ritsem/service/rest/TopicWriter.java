@@ -112,13 +112,19 @@ final class TopicWriter {
 
   private static ProducerRecord<ByteBuffer, ByteBuffer> record(
       TopicLeaders topic, int partition, RecordToWrite record) {
-    List<Header> headers =
-        record.headers().stream()
-            .<Header>map(
-                header -> new HttpHeader(header.key(), Utils.toNullableArray(header.value())))
-            .toList();
     return new ProducerRecord<>(
-        topic.name(), partition, record.timestampMs(), record.key(), record.value(), headers);
+        topic.name(),
+        partition,
+        record.timestampMs(),
+        record.key(),
+        record.value(),
+        headers(record));
+  }
+
+  static List<Header> headers(RecordToWrite record) {
+    return record.headers().stream()
+        .<Header>map(header -> new HttpHeader(header.key(), Utils.toNullableArray(header.value())))
+        .toList();
   }
 
   @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -33,6 +33,12 @@ record UserTopics(ServiceContext node) {
         .thenApply(response -> existing(name));
   }
 
+  /** Like {@link #toWrite}, but never creates the topic. */
+  TopicLeaders existingToWrite(RequestAccess user, String name) {
+    requireWrite(user, name);
+    return existing(name);
+  }
+
   /** Throws an {@link HttpException} unless the user may write to the topic. */
   private void requireWrite(RequestAccess user, String name) {
     if (!user.allows(AclOperation.WRITE, ResourceType.TOPIC, name)) {
@@ -72,7 +78,8 @@ record UserTopics(ServiceContext node) {
     return node.metadata().topic(name);
   }
 
-  private TopicLeaders existing(String name) {
+  /** Checks no permission. */
+  TopicLeaders existing(String name) {
     TopicLeaders topic = find(name);
     if (topic == null) {
       throw notFound(name);

@@ -13,6 +13,11 @@ operations:
     responses:
       200:
         application/vnd.kafka.v2+json: ProduceResponse
+  GET /topics/{topic}/keys/{key}:
+    responses: {200: KeyPage}
+  POST /topics/{topic}/keys/{key}:
+    request: AppendRequest
+    responses: {200: AppendResponse, default: AppendFailure}
   GET /topics/{topic}/partitions:
     responses: {200: PartitionList}
   GET /topics/{topic}/partitions/{partition}:
@@ -300,6 +305,109 @@ schemas:
     anyOf:
       - $ref: '#/components/schemas/Error'
       - $ref: '#/components/schemas/ProduceResponse'
+
+  AppendRequest:
+    description: Records to append to a key, in a topic with `ritsem.key.index=true`. All are stored, or none.
+    type: object
+    required: [records]
+    properties:
+      records:
+        description: Between 1 and 10,000 records, which must together fit in the topic's `max.message.bytes`.
+        type: array
+        items: {$ref: '#/components/schemas/AppendRecord'}
+      value_schema:
+        description: The value schema for the `avro`, `jsonschema` and `protobuf` formats. It is registered if it is new.
+        type: [string, 'null']
+      value_schema_id:
+        description: The ID of a registered value schema. Overrides `value_schema`.
+        type: [integer, 'null']
+
+  AppendRecord:
+    description: A record to append. Unknown fields are rejected.
+    type: object
+    properties:
+      value:
+        description: A Base64 string in the `binary` format, a string in the `text` format, and otherwise JSON.
+      headers:
+        description: The record headers.
+        type: array
+        items: {$ref: '#/components/schemas/Header'}
+
+  AppendResponse:
+    description: The position of the appended records.
+    type: object
+    required: [partition, offset, last_sequence]
+    properties:
+      partition:
+        description: The key's partition.
+        type: integer
+      offset:
+        description: The offset of the first record. The others follow it directly.
+        type: integer
+      last_sequence:
+        description: The sequence number of the last record, which the key's next append must expect.
+        type: integer
+
+  AppendFailure:
+    description: A failed append. Status 409 reports a sequence conflict. After status 504, the records may be stored.
+    type: object
+    required: [error_code, message]
+    properties:
+      error_code:
+        description: The HTTP status, or a more specific code such as 40401.
+        type: integer
+      message:
+        description: A description of the error.
+        type: string
+      error:
+        description: A copy of `message`. Absent for a conflict.
+        type: string
+      last_sequence:
+        description: The key's actual last sequence number. Present only for a conflict.
+        type: integer
+
+  KeyPage:
+    description: Consecutive records of one key, in a topic with `ritsem.key.index=true`.
+    type: object
+    required: [partition, last_sequence, records]
+    properties:
+      partition:
+        description: The key's partition.
+        type: integer
+      last_sequence:
+        description: The key's last sequence number, or 0 if it has no records in this partition.
+        type: integer
+      records:
+        description: The records, oldest first. A page ends at about 1 MB, so it can have fewer than `max`.
+        type: array
+        items: {$ref: '#/components/schemas/KeyRecord'}
+      next:
+        description: The `from` parameter for the next page. Absent if this page is empty or ends with the last record.
+        type: integer
+
+  KeyRecord:
+    description: A record that was read by key.
+    type: object
+    required: [sequence, offset, timestamp]
+    properties:
+      sequence:
+        description: The record's sequence number.
+        type: integer
+      offset:
+        description: The record's offset.
+        type: integer
+      timestamp:
+        description: The timestamp in milliseconds since the epoch.
+        type: integer
+      value:
+        description: JSON if the value has a registered schema or is valid JSON, and otherwise a string or null.
+      valueBase64:
+        description: The value in Base64. Replaces `value` for binary data, above 4 MB, and with `format=binary`.
+        type: string
+      headers:
+        description: The record headers.
+        type: array
+        items: {$ref: '#/components/schemas/RecordEventHeader'}
 
   CloudEvent:
     description: A CloudEvent in structured mode. It may also have optional and extension attributes.

@@ -1,5 +1,6 @@
 package dev.ritsem.service.rest;
 
+import static dev.ritsem.testing.Patience.awaitAsserted;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,11 +13,13 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -68,6 +71,131 @@ class RestApiTest {
         assertThat(event.path("value").path("km").asInt()).isEqualTo(i);
       }
     }
+  }
+
+  @Test
+  void oneOfTheCompetingAppendsWinsAndEveryNodeReadsIt() throws Exception {
+    createIndexed("seats");
+    String key = "/topics/seats/keys/Row%7C14%2FC";
+    List<CompletableFuture<HttpResponse<String>>> appends = new ArrayList<>();
+    for (int node : List.of(0, 1, 2)) {
+      String body =
+          "{\"records\":[{\"value\":%d},{\"value\":null},{\"value\":%<d}]}".formatted(node);
+      appends.add(
+          RestCluster.sendAsync(
+              rest.request(node, key + "?expected_sequence=0")
+                  .POST(HttpRequest.BodyPublishers.ofString(body))));
+    }
+
+    List<HttpResponse<String>> responses = appends.stream().map(CompletableFuture::join).toList();
+
+    assertThat(responses)
+        .allSatisfy(response -> assertThat(response.body()).contains("\"last_sequence\":3"));
+    List<Integer> statuses = responses.stream().map(HttpResponse::statusCode).toList();
+    assertThat(statuses).containsExactlyInAnyOrder(200, 409, 409);
+    String winner = Integer.toString(statuses.indexOf(200));
+    for (int node = 0; node < 3; node++) {
+      assertThat(page(node, key).path("records"))
+          .map(record -> record.path("value").toString())
+          .containsExactly(winner, "null", winner);
+    }
+    assertThat(page(0, key + "?from=last").findValuesAsText("sequence")).containsExactly("3");
+    assertThat(page(0, key + "?max=2").path("next").asInt()).isEqualTo(3);
+    assertThat(rest.get(0, key + "?max=0").body()).endsWith("\"last_sequence\":3,\"records\":[]}");
+    assertThat(page(0, "/topics/seats/keys/Um93fDE0L0M?key_format=binary")).isEqualTo(page(0, key));
+    int other = 1 - page(0, key).path("partition").asInt();
+    assertThat(page(0, key + "?partition=" + other).path("records")).isEmpty();
+    assertThat(append(key + "?expected_sequence=0&partition=" + other, "1").body())
+        .isEqualTo("{\"partition\":%d,\"offset\":0,\"last_sequence\":1}", other);
+  }
+
+  @Test
+  void aReadByKeyDecodesSchemas() throws Exception {
+    createIndexed("typed-keys");
+    String key = "/topics/typed-keys/keys/k";
+    String body = "{\"value_schema\":\"\\\"int\\\"\",\"records\":[{\"value\":7}]}";
+
+    HttpResponse<String> appended =
+        rest.post(0, key + "?expected_sequence=0", EmbeddedFormat.typeOf("avro"), body);
+
+    assertThat(appended.statusCode()).as(appended.body()).isEqualTo(200);
+    assertThat(page(1, key).at("/records/0/value").asInt()).isEqualTo(7);
+  }
+
+  @Test
+  void aPageOfAKeyEndsWhenItsJsonIsLarge() throws Exception {
+    createIndexed("pages");
+    String key = "/topics/pages/keys/k";
+    append(key + "?expected_sequence=0", '"' + "x".repeat(800_000) + '"');
+    append(key + "?expected_sequence=1", "1");
+
+    JsonNode first = page(1, key + "?format=binary");
+    JsonNode second = page(2, key + "?format=binary&from=" + first.path("next"));
+
+    assertThat(first.findValuesAsText("sequence")).containsExactly("1");
+    assertThat(second.findValuesAsText("valueBase64")).containsExactly("MQ==");
+    assertThat(second.has("next")).isFalse();
+    assertThat(append(key + "?expected_sequence=2", '"' + "x".repeat(1_100_000) + '"').statusCode())
+        .isEqualTo(413);
+  }
+
+  @Test
+  void ordinaryWritesToAnIndexedTopicExplainTheirRejection() throws Exception {
+    createIndexed("journal");
+    String first =
+        "{\"records\":[{\"key\":1,\"value\":\"tea\",\"headers\":[{\"key\":\"ritsem.expected.sequence\",\"value\":\"MA==\"}]}]}";
+    String console = rest.url(0).replace("/kafka", "/api");
+
+    HttpResponse<String> plain = rest.post(0, "/topics/journal/records?key=1", "text/plain", "a");
+    assertThat(plain.statusCode()).isEqualTo(422);
+    assertThat(plain.body()).contains("one header ritsem.expected.sequence");
+    assertThat(rest.post(0, "/topics/journal", JSON_RECORDS, first).body())
+        .contains("\"offset\":0");
+    assertThat(rest.post(0, "/topics/journal", JSON_RECORDS, first).body())
+        .contains("last sequence number is 1");
+    assertThat(page(0, "/topics/journal/keys/1").at("/records/0/value").asText()).isEqualTo("tea");
+    // The console learns of a new topic with its next reading of the cluster.
+    awaitAsserted(
+        () ->
+            assertThat(
+                    RestCluster.send(
+                            HttpRequest.newBuilder(URI.create(console + "/records/journal")))
+                        .body())
+                .contains("tea"));
+    assertThat(
+            RestCluster.send(
+                    HttpRequest.newBuilder(URI.create(console + "/topics/journal/records"))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString("{\"value\":\"1\"}")))
+                .body())
+        .contains("one header ritsem.expected.sequence")
+        .doesNotContain("RecordError");
+    HttpRequest.Builder empty =
+        HttpRequest.newBuilder(URI.create(console + "/topics/journal/records")).DELETE();
+    assertThat(RestCluster.send(empty).body()).contains("has a key index");
+    HttpRequest.Builder grow =
+        HttpRequest.newBuilder(URI.create(console + "/topics/journal/partitions"))
+            .POST(HttpRequest.BodyPublishers.ofString("{\"partitions\":9}"));
+    assertThat(RestCluster.send(grow).body())
+        .contains("has a key index")
+        .doesNotContain("larger number");
+  }
+
+  private static void createIndexed(String topic) {
+    rest.cluster().createTopic(topic, 2, 3, Map.of("ritsem.key.index", "true"));
+    for (int node : List.of(0, 1, 2)) {
+      awaitAsserted(() -> page(node, "/topics/" + topic + "/keys/unused"));
+    }
+  }
+
+  private static HttpResponse<String> append(String path, String value) throws Exception {
+    return rest.post(0, path, JSON_RECORDS, "{\"records\":[{\"value\":" + value + "}]}");
+  }
+
+  private static JsonNode page(int node, String path) throws Exception {
+    HttpResponse<String> response = rest.get(node, path);
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    return JSON.readTree(response.body());
   }
 
   @Test

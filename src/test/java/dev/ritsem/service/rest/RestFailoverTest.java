@@ -47,6 +47,33 @@ class RestFailoverTest {
     }
   }
 
+  @Test
+  @Tag("nightly")
+  void appendsAndReadsByKeyContinueWithTheNextLeader() throws Exception {
+    try (RestCluster rest = new RestCluster()) {
+      rest.cluster()
+          .createTopic(
+              "seats", 1, 3, Map.of("min.insync.replicas", "2", "ritsem.key.index", "true"));
+      int node = rest.follower("seats", 0);
+      String key = "/topics/seats/keys/14C";
+      CompletableFuture<Integer> killed = new CompletableFuture<>();
+      for (int i = 0; i < REQUESTS; i++) {
+        if (i == REQUESTS / 3) {
+          killed = Background.supply(() -> rest.cluster().killLeader("seats", 0));
+        }
+        HttpResponse<String> appended =
+            rest.post(
+                node,
+                key + "?expected_sequence=" + i,
+                "application/json",
+                "{\"records\":[{\"value\":%d}]}".formatted(i));
+        assertThat(appended.body()).contains("\"offset\":" + i + ",");
+        assertThat(rest.get(node, key + "?from=last").body()).contains("\"value\":" + i + ",");
+      }
+      killed.get(60, TimeUnit.SECONDS);
+    }
+  }
+
   private static void write(RestCluster rest, int node, int request) throws Exception {
     String records =
         IntStream.range(request * RECORDS, (request + 1) * RECORDS)

@@ -96,6 +96,40 @@ class RestPermissionsTest {
   }
 
   @Test
+  void appendsAndReadsByKeyNeedAclsAndCountTowardQuotas() throws Exception {
+    admin
+        .createTopics(List.of(topic("seats").configs(Map.of("ritsem.key.index", "true"))))
+        .all()
+        .get(LIMIT_S, TimeUnit.SECONDS);
+    String key = "/topics/seats/keys/14C";
+    String append = key + "?expected_sequence=0";
+    String body = "{\"records\":[{\"value\":\"%s\"}]}".formatted("x".repeat(100_000));
+    assertThat(post(append, body).statusCode()).isEqualTo(403);
+    assertThat(get("/topics/missing/keys/14C").statusCode()).isEqualTo(403);
+
+    allow(AclOperation.WRITE, "seats");
+    awaitAsserted(() -> assertThat(post(append, body).statusCode()).isEqualTo(200));
+    assertThat(get(key).statusCode()).isEqualTo(403);
+
+    allow(AclOperation.READ, "seats");
+    awaitAsserted(() -> assertThat(get(key).statusCode()).isEqualTo(200));
+
+    admin
+        .alterClientQuotas(
+            List.of(
+                new ClientQuotaAlteration(
+                    new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "ada")),
+                    List.of(
+                        new ClientQuotaAlteration.Op("producer_byte_rate", 1_000.0),
+                        new ClientQuotaAlteration.Op("consumer_byte_rate", 1_000.0)))))
+        .all()
+        .get(LIMIT_S, TimeUnit.SECONDS);
+    awaitAsserted(
+        () -> assertThat(post(append, body).statusCode()).as("conflicts count too").isEqualTo(429));
+    awaitAsserted(() -> assertThat(get(key).statusCode()).isEqualTo(429));
+  }
+
+  @Test
   void positionsDoNotTellWhichTopicsExist() throws Exception {
     admin
         .createAcls(

@@ -1,0 +1,113 @@
+package dev.ritsem.service.rest;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.ritsem.browse.FoundRecord;
+import dev.ritsem.calls.KeyPage;
+import dev.ritsem.calls.KeyRead;
+import dev.ritsem.http.HttpReply;
+import dev.ritsem.record.LogRecord;
+import dev.ritsem.record.RecordHeader;
+import dev.ritsem.registryclient.SchemaDecoder;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response to a read by key. Values and headers have the form of a {@link ReadableRecord}.
+ *
+ * @param schemas null to return all values in Base64
+ */
+record KeyPageReply(KeyRead read, @Nullable SchemaDecoder schemas) {
+  /** A page ends at this size, because a schema can expand a few bytes into much more JSON. */
+  static final int PAGE_BYTES = 1_000_000;
+
+  /** Decoding takes several times a value's size, so larger values are returned in Base64. */
+  private static final int DECODED_BYTES_MAX = 4_000_000;
+
+  private static final int OK = 200;
+  private static final JsonFactory JSON = new JsonFactory();
+
+  /** The bytes that count toward the reader's quota. */
+  long storedBytes(KeyPage page) {
+    return read.key().length
+        + page.records().stream()
+            .mapToLong(record -> logRecord(record, record.value()).bytesInMemory())
+            .sum();
+  }
+
+  /** Writes the page, and writes it again if it needs schemas that were not cached. */
+  CompletionStage<HttpReply> of(KeyPage page, Executor threads) {
+    Set<Integer> missing = new TreeSet<>();
+    HttpReply reply = write(page, missing);
+    return schemas == null || missing.isEmpty()
+        ? CompletableFuture.completedFuture(reply)
+        : schemas.read(missing).thenApplyAsync(done -> write(page, missing), threads);
+  }
+
+  private HttpReply write(KeyPage page, Set<Integer> missing) {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    try (JsonGenerator json = JSON.createGenerator(body)) {
+      json.writeStartObject();
+      json.writeNumberField("partition", read.partition());
+      json.writeNumberField("last_sequence", page.lastSequence());
+      json.writeArrayFieldStart("records");
+      long reached = page.lastSequence();
+      for (int i = 0; i < page.records().size() && body.size() < PAGE_BYTES; i++) {
+        write(json, page.records().get(i), missing);
+        reached = page.records().get(i).sequence();
+      }
+      json.writeEndArray();
+      if (reached < page.lastSequence()) {
+        json.writeNumberField("next", reached + 1);
+      }
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot write JSON", e);
+    }
+    return new HttpReply.Document(
+        OK, HttpReply.JSON, ByteBuffer.wrap(body.toByteArray()), Map.of());
+  }
+
+  private void write(JsonGenerator json, KeyPage.KeyRecord stored, Set<Integer> missing)
+      throws IOException {
+    byte[] value = stored.value();
+    boolean raw = value != null && (schemas == null || value.length > DECODED_BYTES_MAX);
+    LogRecord record = logRecord(stored, raw ? null : value);
+    FoundRecord readable =
+        FoundRecord.of(
+            new TopicPartition(read.topic(), read.partition()), record, schemas, missing);
+    json.writeStartObject();
+    json.writeNumberField("sequence", stored.sequence());
+    json.writeNumberField("offset", stored.offset());
+    json.writeNumberField("timestamp", stored.timestamp());
+    if (raw) {
+      json.writeBinaryField("valueBase64", value);
+    } else {
+      ReadableRecord.writeValue(json, record, readable);
+    }
+    ReadableRecord.writeHeaders(json, record, readable);
+    json.writeEndObject();
+  }
+
+  private static LogRecord logRecord(KeyPage.KeyRecord record, byte @Nullable [] value) {
+    return new LogRecord(
+        record.offset(),
+        record.timestamp(),
+        null,
+        Utils.wrapNullable(value),
+        record.headers().stream()
+            .map(header -> new RecordHeader(header.key(), Utils.wrapNullable(header.value())))
+            .toList());
+  }
+}

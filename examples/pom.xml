@@ -21,12 +21,20 @@
     <assertj.version>3.27.6</assertj.version>
   </properties>
 
+  <!-- Akka and Jackson each require one version for all their modules. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>dev.ritsem</groupId>
-        <artifactId>ritsem-bom</artifactId>
-        <version>${ritsem.version}</version>
+        <groupId>com.typesafe.akka</groupId>
+        <artifactId>akka-bom_2.13</artifactId>
+        <version>2.8.5</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>2.18.12</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -34,10 +42,34 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- Only the shopping cart needs these four. -->
     <dependency>
-      <groupId>dev.ritsem</groupId>
-      <artifactId>ritsem</artifactId>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-serialization-jackson_2.13</artifactId>
+      <exclusions>
+        <!-- Ritsem brings a newer release of the same classes, under another group ID. -->
+        <exclusion>
+          <groupId>org.lz4</groupId>
+          <artifactId>lz4-java</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
+    <dependency>
+      <groupId>com.lightbend.akka</groupId>
+      <artifactId>akka-projection-eventsourced_2.13</artifactId>
+      <version>1.4.0</version>
+    </dependency>
+    <dependency>
+      <groupId>com.lightbend.akka</groupId>
+      <artifactId>akka-projection-jdbc_2.13</artifactId>
+      <version>1.4.0</version>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>2.3.232</version>
+    </dependency>
+
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -52,6 +84,36 @@
     </dependency>
   </dependencies>
 
+  <profiles>
+    <!-- Always active, except in examples/run, which already has Ritsem's jars and downloads only the others. -->
+    <profile>
+      <id>ritsem</id>
+      <activation>
+        <property>
+          <name>!ritsem.provided</name>
+        </property>
+      </activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>dev.ritsem</groupId>
+            <artifactId>ritsem-bom</artifactId>
+            <version>${ritsem.version}</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+
+      <dependencies>
+        <dependency>
+          <groupId>dev.ritsem</groupId>
+          <artifactId>ritsem</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+
   <build>
     <plugins>
       <plugin>
@@ -61,6 +123,11 @@
         <configuration>
           <parameters>true</parameters>
         </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.9.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

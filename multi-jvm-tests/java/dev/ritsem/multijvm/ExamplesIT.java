@@ -22,11 +22,13 @@ class ExamplesIT {
 
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
-  /** The end of what each example prints. */
+  /** Part of what each example prints. */
   private static final Map<String, String> RESULTS =
       Map.of(
           "revenue",
           "closed: {\"customer\":\"Anna\",\"cents\":350}",
+          "shopping-cart",
+          "Sold so far: {jam=1, scones=4, tea=3}",
           "word-count",
           "3 it",
           "sessions",

@@ -64,7 +64,9 @@ public final class Run {
   public static void main(String[] arguments) throws Exception {
     Example example = arguments.length == 1 ? EXAMPLES.get(arguments[0]) : null;
     if (example == null) {
-      System.err.println("examples/run NAME, with one of " + String.join(", ", EXAMPLES.keySet()));
+      // The shopping cart has its own main class, because it needs more libraries.
+      String names = String.join(", ", EXAMPLES.keySet()) + ", shopping-cart";
+      System.err.println("examples/run NAME, with one of " + names);
       System.exit(2);
       return;
     }

@@ -81,6 +81,19 @@ class PersistencePluginsTest {
   }
 
   @Test
+  void aMisspelledSettingDoesNotSelectTheDefaultJournal(RitsemCluster cluster) {
+    ActorTestKit misspelled =
+        ActorTestKit.create(Diary.config(cluster, "ritsem.persistence.topics = own"));
+    try {
+      assertThatThrownBy(() -> RitsemReadJournal.get(misspelled.system()))
+          .hasStackTraceContaining("Unknown setting ritsem.persistence.topics")
+          .hasStackTraceContaining("did you mean topic?");
+    } finally {
+      misspelled.shutdownTestKit();
+    }
+  }
+
+  @Test
   void tagsAndUnserializableEventsFailTheWholeWrite() {
     assertThatThrownBy(() -> recover("invalid").write("a", new Tagged("b", Set.of("tag"))))
         .hasMessageContaining("does not support tags");

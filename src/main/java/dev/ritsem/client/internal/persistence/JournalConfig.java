@@ -2,6 +2,7 @@ package dev.ritsem.client.internal.persistence;
 
 import akka.actor.ActorSystem;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValue;
 import dev.ritsem.client.AdminSettings;
 import dev.ritsem.client.ConsumerKeys;
 import dev.ritsem.client.ConsumerSettings;
@@ -10,7 +11,10 @@ import dev.ritsem.client.ProducerSettings;
 import dev.ritsem.client.internal.ClientBlock;
 import dev.ritsem.client.internal.ClientConfig;
 import dev.ritsem.client.transport.Connector;
+import dev.ritsem.config.NearestName;
+import dev.ritsem.config.SettingsException;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -18,12 +22,31 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** The settings in a block with the layout of {@code ritsem.persistence}. */
 record JournalConfig(JournalTopics topics, Config client, Optional<Connector> connector) {
+  private static final Set<String> NAMES =
+      Set.of("topic", "partitions", "client", "journal", "snapshot-store", "query");
+
   static JournalConfig of(ActorSystem system, String path, Optional<Connector> connector) {
     Config block = system.settings().config().getConfig(path);
+    block.root().forEach((name, value) -> checkName(path, name, value));
     return new JournalConfig(
         new JournalTopics(block.getString("topic"), block.getInt("partitions")),
         block.getConfig("client").withFallback(ClientBlock.of(system)),
         connector);
+  }
+
+  /** An ignored topic or address would send the events to the wrong journal. */
+  private static void checkName(String path, String name, ConfigValue value) {
+    if (!NAMES.contains(name)) {
+      throw new SettingsException(
+          "Unknown setting %s.%s (%s); %s"
+              .formatted(
+                  path,
+                  name,
+                  value.origin().description(),
+                  NearestName.of(name, NAMES)
+                      .map("did you mean %s?"::formatted)
+                      .orElse("connection settings belong in ritsem.client")));
+    }
   }
 
   /** Always idempotent: compaction would remove the referenced copy of a duplicated snapshot. */

@@ -50,6 +50,7 @@ import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.admin.TransactionDescription;
@@ -304,6 +305,13 @@ public final class Admin implements AutoCloseable {
       Collection<String> groupIds) {
     KafkaClients.requireCurrent("Describing groups");
     return groups.describe(groupIds);
+  }
+
+  /** Describes streams groups by name, and omits unknown ones. Requires kafka-clients 4.4. */
+  public CompletionStage<Map<String, StreamsGroupDescription>> describeStreamsGroups(
+      Collection<String> groupIds) {
+    KafkaClients.requireStreamsGroups();
+    return groups.describeStreams(groupIds);
   }
 
   /** The committed offsets of a group: in each partition that of the next record to read. */

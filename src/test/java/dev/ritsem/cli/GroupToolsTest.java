@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
 import akka.actor.ActorSystem;
+import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.cli.tool.ExitCode;
@@ -11,7 +12,11 @@ import dev.ritsem.client.Consumer;
 import dev.ritsem.client.ConsumerSettings;
 import dev.ritsem.client.DrainingControl;
 import dev.ritsem.client.Subscriptions;
+import dev.ritsem.client.state.StateSettings;
+import dev.ritsem.client.state.StatefulApplication;
+import dev.ritsem.client.state.Topic;
 import dev.ritsem.testkit.BootstrapServers;
+import dev.ritsem.testkit.RitsemCluster;
 import dev.ritsem.testkit.RitsemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +32,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -244,6 +250,54 @@ class GroupToolsTest {
 
     assertThat(client("groups", "--describe", "--group", "workers").err())
         .contains("'workers' is a share group");
+  }
+
+  @Test
+  @Tag("nightly")
+  void aStreamsGroupShowsItsLagAndMembersAndIsNotResetWhileRunning(RitsemCluster cluster)
+      throws Exception {
+    fill("streamed", 20);
+    client(
+        "configs",
+        "--alter",
+        "--group",
+        "stateful",
+        "--add-config",
+        "streams.initial.rebalance.delay.ms=0");
+    StatefulApplication running =
+        StatefulApplication.start(
+            StateSettings.create("stateful").withBootstrapServers(servers),
+            app ->
+                app.add(app.source(Topic.ofBytes("streamed")).toMat(Sink.ignore(), Keep.right())),
+            cluster.system());
+    try {
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(WAIT_SECONDS))
+          .until(() -> running.tasks().size() == 2);
+
+      assertThat(
+              client("groups", "--describe", "--group", "stateful", "--members", "--verbose").out())
+          .contains("streamed:0,1");
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(WAIT_SECONDS))
+          .untilAsserted(
+              () ->
+                  assertThat(client("groups", "--describe", "--group", "stateful").out())
+                      .containsPattern("stateful +streamed +1 +(\\d+) +\\1 +0 "));
+      assertThat(
+              client(
+                      "groups",
+                      "--reset-offsets",
+                      "--group",
+                      "stateful",
+                      "--all-topics",
+                      "--to-earliest",
+                      "--execute")
+                  .err())
+          .contains("Stable");
+    } finally {
+      running.shutdown().toCompletableFuture().get(WAIT_SECONDS, TimeUnit.SECONDS);
+    }
   }
 
   @Test

@@ -85,8 +85,7 @@ record GroupReport(
   }
 
   private static CompletionStage<Part> request(Admin admin, List<String> ids, boolean offsets) {
-    return admin
-        .describeConsumerGroups(ids)
+    return GroupLookup.describe(admin, ids)
         .thenCompose(
             groups ->
                 offsets

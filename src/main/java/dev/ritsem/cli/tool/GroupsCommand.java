@@ -5,7 +5,6 @@ import dev.ritsem.model.ShellWords;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -291,19 +290,14 @@ public final class GroupsCommand extends RitsemCommand {
     }
   }
 
-  /** Share and streams groups are in the list, so they do exist. */
+  /** Share groups are in the list, so they do exist. */
   private void tellMissing(ClientSession session, PartialResponses responses, Set<String> groups) {
     Map<String, GroupType> types = new HashMap<>();
     GroupScope.list(session, responses, Set.of(), Set.of())
         .forEach(group -> group.type().ifPresent(type -> types.put(group.groupId(), type)));
     for (String group : groups) {
-      GroupType type = types.get(group);
-      if (type == GroupType.SHARE || type == GroupType.STREAMS) {
-        String name = type.toString().toLowerCase(Locale.ROOT);
-        err()
-            .printf(
-                "Error: '%s' is a %s group; describe it with kafka-%s-groups.%n",
-                group, name, name);
+      if (types.get(group) == GroupType.SHARE) {
+        err().printf("Error: '%s' is a share group; describe it with kafka-share-groups.%n", group);
       } else {
         tellMissing(group);
       }

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,13 +130,12 @@ final class OffsetResetting {
 
   /** Members do not read changed offsets, so the group must not have any. */
   private boolean isInactive(String group) {
-    GroupState now;
-    try {
-      now = session.request(admin -> admin.describeConsumerGroup(group)).groupState();
-    } catch (GroupIdNotFoundException e) {
+    var found = session.request(admin -> GroupLookup.describe(admin, List.of(group))).get(group);
+    if (found == null) {
       // The first commit creates the group.
       return true;
     }
+    GroupState now = found.groupState();
     if (now == GroupState.EMPTY || now == GroupState.DEAD) {
       return true;
     }

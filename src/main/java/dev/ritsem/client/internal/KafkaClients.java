@@ -49,6 +49,14 @@ public final class KafkaClients {
     }
   }
 
+  /** Checks that the application has the types that describe a streams group. */
+  public static void requireStreamsGroups() {
+    if (!has("org.apache.kafka.clients.admin.StreamsGroupTopologyDescription")) {
+      throw new SettingsException(
+          "Describing streams groups needs kafka-clients 4.4 or later on the class path");
+    }
+  }
+
   /**
    * The same error as an instance of the application's class. The artifact has private copies of
    * the errors that are newer than 3.3, which applications cannot catch by their type.

@@ -20,11 +20,13 @@ import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.internals.AlterConsumerGroupOffsetsHandler;
 import org.apache.kafka.clients.admin.internals.CoordinatorKey;
 import org.apache.kafka.clients.admin.internals.DeleteConsumerGroupOffsetsHandler;
 import org.apache.kafka.clients.admin.internals.DeleteConsumerGroupsHandler;
 import org.apache.kafka.clients.admin.internals.DescribeConsumerGroupsHandler;
+import org.apache.kafka.clients.admin.internals.DescribeStreamsGroupsHandler;
 import org.apache.kafka.clients.admin.internals.ListConsumerGroupOffsetsHandler;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
@@ -143,6 +145,21 @@ public final class ClusterGroups {
                       groups.values().removeIf(group -> group.groupState() == GroupState.DEAD);
                       return groups;
                     }));
+  }
+
+  /** Returns the streams groups that exist, by name. */
+  public CompletionStage<Map<String, StreamsGroupDescription>> describeStreams(
+      Collection<String> groupIds) {
+    return retries.run(
+        "Describing " + name(groupIds),
+        () ->
+            cluster
+                .atCoordinators(
+                    CoordinatorType.GROUP,
+                    groupIds,
+                    () -> new DescribeStreamsGroupsHandler(false, false, LOG))
+                .thenApply(
+                    responses -> byName(responses.without(GroupIdNotFoundException.class).all())));
   }
 
   private static String name(Collection<String> groupIds) {

@@ -318,6 +318,22 @@ class StatefulApplicationTest {
   }
 
   @Test
+  void aFailingFunctionNamesTheOffsetsOfItsBatch() {
+    test.send("a", 0);
+
+    assertFails(
+        test.start(
+            test.settings,
+            app ->
+                app.add(
+                    app.source(test.in)
+                        .map(record -> record.withValue(1 / record.value()))
+                        .to(app.sink(test.out)))),
+        "/ by zero",
+        test.in.name() + " at offsets 0 to 0");
+  }
+
+  @Test
   void aCallThatNeverCompletesIsAnError() {
     test.send("a", 1);
 

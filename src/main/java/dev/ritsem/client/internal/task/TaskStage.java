@@ -6,10 +6,14 @@ import dev.ritsem.client.internal.state.StateQuery;
 import dev.ritsem.client.internal.state.TaskBatch;
 import dev.ritsem.client.internal.store.Store;
 import dev.ritsem.client.state.TaskStatus;
+import dev.ritsem.model.CompletionCause;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /** The shell of a {@link TaskCore}, which materializes the application's graph for each batch. */
@@ -46,9 +50,34 @@ final class TaskStage extends CoreStage<TaskCore> {
                   if (failure == null) {
                     tell(core -> done.accept(result));
                   } else {
-                    tell(core -> stop(failure));
+                    tell(core -> stop(failed(batch, CompletionCause.of(failure))));
                   }
                 });
+  }
+
+  /** Names the input, so that the user can find or skip the record. */
+  private KafkaException failed(TaskBatch batch, Throwable cause) {
+    List<String> input = new ArrayList<>();
+    batch
+        .records()
+        .forEach(
+            (topic, records) -> {
+              if (!records.isEmpty()) {
+                input.add(
+                    "%s at offsets %d to %d"
+                        .formatted(
+                            topic,
+                            records.get(0).offset(),
+                            records.get(records.size() - 1).offset()));
+              }
+            });
+    return new KafkaException(
+        "The graph of partition %d failed on %s: %s"
+            .formatted(
+                partition,
+                input.isEmpty() ? "a batch without input" : String.join(" and ", input),
+                cause),
+        cause);
   }
 
   void onHeartbeat(Optional<GroupMemberIdentity> member, boolean isActive) {

@@ -105,8 +105,11 @@ final class TaskTakeover extends CompositeCore {
 
   private String activity() {
     return marked
-        ? "restoring %s: offset %d of %d"
-            .formatted(follower.changelog(), store.position(), follower.endOffset())
+        ? "restoring %s: offset %d of at least %d"
+            .formatted(
+                follower.changelog(),
+                store.position(),
+                Math.max(store.position(), follower.endOffset()))
         : "waiting for the transaction and group coordinators";
   }
 

@@ -65,7 +65,7 @@ public final class AvroSerde {
 
   private record AvroPayloads<T extends GenericContainer>(
       Class<T> valueType, Schema own, GenericData model, RegistryClient client)
-      implements SchemaPayload<T> {
+      implements SerdeFormat<T> {
     @Override
     public SchemaType type() {
       return SchemaType.AVRO;

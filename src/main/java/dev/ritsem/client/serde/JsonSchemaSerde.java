@@ -31,7 +31,7 @@ public final class JsonSchemaSerde {
 
   private record JsonPayloads<T>(
       JsonSerde<T> json, String text, List<SchemaImport> imports, RegistryClient client)
-      implements SchemaPayload<T> {
+      implements SerdeFormat<T> {
     @Override
     public SchemaType type() {
       return SchemaType.JSON;

@@ -68,7 +68,7 @@ public final class ProtobufSerde {
   }
 
   private record ProtobufPayloads<T extends Message>(T prototype, SchemaRegistry registry)
-      implements SchemaPayload<T> {
+      implements SerdeFormat<T> {
     @Override
     public SchemaType type() {
       return SchemaType.PROTOBUF;

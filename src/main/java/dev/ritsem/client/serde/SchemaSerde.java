@@ -1,8 +1,8 @@
 package dev.ritsem.client.serde;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.ritsem.client.serde.SchemaPayload.PayloadReader;
-import dev.ritsem.client.serde.SchemaPayload.PayloadWriter;
+import dev.ritsem.client.serde.SerdeFormat.PayloadReader;
+import dev.ritsem.client.serde.SerdeFormat.PayloadWriter;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.LruCache;
 import dev.ritsem.registryclient.RegistryException;
@@ -38,7 +38,7 @@ public final class SchemaSerde<T> implements Serde<T> {
   /** How long an ID counts as unknown. The next registration may be given that ID. */
   private static final long UNKNOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final SchemaPayload<T> format;
+  private final SerdeFormat<T> format;
   private final SchemaRegistry registry;
   private final String subjectSuffix;
   private final LruCache<String, CompletableFuture<PayloadWriter<T>>> writers =
@@ -60,11 +60,11 @@ public final class SchemaSerde<T> implements Serde<T> {
     }
   }
 
-  SchemaSerde(SchemaPayload<T> format, SchemaRegistry registry) {
+  SchemaSerde(SerdeFormat<T> format, SchemaRegistry registry) {
     this(format, registry, "-value");
   }
 
-  private SchemaSerde(SchemaPayload<T> format, SchemaRegistry registry, String subjectSuffix) {
+  private SchemaSerde(SerdeFormat<T> format, SchemaRegistry registry, String subjectSuffix) {
     this.format = format;
     this.registry = registry;
     this.subjectSuffix = subjectSuffix;

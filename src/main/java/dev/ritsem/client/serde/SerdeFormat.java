@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** The bytes after the schema ID. Creating a writer or reader may block; using it does not. */
-interface SchemaPayload<T> {
+interface SerdeFormat<T> {
   /** A thread-safe encoder. */
   interface PayloadWriter<T> {
     byte[] write(String topic, T value) throws IOException;

@@ -244,12 +244,19 @@ public final class RecordIterator implements Iterator<LogRecord>, AutoCloseable 
         records.skip(records.readVarint());
         continue;
       }
-      String key = StandardCharsets.UTF_8.decode(read(keyLength, partMax())).toString();
+      String key = text(read(keyLength, partMax()));
       ByteBuffer value = readBytes(partMax());
       headers.add(new RecordHeader(key, value));
       keptBytes += key.length() + (value == null ? 0 : value.remaining());
     }
     return headers;
+  }
+
+  /** Avoids {@code Charset.decode}, which looks up a decoder and copies the text twice. */
+  private static String text(ByteBuffer utf8) {
+    byte[] bytes = new byte[utf8.remaining()];
+    utf8.get(bytes);
+    return new String(bytes, StandardCharsets.UTF_8);
   }
 
   private static WireException corrupt(RecordBatch batch, @Nullable String reason) {

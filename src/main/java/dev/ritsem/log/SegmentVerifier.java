@@ -125,8 +125,15 @@ final class SegmentVerifier {
   long verifyWindow(DiskFile file, int from, long firstOffset, long until) throws IOException {
     position = from;
     nextOffset = firstOffset;
+    // A scanner fills its buffer, and a read by key needs only one batch.
+    ByteBuffer buffer = ScanBuffer.ofThisThread().clear();
+    long readBytes = Math.max(0, until - from) + BatchScanner.HEADERS_BUFFER_BYTES;
     BatchScanner batches =
-        new BatchScanner(file, from, bounds.sizeInBytes(), ScanBuffer.ofThisThread());
+        new BatchScanner(
+            file,
+            from,
+            bounds.sizeInBytes(),
+            buffer.slice(0, (int) Math.min(buffer.capacity(), readBytes)));
     boolean intact = acceptUpTo(batches, Math.min(until, bounds.sizeInBytes()));
     long confirmed = nextOffset;
     intact =

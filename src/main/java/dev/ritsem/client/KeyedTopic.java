@@ -125,10 +125,7 @@ public final class KeyedTopic<K, V> implements AutoCloseable {
   public CompletionStage<Appended> appendEntries(
       K key, long expectedSequence, List<Entry<V>> entries) {
     List<Entry<V>> copy = List.copyOf(entries);
-    return withSchemas(
-        () ->
-            client.append(
-                serializeKey(key), expectedSequence, copy.stream().map(this::serialize).toList()));
+    return withSchemas(() -> client.append(serializeKey(key), expectedSequence, serialize(copy)));
   }
 
   /**
@@ -201,10 +198,14 @@ public final class KeyedTopic<K, V> implements AutoCloseable {
     return bytes;
   }
 
-  private Entry<byte[]> serialize(Entry<V> entry) {
-    Headers headers = new RecordHeaders(new ArrayList<>(entry.headers()));
-    byte[] value = config.valueSerializer().serialize(topic, headers, entry.value());
-    return new Entry<>(value, List.of(headers.toArray()));
+  private List<Entry<byte[]>> serialize(List<Entry<V>> entries) {
+    List<Entry<byte[]>> serialized = new ArrayList<>(entries.size());
+    for (Entry<V> entry : entries) {
+      Headers headers = new RecordHeaders(new ArrayList<>(entry.headers()));
+      byte[] value = config.valueSerializer().serialize(topic, headers, entry.value());
+      serialized.add(new Entry<>(value, List.of(headers.toArray())));
+    }
+    return serialized;
   }
 
   private Stored<V> deserialize(Stored<byte[]> record) {

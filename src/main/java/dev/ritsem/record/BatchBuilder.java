@@ -145,6 +145,25 @@ public final class BatchBuilder implements AutoCloseable {
       @Nullable ByteBuffer key,
       @Nullable ByteBuffer value,
       List<RecordHeader> headers) {
+    try {
+      write(timestampMs, key, value, headers);
+    } catch (IOException e) {
+      // The target is memory, so the codec has failed.
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Adds a record that is already encoded. */
+  public void append(long timestampMs, RecordBody body) {
+    try {
+      beginRecord(timestampMs, body.bytes().length);
+      records.write(body.bytes());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void beginRecord(long timestampMs, long bodyBytes) throws IOException {
     if (built) {
       throw new IllegalStateException("cannot append records to a batch that is already built");
     }
@@ -154,12 +173,10 @@ public final class BatchBuilder implements AutoCloseable {
     if (count == 0) {
       baseTimestamp = timestampMs;
     }
-    try {
-      write(timestampMs - baseTimestamp, key, value, headers);
-    } catch (IOException e) {
-      // The target is memory, so the codec has failed.
-      throw new UncheckedIOException(e);
-    }
+    long timestampDelta = timestampMs - baseTimestamp;
+    long length = 1L + Varints.sizeOf(timestampDelta) + Varints.sizeOf(count) + bodyBytes;
+    prefix.write(Math.toIntExact(length), (byte) 0, timestampDelta, count, records);
+    uncompressedBytes += Varints.sizeOf((int) length) + length;
     maxTimestamp = Math.max(maxTimestamp, timestampMs);
     count++;
   }
@@ -216,20 +233,19 @@ public final class BatchBuilder implements AutoCloseable {
   }
 
   private void write(
-      long timestampDelta,
+      long timestampMs,
       @Nullable ByteBuffer key,
       @Nullable ByteBuffer value,
       List<RecordHeader> headers)
       throws IOException {
     byte[][] headerKeys = new byte[headers.size()][];
-    long length = 1L + Varints.sizeOf(timestampDelta) + Varints.sizeOf(count);
-    length += sizeOfBytes(key) + sizeOfBytes(value) + Varints.sizeOf(headers.size());
+    long length = sizeOfBytes(key) + sizeOfBytes(value) + Varints.sizeOf(headers.size());
     for (int i = 0; i < headerKeys.length; i++) {
       headerKeys[i] = headers.get(i).key().getBytes(StandardCharsets.UTF_8);
       length += Varints.sizeOf(headerKeys[i].length) + headerKeys[i].length;
       length += sizeOfBytes(headers.get(i).value());
     }
-    prefix.write(Math.toIntExact(length), (byte) 0, timestampDelta, count, records);
+    beginRecord(timestampMs, length);
     writeBytes(key);
     writeBytes(value);
     writeVarint(headerKeys.length);
@@ -238,7 +254,6 @@ public final class BatchBuilder implements AutoCloseable {
       records.write(headerKeys[i]);
       writeBytes(headers.get(i).value());
     }
-    uncompressedBytes += Varints.sizeOf((int) length) + length;
   }
 
   private void writeBytes(@Nullable ByteBuffer bytes) throws IOException {

@@ -6,7 +6,7 @@ import java.io.OutputStream;
 /** The fields that each record begins with, written through one small array that is used again. */
 final class RecordPrefix {
   /** Length, attributes, timestamp delta, offset delta at their longest. */
-  private static final int BYTES_MAX = 5 + 1 + 10 + 5;
+  static final int BYTES_MAX = 5 + 1 + 10 + 5;
 
   private final byte[] scratch = new byte[BYTES_MAX];
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StageCalls<C> {
   private final AsyncCallback<Consumer<C>> stage;
-  private final Map<Object, CompletableFuture<?>> open = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<?>> open = new ConcurrentHashMap<>();
+  private final AtomicLong asked = new AtomicLong();
   private volatile @Nullable RuntimeException ended;
 
   /**
@@ -31,7 +33,7 @@ public final class StageCalls<C> {
   /** Calls the core, which completes the future. */
   public <T> CompletionStage<T> ask(BiConsumer<C, CompletableFuture<T>> question) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    Object key = new Object();
+    long key = asked.getAndIncrement();
     open.put(key, answer);
     RuntimeException end = ended;
     if (end != null) {

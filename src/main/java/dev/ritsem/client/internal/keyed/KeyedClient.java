@@ -16,15 +16,16 @@ import dev.ritsem.client.internal.StageCalls;
 import dev.ritsem.client.internal.sink.ProducerConfig;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.CompletionCause;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.producer.BufferExhaustedException;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.header.Header;
-import org.jspecify.annotations.Nullable;
 
 /** The thread-safe handle of a running {@link KeyedCore}. It bounds the memory of open calls. */
 public final class KeyedClient {
@@ -38,6 +39,9 @@ public final class KeyedClient {
 
   /** Counted here and not in the core, so that the bound includes the stage's mailbox. */
   private final AtomicLong bytesInUse = new AtomicLong();
+
+  /** Append IDs must differ between clients, even if they start at the same instant. */
+  private final AtomicLong appendIds = new AtomicLong(new SecureRandom().nextLong());
 
   /** The stage failed or its actor system terminated, possibly with requests in flight. */
   private static final class AbortedException extends KafkaException {
@@ -74,46 +78,43 @@ public final class KeyedClient {
           "an append must have 1 to %d records, but has %d"
               .formatted(KeySequences.BATCH_RECORDS_MAX, entries.size()));
     }
-    long bytes = 0;
-    for (Entry<byte[]> entry : entries) {
-      bytes += OVERHEAD_BYTES + key.length + length(entry.value());
-      for (Header header : entry.headers()) {
-        bytes += header.key().length() + length(header.value());
-      }
-    }
-    return this.<Appended>call(
-            bytes, (core, result) -> core.append(key, expected, entries, clock.nowMs(), result))
-        .exceptionallyCompose(
-            failure ->
-                failedFuture(
-                    CompletionCause.of(failure) instanceof AbortedException aborted
-                        ? new UnknownOutcomeException(aborted)
-                        : failure));
-  }
-
-  private static long length(byte @Nullable [] bytes) {
-    return bytes == null ? 0 : bytes.length;
+    EncodedAppend append = EncodedAppend.of(key, expected, appendIds.getAndIncrement(), entries);
+    return call(
+        append.sizeInBytes() + (long) OVERHEAD_BYTES * entries.size(),
+        (core, result) -> core.append(append, clock.nowMs(), result),
+        cause -> cause instanceof AbortedException ? new UnknownOutcomeException(cause) : cause);
   }
 
   public <R> CompletionStage<R> query(byte[] key, LeaderQuery<R> query) {
     return call(
-        OVERHEAD_BYTES + length(key),
-        (core, result) -> core.query(key, query, clock.nowMs(), result));
+        (long) OVERHEAD_BYTES + key.length,
+        (core, result) -> core.query(key, query, clock.nowMs(), result),
+        UnaryOperator.identity());
   }
 
   private <R> CompletionStage<R> call(
-      long bytes, BiConsumer<KeyedCore, CompletableFuture<R>> call) {
+      long bytes,
+      BiConsumer<KeyedCore, CompletableFuture<R>> call,
+      UnaryOperator<Throwable> toFailure) {
     if (bytesInUse.getAndUpdate(used -> used < bytesMax ? used + bytes : used) >= bytesMax) {
       return failedFuture(
           new BufferExhaustedException(
               "open calls occupy all %d bytes of buffer.memory".formatted(bytesMax)));
     }
-    // A copy, because cancelling the original would skip the release of the bytes.
-    return calls
-        .ask(call)
-        .whenComplete((result, failure) -> bytesInUse.addAndGet(-bytes))
-        .toCompletableFuture()
-        .copy();
+    // Not a dependent stage, because cancelling that would skip the release of the bytes.
+    CompletableFuture<R> outcome = new CompletableFuture<>();
+    var unused =
+        calls
+            .ask(call)
+            .handle(
+                (result, failure) -> {
+                  bytesInUse.addAndGet(-bytes);
+                  return failure == null
+                      ? outcome.complete(result)
+                      : outcome.completeExceptionally(
+                          new CompletionException(toFailure.apply(CompletionCause.of(failure))));
+                });
+    return outcome;
   }
 
   /** Completes when all earlier calls have completed. */

@@ -1,7 +1,6 @@
 package dev.ritsem.client.internal.keyed;
 
 import dev.ritsem.client.KeyedTopic.Appended;
-import dev.ritsem.client.KeyedTopic.Entry;
 import dev.ritsem.client.Partitioner;
 import dev.ritsem.client.ProducerKeys;
 import dev.ritsem.client.internal.cluster.ClientCore;
@@ -104,14 +103,8 @@ final class KeyedCore implements ClientCore {
     metadata.want(name);
   }
 
-  void append(
-      byte[] key,
-      long expected,
-      List<Entry<byte[]>> entries,
-      long nowMs,
-      CompletableFuture<Appended> result) {
-    ConditionalAppend append =
-        new ConditionalAppend(key, expected, entries, random.nextLong(), nowMs, result);
+  void append(EncodedAppend encoded, long nowMs, CompletableFuture<Appended> result) {
+    ConditionalAppend append = new ConditionalAppend(encoded, nowMs, result);
     if (append.sizeInBytes() > limits.maxRequestBytes()) {
       append.fail(
           new RecordTooLargeException(

@@ -11,7 +11,6 @@ import dev.ritsem.client.internal.CorePump;
 import dev.ritsem.client.internal.StageCallbacks;
 import dev.ritsem.client.internal.StageCalls;
 import dev.ritsem.client.internal.sink.ProducerConfig;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -56,8 +55,7 @@ final class KeyedStage
 
     @Override
     public void preStart() {
-      // Append IDs must differ between clients, even if they start at the same instant.
-      RandomGenerator random = new SplittableRandom(new SecureRandom().nextLong());
+      RandomGenerator random = new SplittableRandom();
       pump =
           CorePump.open(
               config.client(),

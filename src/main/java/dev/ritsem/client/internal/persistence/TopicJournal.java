@@ -1,8 +1,5 @@
 package dev.ritsem.client.internal.persistence;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import akka.Done;
 import akka.actor.ActorSystem;
 import akka.dispatch.Futures;
 import akka.persistence.AtomicWrite;
@@ -53,8 +50,8 @@ public final class TopicJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> writes) {
-    List<Optional<Exception>> noRejections = new ArrayList<>();
-    Deque<Append> appends = new ArrayDeque<>();
+    List<Optional<Exception>> noRejections = new ArrayList<>(1);
+    Deque<Append> appends = new ArrayDeque<>(1);
     for (AtomicWrite write : writes) {
       Append next =
           new Append(write.persistenceId(), write.lowestSequenceNr() - 1, new ArrayList<>());
@@ -78,14 +75,15 @@ public final class TopicJournal extends AsyncWriteJournal {
    * Never pipelined: after a conflict, the next append could fit onto the other writer's events.
    */
   private CompletionStage<?> store(Deque<Append> appends) {
-    CompletionStage<?> stored = completedFuture(Done.getInstance());
+    CompletionStage<?> stored = store(appends.remove());
     for (Append append : appends) {
-      stored =
-          stored.thenCompose(
-              previous ->
-                  journal.append(append.persistenceId(), append.expected(), append.entries()));
+      stored = stored.thenCompose(previous -> store(append));
     }
     return stored;
+  }
+
+  private CompletionStage<?> store(Append append) {
+    return journal.append(append.persistenceId(), append.expected(), append.entries());
   }
 
   @Override

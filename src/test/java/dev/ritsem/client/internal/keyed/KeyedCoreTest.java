@@ -65,6 +65,7 @@ class KeyedCoreTest {
   private final List<OutgoingRequest> sent = new ArrayList<>();
   private KeyedCore core = newCore();
   private Uuid topicId = new Uuid(7, 7);
+  private long nextAppendId;
   private long nowMs;
   private long endOffset;
   private int batches;
@@ -228,9 +229,11 @@ class KeyedCoreTest {
   private CompletableFuture<Appended> append(String key, long expected, String... values) {
     CompletableFuture<Appended> result = new CompletableFuture<>();
     core.append(
-        key.getBytes(UTF_8),
-        expected,
-        Stream.of(values).map(value -> new Entry<>(value.getBytes(UTF_8), List.of())).toList(),
+        EncodedAppend.of(
+            key.getBytes(UTF_8),
+            expected,
+            nextAppendId++,
+            Stream.of(values).map(value -> new Entry<>(value.getBytes(UTF_8), List.of())).toList()),
         nowMs,
         result);
     return result;

@@ -9,6 +9,7 @@ import static dev.ritsem.client.state.TaskStatus.Phase.STANDBY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import dev.ritsem.client.ClientMetrics;
 import dev.ritsem.client.ConnectionKeys;
@@ -240,7 +241,7 @@ class StatefulApplicationTest {
                 app.add(
                     app.source(test.in)
                         .via(app.aggregate(SUMS, windows, () -> 0L, Long::sum, app.sink(test.out)))
-                        .to(Sink.ignore()))),
+                        .toMat(Sink.ignore(), Keep.right()))),
         "choose a new state name");
   }
 

@@ -91,7 +91,7 @@ final class FrontEnd {
         registry,
         groups,
         transactions,
-        new RecordFeature(transactions, registry),
+        new RecordFeature(transactions, registry, NodeContext::blockingIo),
         new TopicFeature());
   }
 

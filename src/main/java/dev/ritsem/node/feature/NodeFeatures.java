@@ -61,7 +61,7 @@ public final class NodeFeatures {
         new StreamsFeature(groups),
         new DeliveryFeature(groups),
         transactions,
-        new RecordFeature(transactions, registry),
+        new RecordFeature(transactions, registry, RecordFeature::dedicatedKeyReaders),
         new TopicFeature(),
         tier,
         new ClusterFeature(),

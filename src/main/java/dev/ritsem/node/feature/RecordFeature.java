@@ -16,7 +16,9 @@ import dev.ritsem.server.handler.record.ProduceHandler;
 import dev.ritsem.server.handler.record.ReadKeyHandler;
 import dev.ritsem.server.handler.transaction.DescribeProducersHandler;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Producing, fetching and deleting records. */
@@ -28,14 +30,28 @@ public final class RecordFeature implements Feature {
 
   private final TransactionFeature transactions;
   private final RegistryFeature registry;
+  private final Function<NodeContext, Executor> keyReaders;
 
   /**
    * @param transactions verify transactional batches
    * @param registry has the schemas that topics demand
+   * @param keyReaders provides the threads for reads by key
    */
-  public RecordFeature(TransactionFeature transactions, RegistryFeature registry) {
+  public RecordFeature(
+      TransactionFeature transactions,
+      RegistryFeature registry,
+      Function<NodeContext, Executor> keyReaders) {
     this.transactions = transactions;
     this.registry = registry;
+    this.keyReaders = keyReaders;
+  }
+
+  /** A bounded pool, so that reads by key cannot starve the threads that flush logs. */
+  static Executor dedicatedKeyReaders(NodeContext node) {
+    ExecutorService pool =
+        IdleThreads.of("ritsem-key-reads", KEY_READERS, KEY_READS_WAITING_MAX, 0);
+    node.shutdown().onEnd(pool::shutdown);
+    return pool;
   }
 
   @Override
@@ -53,16 +69,13 @@ public final class RecordFeature implements Feature {
     PartitionLookup partitions = new PartitionLookup(node.replicas(), node.images());
     BrokerClient followers = node.cluster().brokers().withOwnConnections();
     LeaderConfirmation confirmation = new LeaderConfirmation(partitions, followers);
-    ExecutorService keyReaders =
-        IdleThreads.of("ritsem-key-reads", KEY_READERS, KEY_READS_WAITING_MAX, 0);
-    node.shutdown().onEnd(keyReaders::shutdown);
     node.handlers()
         .calls()
         .add(RitsemCalls.CONFIRM_LEADER, confirmation::answer)
         .addRead(
             RitsemCalls.READ_KEY,
             KeyRead::topic,
-            new ReadKeyHandler(partitions, confirmation, keyReaders)::read);
+            new ReadKeyHandler(partitions, confirmation, keyReaders.apply(node))::read);
     FetchHandler fetch =
         new FetchHandler(
             partitions,

@@ -8,7 +8,9 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.javadsl.Receive;
 import akka.pattern.Patterns;
 import akka.persistence.AbstractPersistentActor;
+import akka.persistence.Recovery;
 import akka.persistence.SnapshotOffer;
+import akka.persistence.SnapshotSelectionCriteria;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.ritsem.testkit.RitsemCluster;
@@ -25,6 +27,7 @@ import scala.Option;
 final class Diary extends AbstractPersistentActor {
   private final String id;
   private final CompletableFuture<List<Object>> recovery;
+  private final SnapshotSelectionCriteria snapshots;
   private final List<Object> recovered = new ArrayList<>();
   private ActorRef caller = context().system().deadLetters();
 
@@ -49,8 +52,10 @@ final class Diary extends AbstractPersistentActor {
     }
   }
 
-  private Diary(String id, CompletableFuture<List<Object>> recovery) {
+  private Diary(
+      String id, SnapshotSelectionCriteria snapshots, CompletableFuture<List<Object>> recovery) {
     this.id = id;
+    this.snapshots = snapshots;
     this.recovery = recovery;
   }
 
@@ -66,11 +71,16 @@ final class Diary extends AbstractPersistentActor {
   }
 
   static Instance recover(ActorTestKit kit, String id) {
+    return recover(kit, id, SnapshotSelectionCriteria.latest());
+  }
+
+  static Instance recover(ActorTestKit kit, String id, SnapshotSelectionCriteria snapshots) {
     CompletableFuture<List<Object>> recovery = new CompletableFuture<>();
     ExtendedActorSystem system = (ExtendedActorSystem) kit.system().classicSystem();
     ActorRef actor =
         system.systemActorOf(
-            Props.create(Diary.class, () -> new Diary(id, recovery)), "diary-" + UUID.randomUUID());
+            Props.create(Diary.class, () -> new Diary(id, snapshots, recovery)),
+            "diary-" + UUID.randomUUID());
     return new Instance(actor, get(recovery));
   }
 
@@ -85,6 +95,11 @@ final class Diary extends AbstractPersistentActor {
   @Override
   public String persistenceId() {
     return id;
+  }
+
+  @Override
+  public Recovery recovery() {
+    return Recovery.create(snapshots);
   }
 
   @Override

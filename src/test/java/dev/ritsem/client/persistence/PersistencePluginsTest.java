@@ -132,6 +132,25 @@ class PersistencePluginsTest {
   }
 
   @Test
+  void aRecoveryDoesNotSkipEventsThatANewerSnapshotReplaced() {
+    Diary.Instance other = recover("overtaken");
+    for (String event : List.of("a", "b")) {
+      other.write(event);
+      other.run(diary -> diary.saveSnapshot("up to " + event));
+    }
+    other.write("c");
+    other.run(diary -> diary.deleteMessages(2));
+
+    // The journal sees the same calls if the other instance does all this after the snapshot load.
+    for (long loaded : List.of(0L, 1L)) {
+      var older = SnapshotSelectionCriteria.create(loaded, Long.MAX_VALUE);
+      assertThatThrownBy(() -> Diary.recover(kit, "overtaken", older))
+          .hasMessageContaining("events %d to 2 are deleted", loaded + 1);
+    }
+    assertThat(recover("overtaken").recovered()).containsExactly("up to b", "c");
+  }
+
+  @Test
   void replacedSurplusAndDeletedSnapshotsGetTombstones(RitsemCluster cluster) {
     Diary.Instance instance = recover("snapshots");
     assertThat(instance.run(diary -> diary.saveSnapshot("x".repeat(2_000_000))))

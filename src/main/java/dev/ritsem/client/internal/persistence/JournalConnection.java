@@ -100,8 +100,49 @@ final class JournalConnection {
     if (from > to) {
       return Source.empty();
     }
-    return Source.lazyCompletionStage(() -> readMetadata(deletionKey(persistenceId)))
-        .flatMapConcat(mark -> events.read(persistenceId, Math.max(from, deletedTo(mark) + 1), to))
+    return Source.lazyCompletionStage(() -> firstRetained(persistenceId, from))
+        .flatMapConcat(first -> storedEvents(persistenceId, first, to));
+  }
+
+  /**
+   * Like {@link #events}, for an entity that has the state before {@code from}. Fails if deleted
+   * events would be skipped although a newer snapshot exists, as happens when another instance
+   * saves a snapshot and deletes events during this recovery.
+   */
+  Source<PersistentRepr, NotUsed> replay(String persistenceId, long from, long to) {
+    return Source.lazyCompletionStage(() -> firstRetained(persistenceId, from))
+        .mapAsync(1, first -> checkSkipped(persistenceId, from, first).thenApply(safe -> first))
+        .flatMapConcat(first -> storedEvents(persistenceId, first, to));
+  }
+
+  private CompletionStage<Long> firstRetained(String persistenceId, long from) {
+    return readMetadata(deletionKey(persistenceId))
+        .thenApply(mark -> Math.max(from, deletedTo(mark) + 1));
+  }
+
+  private CompletionStage<?> checkSkipped(String persistenceId, long from, long firstRetained) {
+    if (firstRetained == from) {
+      return completedFuture(Done.getInstance());
+    }
+    return snapshots(persistenceId)
+        .thenAccept(
+            catalog -> {
+              if (catalog.snapshots().stream()
+                  .anyMatch(snapshot -> snapshot.sequenceNr() >= from)) {
+                throw new IllegalStateException(
+                    "Cannot recover %s: events %d to %d are deleted, and the recovery did not start from the latest snapshot. Restart the entity, and let it load that snapshot"
+                        .formatted(persistenceId, from, firstRetained - 1));
+              }
+            });
+  }
+
+  CompletionStage<SnapshotCatalog> snapshots(String persistenceId) {
+    return readMetadata(SnapshotCatalog.key(persistenceId)).thenApply(SnapshotCatalog::parse);
+  }
+
+  private Source<PersistentRepr, NotUsed> storedEvents(String persistenceId, long from, long to) {
+    return events
+        .read(persistenceId, from, to)
         .map(
             stored ->
                 format.event(
@@ -129,7 +170,7 @@ final class JournalConnection {
   }
 
   /** The current value of a key, which is initially empty. */
-  CompletionStage<String> readMetadata(String key) {
+  private CompletionStage<String> readMetadata(String key) {
     return ready().thenCompose(count -> metadata.last(key)).thenApply(JournalConnection::text);
   }
 

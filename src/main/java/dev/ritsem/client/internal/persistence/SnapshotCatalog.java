@@ -28,6 +28,11 @@ record SnapshotCatalog(List<Item> snapshots) {
     }
   }
 
+  /** The key of an entity's catalog in the metadata topic. */
+  static String key(String persistenceId) {
+    return "snapshots:" + persistenceId;
+  }
+
   /** Parses one line per snapshot. The format is terse, because old catalogs are never removed. */
   static SnapshotCatalog parse(String text) {
     return new SnapshotCatalog(

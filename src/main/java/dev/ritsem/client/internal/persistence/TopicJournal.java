@@ -107,7 +107,7 @@ public final class TopicJournal extends AsyncWriteJournal {
       Consumer<PersistentRepr> callback) {
     return EntityCalls.toScala(
         journal
-            .events(persistenceId, fromSequenceNr, toSequenceNr)
+            .replay(persistenceId, Math.max(1, fromSequenceNr), toSequenceNr)
             .take(max)
             .runForeach(callback::accept, system)
             .thenAccept(done -> {}));

@@ -63,8 +63,8 @@ public final class TopicSnapshotStore extends SnapshotStore {
         persistenceId,
         () ->
             journal
-                .readMetadata(catalogKey(persistenceId))
-                .thenApply(catalog -> SnapshotCatalog.parse(catalog).newest(criteria))
+                .snapshots(persistenceId)
+                .thenApply(catalog -> catalog.newest(criteria))
                 .thenCompose(
                     item ->
                         item.isEmpty()
@@ -142,7 +142,8 @@ public final class TopicSnapshotStore extends SnapshotStore {
       String persistenceId, List<Item> written, UnaryOperator<SnapshotCatalog> change) {
     return journal
         .updateMetadata(
-            catalogKey(persistenceId), text -> change.apply(SnapshotCatalog.parse(text)).text())
+            SnapshotCatalog.key(persistenceId),
+            text -> change.apply(SnapshotCatalog.parse(text)).text())
         .exceptionallyCompose(
             failure ->
                 CompletionCause.of(failure) instanceof UnknownOutcomeException
@@ -173,10 +174,6 @@ public final class TopicSnapshotStore extends SnapshotStore {
                   failure);
               return null;
             });
-  }
-
-  private static String catalogKey(String persistenceId) {
-    return "snapshots:" + persistenceId;
   }
 
   @Override

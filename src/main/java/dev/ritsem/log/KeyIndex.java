@@ -90,6 +90,32 @@ public final class KeyIndex {
         });
   }
 
+  /** The number of entries on the heap. */
+  public synchronized long tailSize() {
+    return runs.endOffset() - runs.runsEndOffset();
+  }
+
+  /** Frees the heap by writing a run early. If that fails, the entries are discarded instead. */
+  public synchronized void spillTail() {
+    try {
+      run(
+          view -> {
+            // A tail beyond the high watermark is about to be truncated.
+            if (tailSize() > 0 && runs.endOffset() <= view.highWatermark()) {
+              writeTail(view);
+            }
+            return true;
+          });
+    } catch (WireException closedOrLogged) {
+      discardTail();
+    }
+  }
+
+  /** Frees the heap without I/O. The next operation reads the entries from the log again. */
+  public synchronized void discardTail() {
+    runs.discardTail();
+  }
+
   /** The sequence number of each key's last committed record; 0 for a key without records. */
   public long[] lastSequences(List<KeyHash> keys) {
     return query(view -> runs.lastSequences(keys));
@@ -179,8 +205,7 @@ public final class KeyIndex {
   private boolean catchUp(LogView view, int runsMax) throws IOException {
     for (int written = 0; runs.endOffset() < view.highWatermark() && written < runsMax; ) {
       if (isTailFull(0)) {
-        runs.writeTail(view.epochAt(runs.endOffset() - 1));
-        runs.merge();
+        writeTail(view);
         written++;
       } else {
         addNextBatches(view);
@@ -189,8 +214,13 @@ public final class KeyIndex {
     return runs.endOffset() == view.highWatermark();
   }
 
+  private void writeTail(LogView view) throws IOException {
+    runs.writeTail(view.epochAt(runs.endOffset() - 1));
+    runs.merge();
+  }
+
   private void addNextBatches(LogView view) throws IOException {
-    if (runs.endOffset() == runs.runsEndOffset()) {
+    if (tailSize() == 0) {
       tailBytes = 0;
     }
     List<KeyEntry> entries = new ArrayList<>();
@@ -221,7 +251,7 @@ public final class KeyIndex {
   }
 
   private boolean isTailFull(int added) {
-    long records = runs.endOffset() - runs.runsEndOffset() + added;
+    long records = tailSize() + added;
     return records >= RUN_RECORDS || (records > 0 && tailBytes >= runBytes());
   }
 

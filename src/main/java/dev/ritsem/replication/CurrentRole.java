@@ -134,7 +134,9 @@ final class CurrentRole implements ReplicaRole.Owner {
     role = leader;
     keyTasks = keyTasksOf(log);
     keyedLeader =
-        keyTasks == null ? null : new KeyedLeader(log, leader, keyTasks, parts.node().clock());
+        keyTasks == null
+            ? null
+            : new KeyedLeader(log, leader, keyTasks, parts.keyMemory(), parts.node().clock());
     if (earlier != null && earlier.proposal() != null) {
       leader.takeOver(earlier.proposal());
     }
@@ -152,7 +154,10 @@ final class CurrentRole implements ReplicaRole.Owner {
     return index == null
         ? null
         : new KeyIndexTasks(
-            index, parts.blockingIo(), () -> self.tell(PartitionCommand.KeyEvent.PROGRESS));
+            index,
+            parts.keyMemory().forCache(log.id().topicId()),
+            parts.blockingIo(),
+            () -> self.tell(PartitionCommand.KeyEvent.PROGRESS));
   }
 
   @Nullable KeyedLeader keyedLeader() {
@@ -310,10 +315,13 @@ final class CurrentRole implements ReplicaRole.Owner {
       role = null;
     }
     if (keyedLeader != null) {
-      keyedLeader.refuseAll(reason, message);
+      keyedLeader.close(reason, message);
       keyedLeader = null;
     }
-    keyTasks = null;
+    if (keyTasks != null) {
+      keyTasks.close();
+      keyTasks = null;
+    }
     endPredecessor();
     timers.cancelAll();
   }

@@ -20,6 +20,10 @@ final class KeyIndexTasks {
   static final int PENDING_MAX = 1_000;
 
   private final KeyIndex index;
+
+  /** Used only by the running task. */
+  private final KeyIndexMemory.Reservation tailMemory;
+
   private final Executor blockingIo;
   private final Runnable wake;
   private final AtomicInteger pending = new AtomicInteger();
@@ -29,8 +33,10 @@ final class KeyIndexTasks {
   /**
    * @param wake notifies the log's owner, on any thread, after each task
    */
-  KeyIndexTasks(KeyIndex index, Executor blockingIo, Runnable wake) {
+  KeyIndexTasks(
+      KeyIndex index, KeyIndexMemory.Reservation tailMemory, Executor blockingIo, Runnable wake) {
     this.index = index;
+    this.tailMemory = tailMemory;
     this.blockingIo = blockingIo;
     this.wake = wake;
   }
@@ -43,7 +49,7 @@ final class KeyIndexTasks {
   <T> CompletableFuture<T> submit(Function<KeyIndex, T> task) {
     pending.incrementAndGet();
     CompletableFuture<T> result =
-        last.handleAsync((value, failure) -> task.apply(index), blockingIo);
+        last.handleAsync((value, failure) -> runWithinMemory(task), blockingIo);
     last =
         result.handle(
             (value, failure) -> {
@@ -55,6 +61,24 @@ final class KeyIndexTasks {
               return null;
             });
     return result;
+  }
+
+  private <T> T runWithinMemory(Function<KeyIndex, T> task) {
+    try {
+      return task.apply(index);
+    } finally {
+      if (!tailMemory.growTo(index.tailSize())) {
+        index.spillTail();
+      }
+      tailMemory.shrinkTo(index.tailSize());
+    }
+  }
+
+  /** Frees the index's memory after the pending tasks. No task may follow. */
+  void close() {
+    var unused =
+        last.thenRunAsync(index::discardTail, blockingIo)
+            .whenComplete((done, rejected) -> tailMemory.shrinkTo(0));
   }
 
   /** Followers do this too, so that a new leader has little to index. */

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * leaders are committed, and a key stays cached until its own records are.
  */
 final class KeyedLeader {
-  /** Cached keys, in addition to those with uncommitted records. */
+  /** Cached keys, in addition to those of pending records. Fewer if the node lacks memory. */
   static final int CACHED_KEYS_MAX = 16_384;
 
   /** Bounds both the records that wait here and the uncommitted ones. */
@@ -47,9 +47,16 @@ final class KeyedLeader {
   private final LeaderReplica leader;
   private final KeyIndexTasks tasks;
   private final Clock clock;
+  private final KeyIndexMemory.Reservation cacheMemory;
+
+  /** Covers a record from its arrival until it is committed or refused. */
+  private final KeyIndexMemory.Reservation appendMemory;
 
   /** Least recently used first. All records of any other key are committed. */
-  private final Map<KeyHash, Last> cached = new LinkedHashMap<>(16, 0.75f, true);
+  private Map<KeyHash, Last> cached = newCache(Map.of());
+
+  /** The largest size of this map, whose table never shrinks. */
+  private int cachedPeak;
 
   private final Deque<Queued> queue = new ArrayDeque<>();
   private int queuedRecords;
@@ -72,11 +79,20 @@ final class KeyedLeader {
 
   private record Lookup(List<KeyHash> keys, CompletableFuture<long[]> sequences) {}
 
-  KeyedLeader(Log log, LeaderReplica leader, KeyIndexTasks tasks, Clock clock) {
+  KeyedLeader(
+      Log log, LeaderReplica leader, KeyIndexTasks tasks, KeyIndexMemory memory, Clock clock) {
     this.log = log;
     this.leader = leader;
     this.tasks = tasks;
     this.clock = clock;
+    this.cacheMemory = memory.forCache(log.id().topicId());
+    this.appendMemory = memory.forAppends(log.id().topicId());
+  }
+
+  private static Map<KeyHash, Last> newCache(Map<KeyHash, Last> entries) {
+    Map<KeyHash, Last> cache = new LinkedHashMap<>(16, 0.75f, true);
+    cache.putAll(entries);
+    return cache;
   }
 
   /** Fails with a {@link WireException} whose error is retriable. */
@@ -107,13 +123,15 @@ final class KeyedLeader {
             "A topic with %s=true requires acks=all".formatted(KeySequences.TOPIC_CONFIG));
       }
       leader.checkCanCommit();
-      if (queuedRecords >= PENDING_RECORDS_MAX) {
+      ConditionalBatch conditions = ConditionalBatch.of(append.request().batches());
+      int records = append.request().batches().recordCount();
+      if (queuedRecords >= PENDING_RECORDS_MAX
+          || !appendMemory.growTo(pendingRecords() + records)) {
         throw new WireException(
-            ErrorCode.NOT_ENOUGH_REPLICAS, "Too many appends to this partition are pending");
+            ErrorCode.NOT_ENOUGH_REPLICAS, "Too many conditional appends are pending");
       }
-      queue.add(
-          new Queued(append, ConditionalBatch.of(append.request().batches()), clock.nanoTime()));
-      queuedRecords += append.request().batches().recordCount();
+      queue.add(new Queued(append, conditions, clock.nanoTime()));
+      queuedRecords += records;
     } catch (BatchRejected rejection) {
       LeaderReplica.answer(append.listener(), AppendResult.rejected(rejection, null));
     } catch (WireException refusal) {
@@ -125,8 +143,13 @@ final class KeyedLeader {
     return !queue.isEmpty();
   }
 
-  /** Whether the first queued append waits for nothing. */
+  /** Whether {@link #proceed} would decide an append or free memory. */
   boolean canProceed() {
+    return canDecide() || (lookup == null && appendMemory.surplusOver(pendingRecords()) > 0);
+  }
+
+  /** Whether the first queued append waits for nothing. */
+  private boolean canDecide() {
     return lookup == null
         && !queue.isEmpty()
         && log.highWatermark() >= Math.max(awaitedOffset, leader.epochStart())
@@ -138,7 +161,7 @@ final class KeyedLeader {
     if (lookup != null && lookup.sequences().isDone()) {
       finish(lookup);
     }
-    while (canProceed()) {
+    while (canDecide()) {
       if (cached.keySet().containsAll(queue.element().conditions().advances().keySet())) {
         decideFirst();
       } else {
@@ -217,13 +240,24 @@ final class KeyedLeader {
   }
 
   private void evict() {
-    long keysMax = CACHED_KEYS_MAX + uncommittedRecords();
+    cachedPeak = Math.max(cachedPeak, cached.size());
+    cacheMemory.growTo(Math.min(cached.size(), CACHED_KEYS_MAX));
+    long keysMax = cacheMemory.capacity() + pendingRecords();
     for (Iterator<Last> all = cached.values().iterator();
         cached.size() > keysMax && all.hasNext(); ) {
       if (all.next().endOffset() <= log.highWatermark()) {
         all.remove();
       }
     }
+    if (cached.size() < cachedPeak / 4) {
+      cached = newCache(cached);
+      cachedPeak = cached.size();
+    }
+    appendMemory.shrinkTo(pendingRecords());
+  }
+
+  private long pendingRecords() {
+    return queuedRecords + uncommittedRecords();
   }
 
   private long uncommittedRecords() {
@@ -253,7 +287,14 @@ final class KeyedLeader {
     }
   }
 
-  void refuseAll(ErrorCode error, @Nullable String message) {
+  /** Refuses the queued appends and returns all memory to the node. */
+  void close(ErrorCode error, String message) {
+    refuseAll(error, message);
+    cacheMemory.shrinkTo(0);
+    appendMemory.shrinkTo(0);
+  }
+
+  private void refuseAll(ErrorCode error, @Nullable String message) {
     while (!queue.isEmpty()) {
       refuse(removeFirst().append(), error, message);
     }

@@ -57,6 +57,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
       PeerLinks links,
       int fetchBytesMax,
       Executor blockingIo,
+      KeyIndexMemory keyMemory,
       ActorRef<PartitionReplica.Command> parent) {}
 
   private final Parts parts;

@@ -136,6 +136,7 @@ public final class PartitionReplica
       PeerLinks links,
       int fetchBytesMax,
       Executor blockingIo,
+      KeyIndexMemory keyMemory,
       ReplicaListener listener) {
     BrokerId self() {
       return leading.self();
@@ -171,6 +172,7 @@ public final class PartitionReplica
             parts.node().links(),
             parts.node().fetchBytesMax(),
             parts.node().blockingIo(),
+            parts.node().keyMemory(),
             context.getSelf());
     // Stops on any fault: a log that was found broken must not be opened again by a restart.
     this.owner = context.spawn(PartitionActor.create(ownerParts), "log", parts.loop());

@@ -98,6 +98,23 @@ class KeyIndexTest extends LogFixture {
   }
 
   @Test
+  void aTailThatCannotBeSpilledIsReadFromTheLogAgain() {
+    commitRandom(Seeds.random(1), 1);
+    assertEqualsModel();
+    assertThat(index().tailSize()).isPositive();
+    disk.beforeChange(
+        () -> {
+          throw new UncheckedIOException(new IOException("injected"));
+        });
+
+    index().spillTail();
+
+    assertThat(index().tailSize()).isZero();
+    disk.beforeChange(() -> {});
+    assertEqualsModel();
+  }
+
+  @Test
   void aRestartKeepsTheRuns() {
     commitRandom(Seeds.random(1), 100);
     maintain();
@@ -222,6 +239,10 @@ class KeyIndexTest extends LogFixture {
         });
     try {
       maintain();
+      if (random.nextBoolean()) {
+        index().spillTail();
+        assertThat(index().tailSize()).isZero();
+      }
     } catch (WireException e) {
       assertThat(index().isDue()).as("retries at once").isFalse();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.calls.KeyRead;
 import dev.ritsem.calls.KeySequences;
+import dev.ritsem.log.KeyIndex;
 import dev.ritsem.log.KeyedBatches;
 import dev.ritsem.log.KeyedBatches.Numbered;
 import dev.ritsem.log.Log;
@@ -49,6 +50,8 @@ class KeyedLeaderTest {
   private static final BrokerId OTHER = new BrokerId(2);
   private static final LeaderEpoch EPOCH = new LeaderEpoch(4);
   private static final int TIMEOUT_MS = 1_000;
+  private static final int TOPIC_LIMIT =
+      KeySequences.BATCH_RECORDS_MAX + KeyIndexMemory.GUARANTEED_ENTRIES;
   private static final LogConfig CONFIG = LogConfig.defaults().with(TopicSettings.KEY_INDEX, true);
   private static final KeyRead READ = new KeyRead("topic", 0, "a".getBytes(UTF_8), 1, 9, 9, false);
 
@@ -61,6 +64,9 @@ class KeyedLeaderTest {
       new PartitionHandle(
           ID, CONFIG, new TestHome(null), LeadershipLease.ALWAYS, BrokerTopicMetrics.ofAllTopics());
   private LeaderReplica leader;
+  private final KeyIndex index = Objects.requireNonNull(log.keyIndex());
+  private KeyIndexMemory memory = new KeyIndexMemory(1L << 30);
+  private KeyIndexTasks tasks;
   private KeyedLeader keyed;
 
   @BeforeEach
@@ -74,12 +80,8 @@ class KeyedLeaderTest {
             CONFIG,
             Leaders.node(SELF, clock),
             new RecordingOwner());
-    keyed =
-        new KeyedLeader(
-            log,
-            leader,
-            new KeyIndexTasks(Objects.requireNonNull(log.keyIndex()), blockingIo::add, () -> {}),
-            clock);
+    tasks = new KeyIndexTasks(index, memory.forCache(ID.topicId()), blockingIo::add, () -> {});
+    keyed = new KeyedLeader(log, leader, tasks, memory, clock);
   }
 
   @Test
@@ -178,6 +180,74 @@ class KeyedLeaderTest {
   }
 
   @Test
+  void withoutMemoryForCachesConditionsAreCheckedOnDisk() {
+    useSmallestHeap();
+    assertThat(memory.forCache(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+    add(manyKeys(1_000));
+    settle();
+    replicate();
+    assertThat(answers.next().isStored()).isTrue();
+
+    add(KeyedBatches.of(0, List.of(new Numbered("k0", 1))));
+    assertThat(blockingIo).as("the lookup of an evicted key").hasSize(1);
+    settle();
+
+    assertThat(errorsOf(answers.next()))
+        .containsExactly(new RecordError(0, KeySequences.conflict(1)));
+    assertThat(index.tailSize()).isZero();
+  }
+
+  @Test
+  void withoutMemoryForAppendsOnlySmallBatchesAreAccepted() {
+    useSmallestHeap();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+
+    add(manyKeys(KeyIndexMemory.GUARANTEED_ENTRIES + 1));
+    add(manyKeys(KeyIndexMemory.GUARANTEED_ENTRIES));
+    settle();
+    replicate();
+
+    assertThat(answers.next().error()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+    assertThat(answers.next().isStored()).isTrue();
+    assertThat(memory.forAppends(new TopicId(8, 8)).growTo(TOPIC_LIMIT)).isTrue();
+    assertThat(memory.forAppends(new TopicId(9, 9)).growTo(1_000)).isFalse();
+  }
+
+  @Test
+  void aCommitReturnsTheMemoryOfItsAppends() {
+    useSmallestHeap();
+    add(manyKeys(1_000));
+    settle();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isFalse();
+
+    leader.followerFetched(OTHER, Leaders.BROKER_EPOCH, EPOCH, 1_000);
+    assertThat(keyed.canProceed()).isTrue();
+    keyed.proceed();
+
+    assertThat(keyed.canProceed()).isFalse();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+  }
+
+  @Test
+  void theEndOfALeadershipReturnsAllMemory() {
+    useSmallestHeap();
+    add(manyKeys(1_000));
+    settle();
+    replicate();
+    add(manyKeys(2_000));
+
+    keyed.close(ErrorCode.NOT_LEADER_OR_FOLLOWER, "deposed");
+    tasks.close();
+    while (!blockingIo.isEmpty()) {
+      blockingIo.remove().run();
+    }
+
+    assertThat(index.tailSize()).isZero();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+    assertThat(memory.forCache(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+  }
+
+  @Test
   void aBatchThatCouldNotBeReadBackIsRejected() {
     add(manyKeys(KeySequences.BATCH_RECORDS_MAX + 1));
     add(
@@ -188,6 +258,11 @@ class KeyedLeaderTest {
 
     assertThat(List.of(answers.next().error(), answers.next().error()))
         .containsOnly(ErrorCode.RECORD_LIST_TOO_LARGE);
+  }
+
+  private void useSmallestHeap() {
+    memory = new KeyIndexMemory(0);
+    beginToLead();
   }
 
   private static List<RecordError> errorsOf(AppendResult result) {

@@ -117,6 +117,7 @@ abstract class PartitionActorFixture {
                     links,
                     1_000_000,
                     blockingIo,
+                    new KeyIndexMemory(0),
                     actors.spawn(
                         Behaviors.receiveMessage(this::toProbe),
                         "parent-" + owners.size(),

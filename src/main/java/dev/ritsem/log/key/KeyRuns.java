@@ -29,7 +29,7 @@ public final class KeyRuns {
   /** Oldest first, without gaps. */
   private final List<KeyRun> runs = new ArrayList<>();
 
-  private final Tail tail = new Tail();
+  private Tail tail = new Tail();
 
   /** Oldest first. Newer runs are merged first, so they do not pile up behind a long merge. */
   private final Deque<RunMerge> merges = new ArrayDeque<>();
@@ -112,8 +112,13 @@ public final class KeyRuns {
     }
     disk.rename(temporary, directory.resolve(run.name()));
     runs.add(run);
-    entries.clear();
+    discardTail();
     planMerge();
+  }
+
+  /** Lowers the end offset to that of the runs. */
+  public void discardTail() {
+    tail = new Tail();
   }
 
   private void planMerge() {
@@ -159,7 +164,7 @@ public final class KeyRuns {
   /** Durably removes at least the entries from an offset on, and abandons the merges. */
   public void truncateTo(long offset) throws IOException {
     if (offset < endOffset()) {
-      tail.entries.clear();
+      discardTail();
       runs.removeIf(run -> run.toOffset() > offset);
     }
     merges.clear();

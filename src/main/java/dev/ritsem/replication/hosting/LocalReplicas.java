@@ -21,6 +21,7 @@ import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.BrokerTopicMetrics;
 import dev.ritsem.replication.IsrProposals;
 import dev.ritsem.replication.IsrWatch;
+import dev.ritsem.replication.KeyIndexMemory;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.PartitionReplica;
@@ -188,6 +189,7 @@ public final class LocalReplicas implements Replicas {
         parts.links(),
         settings.get(ReplicationSettings.FETCH_BYTES_MAX),
         blockingIo,
+        new KeyIndexMemory(Runtime.getRuntime().maxMemory()),
         listener);
   }
 

@@ -157,9 +157,11 @@ public final class LogCompaction implements LogWork {
     return copyOn(copy);
   }
 
-  private KeyScan begin() {
+  private KeyScan begin() throws IOException {
     // Markers decide what goes, so they must not be lost with a tail that was not flushed.
     log.flushUpTo(view.logEndOffset());
+    // An interrupted compaction may not have flushed its last swap, on which this result builds.
+    disk.forceDirectory(log.directory());
     long keysMax = target.upToOffset() - target.firstDirtyOffset();
     OffsetMap map = OffsetMap.forKeys(keysMax, limits.offsetMapBytes(), limits.loadFactor());
     SegmentCopy.Buffers both =

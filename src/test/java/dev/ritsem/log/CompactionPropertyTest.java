@@ -164,6 +164,10 @@ class CompactionPropertyTest {
       } else if (dice < 94) {
         clean(random.nextInt(8));
         check();
+        if (random.nextBoolean()) {
+          finishCleaningAndLosePower();
+          check();
+        }
       } else if (dice < 97) {
         cleanUntilThePowerGoes();
         check();
@@ -276,6 +280,13 @@ class CompactionPropertyTest {
       }
       cleaning.abandon();
       assertThat(disk.files()).noneMatch(file -> file.toString().endsWith(LogFileNames.CLEANED));
+    }
+
+    private void finishCleaningAndLosePower() {
+      clean(Integer.MAX_VALUE);
+      note("all unflushed renames are lost");
+      disk.undoUnforcedNames();
+      comeBack(true);
     }
 
     private void cleanUntilThePowerGoes() {

@@ -181,6 +181,24 @@ class LogCompactionTest {
   }
 
   @Test
+  void theResultOfACompactionIsDurableEvenIfAnInterruptedOneDidTheWork() {
+    fill(6);
+    log.roll();
+    log.flush();
+    LogCompaction interrupted = begin(0);
+    assertThat(firstReplacement(interrupted).change().test(log)).isTrue();
+    interrupted.abandon();
+    assertThat(clean(0)).isEqualTo(6);
+
+    disk.undoUnforcedNames();
+    disk.killProcess();
+    log = open("t-0");
+    log.advanceHighWatermark(Long.MAX_VALUE);
+
+    assertThat(committed(log)).map(LogRecord::offset).containsExactly(2L, 3L, 4L, 5L);
+  }
+
+  @Test
   void aCorruptBatchEndsTheCompactionWithoutChanges() throws IOException {
     fill(40);
     log.flush();

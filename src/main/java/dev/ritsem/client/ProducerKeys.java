@@ -16,6 +16,11 @@ public final class ProducerKeys {
                   + " replicas, only the leader (1), or none (0).")
           .addTo(DECLARED);
 
+  public static final Setting<Boolean> ALLOW_AUTO_CREATE_TOPICS =
+      Setting.ofBoolean("allow.auto.create.topics", true)
+          .documentation("Whether writing to a topic that does not exist may create it.")
+          .addTo(DECLARED);
+
   public static final Setting<Integer> BATCH_SIZE =
       Setting.ofInt("batch.size", 16_384)
           .atLeast(0)

@@ -274,6 +274,29 @@ class PersistencePluginsTest {
   }
 
   @Test
+  void aSaveDoesNotRecreateItsTopicWithTheDefaultRetention(RitsemCluster cluster) {
+    ActorTestKit other =
+        ActorTestKit.create(
+            Diary.config(
+                cluster,
+                "ritsem.persistence { topic = lost, partitions = 1, client.producer.max.block.ms = 3000 }"));
+    try {
+      Diary.Instance instance = Diary.recover(other, "a");
+      instance.write("a");
+
+      get(cluster.admin().deleteTopic("lost-snapshots"));
+
+      assertThat(instance.run(diary -> diary.saveSnapshot("up to a")))
+          .isInstanceOf(SaveSnapshotFailure.class)
+          .asString()
+          .contains("lost-snapshots");
+      assertThat(get(cluster.admin().describeTopicConfigs(List.of("lost-snapshots")))).isEmpty();
+    } finally {
+      other.shutdownTestKit();
+    }
+  }
+
+  @Test
   void aNewJournalDoesNotInheritDeletionMarks(RitsemCluster cluster) {
     var config = Diary.config(cluster, "ritsem.persistence { topic = reset, partitions = 1 }");
     ActorTestKit before = ActorTestKit.create("before", config);

@@ -54,6 +54,7 @@ record JournalConfig(JournalTopics topics, Config client, Optional<Connector> co
     ProducerSettings<String, byte[]> settings =
         ProducerSettings.create(client, new StringSerializer(), new ByteArraySerializer())
             .withAcks("all")
+            .with(ProducerKeys.ALLOW_AUTO_CREATE_TOPICS, false)
             .with(ProducerKeys.RETRIES, Integer.MAX_VALUE)
             .with(ProducerKeys.MAX_IN_FLIGHT, 5)
             .with(ProducerKeys.ENABLE_IDEMPOTENCE, true);

@@ -87,7 +87,7 @@ public record ProducerConfig<K, V>(
         client.get(ConnectionKeys.RETRY_BACKOFF_MS),
         client.get(ConnectionKeys.RETRY_BACKOFF_MAX_MS),
         client.get(ProducerKeys.PARTITIONER_IGNORE_KEYS),
-        client.metadataLimits(true));
+        client.metadataLimits(client.get(ProducerKeys.ALLOW_AUTO_CREATE_TOPICS)));
   }
 
   /** The value on the wire: -1 for all, 1 or 0. */

@@ -51,6 +51,7 @@ public final class KeyIndex {
   // Guarded by this.
   private final KeyRuns runs;
   private long tailBytes;
+  private long spillNotBeforeMs;
 
   /** Set at the end of each operation. */
   private volatile Due due;
@@ -97,6 +98,10 @@ public final class KeyIndex {
 
   /** Frees the heap by writing a run early. If that fails, the entries are discarded instead. */
   public synchronized void spillTail() {
+    if (log.nowMs() < spillNotBeforeMs) {
+      discardTail();
+      return;
+    }
     try {
       run(
           view -> {
@@ -107,6 +112,7 @@ public final class KeyIndex {
             return true;
           });
     } catch (WireException closedOrLogged) {
+      spillNotBeforeMs = log.nowMs() + RETRY_MS;
       discardTail();
     }
   }

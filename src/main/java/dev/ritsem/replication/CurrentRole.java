@@ -155,7 +155,7 @@ final class CurrentRole implements ReplicaRole.Owner {
         ? null
         : new KeyIndexTasks(
             index,
-            parts.keyMemory().forCache(log.id().topicId()),
+            parts.keyMemory().forTail(log.id().topicId()),
             parts.blockingIo(),
             () -> self.tell(PartitionCommand.KeyEvent.PROGRESS));
   }

@@ -5,19 +5,24 @@ import dev.ritsem.model.Limiter;
 import dev.ritsem.model.TopicId;
 
 /**
- * The heap that all key indexes of a node share. Caches and pending appends have separate limits,
- * so full caches never block an append. A topic can use half of each limit. Thread-safe.
+ * The heap that all key indexes of a node share. Cached keys, index tails and pending appends have
+ * separate limits, so that none can starve another. A topic can use half of each limit.
+ * Thread-safe.
  */
 public final class KeyIndexMemory {
   /** Every reservation may have this many entries, so that no partition can stall the others. */
   static final int GUARANTEED_ENTRIES = 128;
 
-  /** The approximate size of a cached key, an index entry or the condition of a record. */
-  private static final int ENTRY_BYTES = 128;
+  /**
+   * The approximate size of one entry of each kind: a cached key, an index entry and a pending
+   * record.
+   */
+  private static final int ENTRY_BYTES = 112 + 72 + 232;
 
-  private static final int PART_OF_HEAP = 16;
+  private static final int PART_OF_HEAP = 8;
 
   private final Limiter<TopicId> caches = new Limiter<>();
+  private final Limiter<TopicId> tails = new Limiter<>();
   private final Limiter<TopicId> appends = new Limiter<>();
   private final long entriesMax;
 
@@ -29,6 +34,10 @@ public final class KeyIndexMemory {
 
   Reservation forCache(TopicId topic) {
     return new Reservation(caches, topic);
+  }
+
+  Reservation forTail(TopicId topic) {
+    return new Reservation(tails, topic);
   }
 
   Reservation forAppends(TopicId topic) {

@@ -10,6 +10,7 @@ import dev.ritsem.model.CompletionCause;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.BatchRejected;
+import dev.ritsem.record.RecordBatch;
 import dev.ritsem.replication.role.AppendRequest;
 import dev.ritsem.replication.role.AppendResult;
 import dev.ritsem.replication.role.LeaderClaim;
@@ -209,8 +210,13 @@ final class KeyedLeader {
         conflictsEnd = Math.max(conflictsEnd, last.endOffset());
       }
     }
-    if (conflicts.isEmpty() || log.isDuplicate(first.append().request().firstBatch())) {
+    RecordBatch batch = first.append().request().firstBatch();
+    if (conflicts.isEmpty() || log.isDuplicate(batch)) {
       store(removeFirst());
+    } else if (batch.hasProducerId() && leader.errorForGapBefore(batch).retriable()) {
+      // The conditions may be met once the producer has resent its earlier batch.
+      refuse(
+          removeFirst().append(), leader.errorForGapBefore(batch), "An earlier batch is missing");
     } else if (conflictsEnd > log.highWatermark()) {
       // The other record may still be lost, and then there was no conflict.
       awaitedOffset = conflictsEnd;

@@ -112,6 +112,8 @@ class KeyIndexTest extends LogFixture {
     assertThat(index().tailSize()).isZero();
     disk.beforeChange(() -> {});
     assertEqualsModel();
+    index().spillTail();
+    assertThat(runFiles()).as("runs written during the backoff").isEmpty();
   }
 
   @Test

@@ -65,7 +65,7 @@ class KeyedLeaderTest {
           ID, CONFIG, new TestHome(null), LeadershipLease.ALWAYS, BrokerTopicMetrics.ofAllTopics());
   private LeaderReplica leader;
   private final KeyIndex index = Objects.requireNonNull(log.keyIndex());
-  private KeyIndexMemory memory = new KeyIndexMemory(1L << 30);
+  private KeyIndexMemory memory = new KeyIndexMemory(2L << 30);
   private KeyIndexTasks tasks;
   private KeyedLeader keyed;
 
@@ -80,7 +80,7 @@ class KeyedLeaderTest {
             CONFIG,
             Leaders.node(SELF, clock),
             new RecordingOwner());
-    tasks = new KeyIndexTasks(index, memory.forCache(ID.topicId()), blockingIo::add, () -> {});
+    tasks = new KeyIndexTasks(index, memory.forTail(ID.topicId()), blockingIo::add, () -> {});
     keyed = new KeyedLeader(log, leader, tasks, memory, clock);
   }
 
@@ -183,6 +183,7 @@ class KeyedLeaderTest {
   void withoutMemoryForCachesConditionsAreCheckedOnDisk() {
     useSmallestHeap();
     assertThat(memory.forCache(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+    assertThat(memory.forTail(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
     add(manyKeys(1_000));
     settle();
     replicate();
@@ -211,6 +212,19 @@ class KeyedLeaderTest {
     assertThat(answers.next().isStored()).isTrue();
     assertThat(memory.forAppends(new TopicId(8, 8)).growTo(TOPIC_LIMIT)).isTrue();
     assertThat(memory.forAppends(new TopicId(9, 9)).growTo(1_000)).isFalse();
+  }
+
+  @Test
+  void aBatchBehindARefusedOneIsNoConflict() {
+    useSmallestHeap();
+    assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+
+    add(pipelined(0, 500));
+    add(pipelined(500, 501));
+    settle();
+
+    assertThat(List.of(answers.next().error(), answers.next().error()))
+        .containsOnly(ErrorCode.NOT_ENOUGH_REPLICAS);
   }
 
   @Test
@@ -245,6 +259,7 @@ class KeyedLeaderTest {
     assertThat(index.tailSize()).isZero();
     assertThat(memory.forAppends(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
     assertThat(memory.forCache(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
+    assertThat(memory.forTail(ID.topicId()).growTo(TOPIC_LIMIT)).isTrue();
   }
 
   @Test
@@ -267,6 +282,13 @@ class KeyedLeaderTest {
 
   private static List<RecordError> errorsOf(AppendResult result) {
     return Objects.requireNonNull(result.rejection()).recordErrors();
+  }
+
+  private static ByteBuffer pipelined(int from, int to) {
+    return KeyedBatches.of(
+        new BatchBuilder(Compression.NONE).producer(1, (short) 0, from),
+        0,
+        IntStream.range(from, to).mapToObj(i -> new Numbered("a", i + 1L)).toList());
   }
 
   private static ByteBuffer manyKeys(int count) {

@@ -10,6 +10,7 @@ import dev.ritsem.record.RecordError;
 import dev.ritsem.record.RecordIterator;
 import dev.ritsem.record.ValidatedBatches;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,11 +129,13 @@ public final class ConditionalBatch {
 
   /** The rejection that names all records of the keys that have these other sequence numbers. */
   public BatchRejected conflictsWith(Map<KeyHash, Long> lastSequences) {
+    Map<Long, String> sharedMessages = new HashMap<>();
     List<RecordError> errors = new ArrayList<>();
     for (int i = 0; i < keyOfRecord.size(); i++) {
       Long last = lastSequences.get(keyOfRecord.get(i));
       if (last != null) {
-        errors.add(new RecordError(i, KeySequences.conflict(last)));
+        errors.add(
+            new RecordError(i, sharedMessages.computeIfAbsent(last, KeySequences::conflict)));
       }
     }
     return BatchRejected.ofRecords(BatchRejected.Fault.OTHER, errors.size(), errors);

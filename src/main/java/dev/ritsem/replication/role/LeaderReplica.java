@@ -208,8 +208,7 @@ public final class LeaderReplica implements ReplicaRole {
     } catch (WireException refusal) {
       ErrorCode error =
           refusal.error() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
-              ? refused.errorForGapBefore(
-                  first, log.expectedSequence(first), core.leaderEpoch().value() > 0)
+              ? errorForGapBefore(first)
               : refusal.error();
       refuse(first, listener, error, refusal.getMessage());
       return;
@@ -232,6 +231,12 @@ public final class LeaderReplica implements ReplicaRole {
     }
     appended(request, first, appended, listener);
     afterChange();
+  }
+
+  /** Retriable only if an earlier batch of the same producer is missing and may be sent again. */
+  public ErrorCode errorForGapBefore(RecordBatch batch) {
+    return refused.errorForGapBefore(
+        batch, log.expectedSequence(batch), core.leaderEpoch().value() > 0);
   }
 
   private void appended(

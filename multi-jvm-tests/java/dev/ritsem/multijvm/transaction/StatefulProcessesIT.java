@@ -51,6 +51,8 @@ class StatefulProcessesIT {
         nodes.start(
             directory,
             NodeOptions.defaults()
+                // The orders have timestamps of 1970.
+                .with("log.retention.ms", "-1")
                 .with("group.streams.num.standby.replicas", "1")
                 .with("group.streams.min.heartbeat.interval.ms", "500")
                 .with("group.streams.heartbeat.interval.ms", "500")

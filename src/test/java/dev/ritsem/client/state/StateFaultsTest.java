@@ -107,6 +107,8 @@ class StateFaultsTest {
 
   private static ClusterPlan plan(int nodes) {
     return ClusterPlan.of(nodes)
+        // The orders have timestamps of 1970.
+        .with("log.retention.ms", "-1")
         .with("default.replication.factor", Integer.toString(nodes))
         .with("min.insync.replicas", Integer.toString(nodes / 2 + 1))
         .with("offsets.topic.num.partitions", "3")

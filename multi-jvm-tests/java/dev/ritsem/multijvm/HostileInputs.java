@@ -121,8 +121,10 @@ final class HostileInputs {
   }
 
   private byte[] spliced(Random random) {
-    byte[] head = valid(pick(random), random);
-    byte[] tail = valid(pick(random), random);
+    ApiKeys api = pick(random);
+    byte[] head = valid(api, random);
+    // With the topic name of another API, this could be a valid deletion of the checked topic.
+    byte[] tail = valid(RequestCorpus.DESTRUCTIVE.contains(api) ? api : pick(random), random);
     int from = random.nextInt(tail.length);
     ByteBuffer out = ByteBuffer.allocate(head.length + tail.length);
     out.put(head, 0, random.nextInt(head.length)).put(tail, from, tail.length - from);

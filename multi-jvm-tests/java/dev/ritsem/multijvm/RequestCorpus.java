@@ -26,7 +26,7 @@ final class RequestCorpus {
   private static final int DIFFERENT_NAMES = 40;
 
   /** APIs that change or delete the resource in the request: they get a separate topic. */
-  private static final List<ApiKeys> DESTRUCTIVE =
+  static final List<ApiKeys> DESTRUCTIVE =
       List.of(
           ApiKeys.DELETE_TOPICS,
           ApiKeys.DELETE_RECORDS,

@@ -68,6 +68,7 @@ final class LogLoader {
   }
 
   LoadedLog load() throws IOException {
+    OldMessageFormats.refuseForeign(disk, directory, state);
     PartitionFiles files = PartitionFiles.sweep(disk, directory);
     loadEpochs();
     findSegments(files);

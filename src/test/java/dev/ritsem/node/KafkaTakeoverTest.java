@@ -17,13 +17,17 @@ import dev.ritsem.model.TopicId;
 import dev.ritsem.node.takeover.KafkaTakeover;
 import dev.ritsem.testing.KafkaData;
 import dev.ritsem.testing.MadeKafkaNode;
+import dev.ritsem.testing.OldMessages;
 import dev.ritsem.testkit.StartedNode;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +54,32 @@ class KafkaTakeoverTest {
       assertThat(ClusterContents.of(node.bootstrapServers()))
           .containsExactlyElementsOf(kafka.contents());
     }
+  }
+
+  @Test
+  void oldMessagesThatArriveAfterTheApprovalPreventTheStart() throws Exception {
+    KafkaData.STOPPED.unpackTo(data);
+    KafkaTakeover takeover = new KafkaTakeover(NioDisk.INSTANCE, NodeSettings.of(settings()));
+    assertThat(takeover.messageFormats().search(line -> {})).isEmpty();
+    takeover.approve();
+    Path partition = Files.createDirectory(data.resolve("b/legacy-0"));
+    Files.write(partition.resolve("00000000000000000000.log"), OldMessages.of(1, 0, 100, 10));
+    Map<Path, FileTime> before = modificationTimes();
+
+    assertThatThrownBy(() -> StartedNode.with(settings()))
+        .isInstanceOf(NodeStartException.class)
+        .hasMessageContaining("partition legacy-0 (offsets 0-99)");
+    assertThat(modificationTimes()).isEqualTo(before);
+  }
+
+  private Map<Path, FileTime> modificationTimes() throws IOException {
+    Map<Path, FileTime> times = new LinkedHashMap<>();
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.toList()) {
+        times.put(file, Files.getLastModifiedTime(file));
+      }
+    }
+    return times;
   }
 
   @Test

@@ -95,12 +95,15 @@ public final class TakeoverCommand extends ActionCommand {
               + " that contains "
               + KraftTakeover.DIRECTORY);
     }
-    if (!checkOnly) {
+    // The long first search need not be part of the downtime.
+    List<Finding> oldMessages = takeover.messageFormats().search(this::showProgress);
+    if (!checkOnly && oldMessages.isEmpty()) {
       awaitStop(takeover);
+      oldMessages = takeover.messageFormats().search(this::showProgress);
     }
     KraftTakeover kafka;
     try {
-      kafka = takeover.read();
+      kafka = takeover.read().with(oldMessages);
     } catch (KraftFormatException e) {
       throw new ToolException(
           ExitCode.FAILED, "Kafka's metadata cannot be read: " + e.getMessage(), e);
@@ -133,6 +136,11 @@ public final class TakeoverCommand extends ActionCommand {
             "%nThe next start takes it over: %s%n",
             Launcher.commandLine("start", "--config", config.toString()));
     return ExitCode.OK;
+  }
+
+  private void showProgress(String line) {
+    err().println(line);
+    err().flush();
   }
 
   /** Kafka's own script for stopping returns before Kafka has stopped. */

@@ -84,7 +84,7 @@ public final class DiscoveringStart implements RestartingNode.NodeStart {
   }
 
   private void discover() throws IOException {
-    new KafkaTakeover(machine.disk(), settings).checkNotReleased();
+    new KafkaTakeover(machine.disk(), settings).checkUsable();
     NodeActorSystem.Parts parts = starts.apply(settings).parts();
     ClusterSettings cluster = voters.whileUnknown(NodeIdentity.nodeId(settings));
     try (LogDirectories locked = lock()) {

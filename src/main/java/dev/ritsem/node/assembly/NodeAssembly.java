@@ -233,7 +233,7 @@ public final class NodeAssembly implements RestartingNode.NodeStart {
   }
 
   public LogDirectories lockDirectories() {
-    new KafkaTakeover(disk, settings).checkNotReleased();
+    new KafkaTakeover(disk, settings).checkUsable();
     LogDirectories locked;
     try {
       locked =

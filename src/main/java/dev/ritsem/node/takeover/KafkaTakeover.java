@@ -60,6 +60,8 @@ public final class KafkaTakeover {
       Until then Kafka can start again. To change your mind, delete this file.
       """;
 
+  private static final String CHECKED = "Checked segments: ";
+
   /** What is left of Kafka afterwards; the name is that of no partition. */
   static final String SET_ASIDE = "kafka-metadata-taken-over";
 
@@ -77,6 +79,7 @@ public final class KafkaTakeover {
   private final Path firstDirectory;
   private final Path metadataDirectory;
   private final KafkaBarrier barrier;
+  private final MessageFormatCheck messageFormats;
 
   public KafkaTakeover(Disk disk, Settings settings) {
     this.disk = disk;
@@ -86,6 +89,7 @@ public final class KafkaTakeover {
     String own = settings.get(NodeSettings.METADATA_LOG_DIR);
     this.metadataDirectory = own.isBlank() ? firstDirectory : Path.of(own);
     this.barrier = new KafkaBarrier(disk, metadataDirectory);
+    this.messageFormats = new MessageFormatCheck(disk, logDirectories);
   }
 
   /** The directory that has Kafka's metadata log. */
@@ -118,6 +122,11 @@ public final class KafkaTakeover {
         .with(checkSize(metadata))
         .with(ReplicaCheck.check(disk, logDirectories, self, topics))
         .with(TierCheck.check(settings, topics, kafkas, SOURCES));
+  }
+
+  /** The search for old messages. If it finds none before the approval, the start omits it. */
+  public MessageFormatCheck messageFormats() {
+    return messageFormats;
   }
 
   /** Whether Kafka has written metadata since they were last released to it. */
@@ -193,7 +202,8 @@ public final class KafkaTakeover {
     LogDirectories.checkUnused(disk, firstDirectory);
     // Kafka may have had other ones since.
     new KnownVoters(disk, settings).forget();
-    AtomicFile.replaceDurably(disk, firstDirectory.resolve(APPROVAL), APPROVAL_TEXT);
+    String checked = messageFormats.passed().map(files -> CHECKED + files + "\n").orElse("");
+    AtomicFile.replaceDurably(disk, firstDirectory.resolve(APPROVAL), APPROVAL_TEXT + checked);
     KafkaRelease.takeBack(disk, firstDirectory);
   }
 
@@ -219,15 +229,38 @@ public final class KafkaTakeover {
    * Checks that the node may use the directories. A start that begins would leave files with which
    * Kafka refuses to start.
    *
-   * @throws NodeStartException if they were given to Kafka
+   * @throws NodeStartException if they were given to Kafka, or have old message formats
    */
-  public void checkNotReleased() {
+  public void checkUsable() {
     if (isReleased()) {
       throw new NodeStartException(
           ("The data in %s was released to Apache Kafka by 'ritsem release-to-kafka'. Start"
                   + " Kafka there. To return to Ritsem afterwards, stop Kafka and run"
                   + " 'ritsem takeover'")
               .formatted(firstDirectory));
+    }
+    try {
+      if (isApproved()) {
+        refuseOldMessages();
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  /** Kafka may have run since the approval, and copied old messages from another broker. */
+  private void refuseOldMessages() throws IOException {
+    String approval = AtomicFile.readText(disk, firstDirectory.resolve(APPROVAL));
+    if (approval.contains(CHECKED + messageFormats.fingerprint())) {
+      return;
+    }
+    List<KraftTakeover.Finding> found = messageFormats.search(LOG::info);
+    if (!found.isEmpty()) {
+      throw new NodeStartException(
+          "Cannot take over the Kafka node, and nothing was changed: %s: %s"
+              .formatted(
+                  String.join(", ", found.stream().map(KraftTakeover.Finding::subject).toList()),
+                  found.get(0).text()));
     }
   }
 

@@ -6,6 +6,7 @@ import dev.ritsem.log.disk.CheckpointFile;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
@@ -76,7 +77,7 @@ public final class ClosedLogs {
       LOG.warn("{}; opening all logs immediately", e.getMessage());
       closed.changed = true;
     }
-    disk.delete(file);
+    Removal.delete(disk, file);
     return closed;
   }
 

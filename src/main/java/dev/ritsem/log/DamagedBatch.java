@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.BadSectors;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;

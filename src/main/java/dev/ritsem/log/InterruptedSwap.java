@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ final class InterruptedSwap {
     }
     for (Disk.Entry left : disk.list(directory)) {
       if (isPart(left)) {
-        disk.delete(left.path());
+        Removal.delete(disk, left.path());
       }
     }
     disk.forceDirectory(directory);
@@ -67,7 +68,7 @@ final class InterruptedSwap {
     for (Disk.Entry file : files) {
       OptionalLong old = LogFileNames.offset(file.name(), LogFileNames.LOG);
       if (old.isPresent() && old.getAsLong() >= baseOffset && old.getAsLong() < endOffset) {
-        disk.delete(file.path());
+        Removal.destroy(disk, file.path());
         if (old.getAsLong() > baseOffset) {
           deleteIndexes(old.getAsLong());
         }
@@ -76,15 +77,15 @@ final class InterruptedSwap {
     for (String index : INDEXES) {
       Path swapped = LogFileNames.file(directory, baseOffset, index + LogFileNames.SWAP);
       if (disk.exists(swapped)) {
-        disk.rename(swapped, LogFileNames.file(directory, baseOffset, index));
+        Removal.rename(disk, swapped, LogFileNames.file(directory, baseOffset, index));
       }
     }
-    disk.rename(swap.path(), LogFileNames.file(directory, baseOffset, LogFileNames.LOG));
+    Removal.rename(disk, swap.path(), LogFileNames.file(directory, baseOffset, LogFileNames.LOG));
   }
 
   private void deleteIndexes(long baseOffset) throws IOException {
     for (String index : INDEXES) {
-      disk.delete(LogFileNames.file(directory, baseOffset, index));
+      Removal.delete(disk, LogFileNames.file(directory, baseOffset, index));
     }
   }
 

@@ -5,6 +5,7 @@ import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
@@ -382,7 +383,7 @@ final class LogLoader {
   private void removeSnapshots(PartitionFiles files, Set<Long> kept) throws IOException {
     for (long offset : files.snapshots()) {
       if (!kept.contains(offset)) {
-        disk.delete(LogFileNames.file(directory, offset, LogFileNames.PRODUCER_SNAPSHOT));
+        Removal.delete(disk, LogFileNames.file(directory, offset, LogFileNames.PRODUCER_SNAPSHOT));
       }
     }
     files.snapshots().retainAll(kept);

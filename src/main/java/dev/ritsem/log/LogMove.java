@@ -5,6 +5,7 @@ import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
@@ -198,11 +199,11 @@ public final class LogMove implements LogWork {
       AtomicFile.replaceDurably(disk, copy.resolve(MARK), "");
       Path target = to.pathOf(id.topicPartition());
       to.prepare(id.topicPartition());
-      disk.rename(copy, target);
+      Removal.rename(disk, copy, target);
       disk.forceDirectory(to.path());
       from.delete(id);
       disk.forceDirectory(from.path());
-      disk.delete(target.resolve(MARK));
+      Removal.delete(disk, target.resolve(MARK));
     } catch (IOException e) {
       throw new LogIoException("move " + source + " to", to.path(), e);
     }
@@ -236,7 +237,7 @@ public final class LogMove implements LogWork {
           disk.forceDirectory(other.path());
         }
       }
-      disk.delete(mark);
+      Removal.delete(disk, mark);
     } catch (IOException e) {
       throw new LogIoException("complete the move of", partition, e);
     }
@@ -260,7 +261,7 @@ public final class LogMove implements LogWork {
     try (DiskFile input = disk.openForReading(source);
         DiskFile output = disk.open(target)) {
       if (before == null) {
-        output.truncate(0);
+        Removal.destroyFrom(output, 0);
       }
       long start = position;
       while (position < end) {
@@ -310,7 +311,7 @@ public final class LogMove implements LogWork {
       }
     }
     for (String gone : copies.keySet()) {
-      disk.delete(copy.resolve(gone));
+      Removal.destroy(disk, copy.resolve(gone));
     }
     disk.forceDirectory(copy);
   }
@@ -324,7 +325,7 @@ public final class LogMove implements LogWork {
   private void copyFile(Path file) throws IOException {
     try (DiskFile input = disk.openForReading(file);
         DiskFile output = disk.open(copy.resolve(file.getFileName()))) {
-      output.truncate(0);
+      Removal.destroyFrom(output, 0);
       long position = 0;
       for (int read = 1; read > 0; position += read) {
         read = input.read(buffer.clear(), position);

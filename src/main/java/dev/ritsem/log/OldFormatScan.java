@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.disk.BadSectors;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;

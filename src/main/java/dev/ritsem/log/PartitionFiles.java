@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.log.index.OffsetIndex;
 import dev.ritsem.log.index.TimeIndex;
 import dev.ritsem.model.TopicIdPartition;
@@ -45,7 +46,7 @@ public final class PartitionFiles {
       if (name.endsWith(LogFileNames.DELETED)
           || name.endsWith(LogFileNames.CLEANED)
           || name.endsWith(LogFileNames.TEMPORARY)) {
-        disk.delete(entry.path());
+        Removal.delete(disk, entry.path());
         continue;
       }
       files.byName.put(name, entry);
@@ -58,7 +59,7 @@ public final class PartitionFiles {
     }
     for (Disk.Entry index : indexes) {
       if (!files.logs.containsKey(indexOffset(index.name()).orElseThrow())) {
-        disk.delete(index.path());
+        Removal.delete(disk, index.path());
         files.byName.remove(index.name());
       }
     }
@@ -78,7 +79,7 @@ public final class PartitionFiles {
         String again = Long.toHexString(suffix);
         renamed = directory.resolveSibling(LogFileNames.deletedDirectory(id, again));
       }
-      disk.rename(directory, renamed);
+      Removal.rename(disk, directory, renamed);
       return renamed;
     } catch (IOException e) {
       throw new LogIoException("mark as deleted", directory, e);
@@ -96,11 +97,11 @@ public final class PartitionFiles {
         if (entry.directory() && !disk.isLink(entry.path())) {
           removeAll(disk, entry.path());
         } else if (!entry.path().equals(topicId)) {
-          disk.delete(entry.path());
+          Removal.destroy(disk, entry.path());
         }
       }
-      disk.delete(topicId);
-      disk.delete(directory);
+      Removal.delete(disk, topicId);
+      Removal.delete(disk, directory);
     } catch (NoSuchFileException removed) {
       // By an operator who needed the space.
       return;

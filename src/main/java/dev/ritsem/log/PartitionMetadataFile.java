@@ -6,6 +6,7 @@ import dev.ritsem.log.disk.CheckpointFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 import java.io.IOException;
@@ -65,8 +66,8 @@ public final class PartitionMetadataFile {
     ByteBuffer bytes = ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8));
     try (DiskFile target = disk.open(file)) {
       target.write(bytes, 0);
-      target.truncate(bytes.limit());
     }
+    Removal.openCut(disk, file, bytes.limit()).close();
   }
 
   private static String content(TopicId topicId) {

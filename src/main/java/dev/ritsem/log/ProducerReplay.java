@@ -5,6 +5,7 @@ import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.log.index.AbortedTransaction;
 import dev.ritsem.log.producer.ProducerListing;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
@@ -100,7 +101,7 @@ final class ProducerReplay {
       ProducerSnapshotFile.read(disk, snapshot).forEach(producers::restore);
       return true;
     } catch (NoSuchFileException | CorruptFileException e) {
-      disk.delete(snapshot);
+      Removal.delete(disk, snapshot);
       return false;
     }
   }

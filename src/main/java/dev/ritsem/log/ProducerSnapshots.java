@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
 import dev.ritsem.log.producer.ProducerState;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class ProducerSnapshots {
   }
 
   void remove(long offset) throws IOException {
-    disk.delete(at(offset));
+    Removal.delete(disk, at(offset));
   }
 
   void removeOthers(long kept) throws IOException {

@@ -4,6 +4,7 @@ import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.log.index.IndexFile;
 import dev.ritsem.log.index.OffsetIndex;
 import dev.ritsem.log.index.TimeIndex;
@@ -73,7 +74,7 @@ final class Segment {
   /** A new, empty segment. Files of its name are emptied. */
   static Segment create(Disk disk, Path directory, long baseOffset, long nowMs) throws IOException {
     Path transactions = path(directory, baseOffset, LogFileNames.TRANSACTION_INDEX);
-    disk.delete(transactions);
+    Removal.delete(disk, transactions);
     Segment segment =
         new Segment(
             disk,
@@ -85,9 +86,7 @@ final class Segment {
             TimeIndex.create(
                 disk, path(directory, baseOffset, LogFileNames.TIME_INDEX), baseOffset),
             TransactionIndex.of(disk, transactions, false));
-    try (DiskFile file = disk.open(segment.file.path())) {
-      file.truncate(0);
-    }
+    Removal.openEmpty(disk, segment.file.path()).close();
     segment.createdMs = nowMs;
     segment.checksum = EMPTY_CHECKSUM;
     return segment;
@@ -107,7 +106,7 @@ final class Segment {
     Path times = path(directory, baseOffset, LogFileNames.TIME_INDEX + LogFileNames.CLEANED);
     Path transactions =
         path(directory, baseOffset, LogFileNames.TRANSACTION_INDEX + LogFileNames.CLEANED);
-    disk.delete(transactions);
+    Removal.delete(disk, transactions);
     Segment segment =
         new Segment(
             disk,
@@ -120,9 +119,7 @@ final class Segment {
     if (withTransactionIndex) {
       segment.transactionIndex.create();
     }
-    try (DiskFile file = disk.open(log)) {
-      file.truncate(0);
-    }
+    Removal.openEmpty(disk, log).close();
     segment.checksum = EMPTY_CHECKSUM;
     return segment;
   }
@@ -354,14 +351,14 @@ final class Segment {
    */
   void cutFile() throws IOException {
     try (DiskFile open = disk.open(file.path())) {
-      open.truncate(sizeInBytes);
+      Removal.destroyFrom(open, sizeInBytes);
       open.force();
     }
   }
 
   /** Removes what a failed append may have left after the last whole batch. */
   void cutTornBytes(DiskFile open) throws IOException {
-    open.truncate(sizeInBytes);
+    Removal.destroyFrom(open, sizeInBytes);
   }
 
   /**
@@ -510,14 +507,14 @@ final class Segment {
 
   /** Removes the files under their current names. */
   void deleteFiles() throws IOException {
-    disk.delete(file.path());
+    Removal.destroy(disk, file.path());
     deleteIndexes();
   }
 
   private void deleteIndexes() throws IOException {
-    disk.delete(offsetIndex.file().path());
-    disk.delete(timeIndex.file().path());
-    disk.delete(transactionIndex.file().path());
+    Removal.delete(disk, offsetIndex.file().path());
+    Removal.delete(disk, timeIndex.file().path());
+    Removal.delete(disk, transactionIndex.file().path());
   }
 
   /** Creates another object for the same files, to append to them. */

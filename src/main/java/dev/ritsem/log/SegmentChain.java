@@ -4,13 +4,13 @@ import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,7 +168,8 @@ final class SegmentChain {
             ? damage.offsets().from()
             : Math.min(offset, baseOffsetAt(kept, position));
     if (aside != null) {
-      copyTail(kept, position, LogFileNames.file(aside, endOffset, LogFileNames.LOG));
+      Path copy = LogFileNames.file(aside, endOffset, LogFileNames.LOG);
+      Removal.copyAside(disk, kept.file().path(), position, Long.MAX_VALUE, copy);
     }
     endAppends();
     List<Segment> gone = segments.subList(index + 1, segments.size());
@@ -199,15 +200,6 @@ final class SegmentChain {
       SegmentRecovery.ofIndexes(reopened, config.indexIntervalBytes()).run();
     }
     return endOffset;
-  }
-
-  private void copyTail(Segment segment, int position, Path copy) throws IOException {
-    try (DiskFile from = disk.openForReading(segment.file().path());
-        DiskFile to = disk.open(copy)) {
-      FileRanges.copy(from, position, from.size(), to, 0);
-      to.force();
-    }
-    disk.forceDirectory(Objects.requireNonNull(copy.getParent()));
   }
 
   private void remove(List<Segment> gone, @Nullable Path aside, LogConfig config, long nowMs)

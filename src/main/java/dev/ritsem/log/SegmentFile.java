@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.Removal;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -81,7 +82,7 @@ final class SegmentFile {
 
   /** Renames the file; its holders can go on. */
   synchronized void rename(Path to) throws IOException {
-    disk.rename(path, to);
+    Removal.rename(disk, path, to);
     path = to;
   }
 }

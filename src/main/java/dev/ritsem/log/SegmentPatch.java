@@ -4,6 +4,7 @@ import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
@@ -151,15 +152,15 @@ public final class SegmentPatch {
       if (keys != null && endOffset < damage.offsets().to()) {
         keys.truncateTo(endOffset);
       }
-      disk.delete(segment.offsetIndex().file().path());
-      disk.delete(segment.timeIndex().file().path());
+      Removal.delete(disk, segment.offsetIndex().file().path());
+      Removal.delete(disk, segment.timeIndex().file().path());
       disk.forceDirectory(log.directory());
       if (bytes == damage.endPosition() - damage.position()) {
         overwrite(records);
       } else {
         splice(records);
       }
-      disk.delete(file);
+      Removal.delete(disk, file);
       disk.forceDirectory(log.directory());
       if (damage.position() == 0 && damage.endPosition() == segment.sizeInBytes()) {
         // The checksum may be that of damaged headers, which a compaction has copied.
@@ -182,8 +183,7 @@ public final class SegmentPatch {
     Path spliced = LogFileNames.withSuffix(records, LogFileNames.TEMPORARY);
     try (DiskFile old = disk.open(records);
         DiskFile patch = disk.open(file);
-        DiskFile target = disk.open(spliced)) {
-      target.truncate(0);
+        DiskFile target = Removal.openEmpty(disk, spliced)) {
       FileRanges.copy(old, 0, damage.position(), target, 0);
       long end = FileRanges.copy(patch, 0, bytes, target, damage.position());
       if (endOffset < damage.offsets().to()) {
@@ -195,7 +195,7 @@ public final class SegmentPatch {
       FileRanges.copy(old, damage.endPosition(), old.size(), target, end);
       target.force();
     }
-    disk.rename(spliced, records);
+    Removal.destroyByRename(disk, spliced, records);
   }
 
   /**
@@ -225,7 +225,7 @@ public final class SegmentPatch {
   /** Removes the temporary file. */
   public void abandon() {
     try {
-      disk.delete(file);
+      Removal.delete(disk, file);
     } catch (IOException e) {
       throw new LogIoException("remove", file, e);
     }

@@ -2,6 +2,7 @@ package dev.ritsem.log.directory;
 
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.Removal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -49,7 +50,7 @@ final class CleanShutdownMark {
 
   /** Marks the directory as in use: after a crash the next start scans it. */
   void remove() throws IOException {
-    disk.delete(file);
+    Removal.delete(disk, file);
     disk.forceDirectory(directory);
   }
 

@@ -16,6 +16,7 @@ import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.IndependentOperations;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
@@ -434,7 +435,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
         throw new IOException(file + " does not contain the bytes that were written to it");
       }
     } finally {
-      disk.delete(file);
+      Removal.delete(disk, file);
     }
     disk.forceDirectory(path);
   }

@@ -5,6 +5,7 @@ import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.IndependentOperations;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.Clock;
 import dev.ritsem.model.TopicIdPartition;
 import java.io.IOException;
@@ -76,7 +77,7 @@ public final class StrayPartitions {
     Path to =
         logDirectory.resolve(LogFileNames.strayDirectory(id, Long.toHexString(clock.nowMs())));
     try {
-      disk.rename(from, to);
+      Removal.rename(disk, from, to);
       disk.forceDirectory(logDirectory);
       add(to);
       return to;

@@ -14,11 +14,10 @@ public final class AtomicFile {
   /** Writes without waiting for the disk: for content that can be made again, or forced later. */
   public static void replace(Disk disk, Path file, ByteBuffer content) throws IOException {
     Path temporary = LogFileNames.withSuffix(file, LogFileNames.TEMPORARY);
-    try (DiskFile target = disk.open(temporary)) {
-      target.truncate(0);
+    try (DiskFile target = Removal.openEmpty(disk, temporary)) {
       target.write(content, 0);
     }
-    disk.rename(temporary, file);
+    Removal.rename(disk, temporary, file);
   }
 
   public static void replace(Disk disk, Path file, String content) throws IOException {
@@ -33,12 +32,11 @@ public final class AtomicFile {
   /** Writes and waits until content and name survive a crash of the machine. */
   public static void replaceDurably(Disk disk, Path file, ByteBuffer content) throws IOException {
     Path temporary = LogFileNames.withSuffix(file, LogFileNames.TEMPORARY);
-    try (DiskFile target = disk.open(temporary)) {
-      target.truncate(0);
+    try (DiskFile target = Removal.openEmpty(disk, temporary)) {
       target.write(content, 0);
       target.force();
     }
-    disk.rename(temporary, file);
+    Removal.rename(disk, temporary, file);
     Path directory = file.getParent();
     if (directory != null) {
       disk.forceDirectory(directory);

@@ -63,7 +63,7 @@ public abstract class JournalFile {
 
   /** Truncates the file; durable on return. */
   public final void truncate(int position) throws IOException {
-    file.truncate(position);
+    Removal.destroyFrom(file, position);
     file.force();
     sizeInBytes = position;
   }
@@ -81,7 +81,7 @@ public abstract class JournalFile {
 
   public final void delete() throws IOException {
     file.close();
-    disk.delete(path);
+    Removal.destroy(disk, path);
   }
 
   @Override

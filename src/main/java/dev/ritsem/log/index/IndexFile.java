@@ -4,6 +4,7 @@ import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.Removal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -48,7 +49,9 @@ public final class IndexFile {
     IndexFile created = new IndexFile(disk, path, entryBytes, noEntries(entryBytes));
     try (DiskFile file = disk.open(path)) {
       created.unforced = file.size() > 0;
-      file.truncate(0);
+    }
+    if (created.unforced) {
+      Removal.openEmpty(disk, path).close();
     }
     return created;
   }
@@ -159,9 +162,7 @@ public final class IndexFile {
   /** Drops all entries in place; only for a file that is not mapped yet. */
   public synchronized void clear() throws IOException {
     unforced = true;
-    try (DiskFile file = disk.open(path)) {
-      file.truncate(0);
-    }
+    Removal.openEmpty(disk, path).close();
     entries = noEntries(entryBytes);
   }
 
@@ -175,7 +176,7 @@ public final class IndexFile {
 
   public synchronized void rename(Path to) throws IOException {
     try {
-      disk.rename(path, to);
+      Removal.rename(disk, path, to);
     } catch (NoSuchFileException e) {
       // The index was removed and is not needed.
       path = to;

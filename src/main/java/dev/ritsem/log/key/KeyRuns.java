@@ -3,6 +3,7 @@ package dev.ritsem.log.key;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -110,7 +111,7 @@ public final class KeyRuns {
         run.write(file, from / KeyRun.BLOCK_ENTRIES, entries.subList(from, to));
       }
     }
-    disk.rename(temporary, directory.resolve(run.name()));
+    Removal.rename(disk, temporary, directory.resolve(run.name()));
     runs.add(run);
     discardTail();
     planMerge();
@@ -147,12 +148,12 @@ public final class KeyRuns {
       merges.addLast(merge);
       return;
     }
-    disk.rename(merge.temporary(), directory.resolve(merge.output().name()));
+    Removal.rename(disk, merge.temporary(), directory.resolve(merge.output().name()));
     runs.add(runs.indexOf(merge.inputs().get(0)), merge.output());
     runs.removeAll(merge.inputs());
     disk.forceDirectory(directory);
     for (KeyRun input : merge.inputs()) {
-      disk.delete(directory.resolve(input.name()));
+      Removal.delete(disk, directory.resolve(input.name()));
     }
   }
 
@@ -176,7 +177,7 @@ public final class KeyRuns {
     boolean deleted = false;
     for (Disk.Entry file : disk.list(directory)) {
       if (file.name().contains(LogFileNames.KEY_RUN) && !used.contains(file.name())) {
-        disk.delete(file.path());
+        Removal.delete(disk, file.path());
         deleted = true;
       }
     }

@@ -2,6 +2,7 @@ package dev.ritsem.metadata.quorum;
 
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.metadata.quorum.VoterSegment.Found;
 import dev.ritsem.metadata.quorum.VoterSegment.Name;
 import java.io.IOException;
@@ -50,7 +51,7 @@ final class SetAsideFiles {
           String name = String.format(Locale.ROOT, "%06d.%s", ++serial, file.getFileName());
           target = directory.resolve(name);
         } while (disk.exists(target));
-        disk.rename(file, target);
+        Removal.rename(disk, file, target);
       }
     }
     disk.forceDirectory(directory);

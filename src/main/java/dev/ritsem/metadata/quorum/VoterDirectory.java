@@ -1,6 +1,7 @@
 package dev.ritsem.metadata.quorum;
 
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.metadata.quorum.VoterSegment.Found;
 import dev.ritsem.metadata.quorum.VoterSegment.Name;
 import dev.ritsem.metadata.quorum.VoterStateFile.VoterState;
@@ -138,7 +139,7 @@ final class VoterDirectory {
     }
     // A crash has interrupted their deletion.
     for (Name obsolete : all.subList(0, all.size() - names.size())) {
-      disk.delete(pathOf(obsolete));
+      Removal.destroy(disk, pathOf(obsolete));
     }
   }
 

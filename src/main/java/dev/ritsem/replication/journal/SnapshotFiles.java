@@ -2,6 +2,7 @@ package dev.ritsem.replication.journal;
 
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.LogRecord;
@@ -72,7 +73,7 @@ final class SnapshotFiles {
       if (name.matches()) {
         files.add(name.group(1), entryOf("", name, found.path()));
       } else if (found.name().endsWith(UNFINISHED_SUFFIX)) {
-        disk.delete(found.path());
+        Removal.delete(disk, found.path());
       }
     }
     return files;
@@ -99,13 +100,12 @@ final class SnapshotFiles {
         String.format(Locale.ROOT, "%s-%020d-%020d.snapshot", hash, sequenceNr, timestampMs);
     Path path = directory.resolve(name);
     Path unfinished = directory.resolve(name + UNFINISHED_SUFFIX);
-    try (DiskFile file = disk.open(unfinished)) {
+    try (DiskFile file = Removal.openEmpty(disk, unfinished)) {
       ByteBuffer batch = batch(persistenceId, timestampMs, bytes);
-      file.truncate(0);
       file.write(batch, 0);
       file.force();
     }
-    disk.rename(unfinished, path);
+    Removal.rename(disk, unfinished, path);
     disk.forceDirectory(directory);
     List<Entry> replaced =
         list(persistenceId).stream().filter(e -> e.sequenceNr() == sequenceNr).toList();
@@ -113,7 +113,7 @@ final class SnapshotFiles {
     add(hash, new Entry(persistenceId, sequenceNr, timestampMs, path));
     for (Entry old : replaced) {
       if (!old.path().equals(path)) {
-        disk.delete(old.path());
+        Removal.delete(disk, old.path());
       }
     }
   }
@@ -151,7 +151,7 @@ final class SnapshotFiles {
   void delete(List<Entry> snapshots) throws IOException {
     remove(snapshots);
     for (Entry snapshot : snapshots) {
-      disk.delete(snapshot.path());
+      Removal.delete(disk, snapshot.path());
     }
   }
 

@@ -1,6 +1,5 @@
-package dev.ritsem.log;
+package dev.ritsem.log.disk;
 
-import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.model.FileFaults;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +8,7 @@ import java.nio.ByteBuffer;
  * Reads around sectors that the disk cannot read. They appear as bytes that are no batch, so they
  * are located and repaired like any other damage, and the batches beside them stay readable.
  */
-final class BadSectors {
+public final class BadSectors {
   private static final int SECTOR_BYTES = 512;
 
   /** With more in one read, the disk has failed and not a part of the file. */
@@ -20,7 +19,7 @@ final class BadSectors {
   private BadSectors() {}
 
   /** Like {@link DiskFile#read}, but fills in the bad sectors. */
-  static int read(DiskFile file, ByteBuffer target, long position) throws IOException {
+  public static int read(DiskFile file, ByteBuffer target, long position) throws IOException {
     int start = target.position();
     try {
       return file.read(target, position);
@@ -56,8 +55,8 @@ final class BadSectors {
   }
 
   /** Whether the disk can read all bytes between two positions. */
-  static boolean areAbsent(DiskFile file, long from, long to) throws IOException {
-    ByteBuffer buffer = ScanBuffer.ofThisThread();
+  public static boolean areAbsent(DiskFile file, long from, long to) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate(BAD_SECTORS_MAX * SECTOR_BYTES);
     try {
       for (long at = from; at < to; at += buffer.capacity()) {
         file.read(buffer.clear().limit((int) Math.min(buffer.capacity(), to - at)), at);

@@ -37,6 +37,7 @@ final class BatchCleaner {
   private final long expiredUpToMs;
   private final long deleteHorizonMs;
   private long inflatedBytes;
+  private long purgedBefore;
 
   /**
    * @param deleteRetentionMs how long tombstones stay after they are cleaned first
@@ -102,11 +103,20 @@ final class BatchCleaner {
     return inflatedBytes;
   }
 
+  /** The offset after the last tombstone or marker that was removed at its horizon, or 0. */
+  long purgedBefore() {
+    return purgedBefore;
+  }
+
   private boolean keeps(long offset, @Nullable ByteBuffer key, boolean outlived) {
     if (offset > newest.latestOffset()) {
       return true;
     }
-    return key != null && offset >= newest.get(key) && !outlived;
+    boolean isNewest = key != null && offset >= newest.get(key);
+    if (isNewest && outlived) {
+      purgedBefore = offset + 1;
+    }
+    return isNewest && !outlived;
   }
 
   /** A marker that has to stay keeps its record: it carries the producer's epoch. */
@@ -126,7 +136,11 @@ final class BatchCleaner {
       return BatchFilter.apply(batch, (offset, key, tombstone) -> true)
           .writeWithHorizon(levels, deleteHorizonMs);
     }
-    return mustStay || expiredUpToMs < batch.deleteHorizonMs() ? batch : null;
+    if (mustStay || expiredUpToMs < batch.deleteHorizonMs()) {
+      return batch;
+    }
+    purgedBefore = batch.nextOffset();
+    return null;
   }
 
   private static RecordBatch emptied(RecordBatch batch) {

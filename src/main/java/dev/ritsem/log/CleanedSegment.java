@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A compacted segment for the log's writer, which replaces the segments that it was made of ({@link
@@ -11,13 +12,16 @@ final class CleanedSegment {
   private final int interruptions;
   private final List<Segment> sources;
   private final Segment segment;
+  private final @Nullable PurgeMark purgeMark;
   private final AtomicBoolean gone = new AtomicBoolean();
   private volatile boolean inPlace;
 
-  CleanedSegment(int interruptions, List<Segment> sources, Segment segment) {
+  CleanedSegment(
+      int interruptions, List<Segment> sources, Segment segment, @Nullable PurgeMark purgeMark) {
     this.interruptions = interruptions;
     this.sources = sources;
     this.segment = segment;
+    this.purgeMark = purgeMark;
   }
 
   /** The log's count of interruptions when the compaction began. */
@@ -31,6 +35,11 @@ final class CleanedSegment {
 
   Segment segment() {
     return segment;
+  }
+
+  /** The log's next mark, which is prepared on the disk; null if nothing was purged. */
+  @Nullable PurgeMark purgeMark() {
+    return purgeMark;
   }
 
   /** True for one caller only, which then owns the segment. */

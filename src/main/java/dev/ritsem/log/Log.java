@@ -60,6 +60,7 @@ public final class Log implements Checkpointed {
   private final SegmentChain chain;
   private final ProducerSnapshots snapshots;
   private final LogAppender appender;
+  private final LogPurges purges;
   private final LogCleaning cleaning;
   private final LogTiering tiering;
   private final LogRetention retention;
@@ -94,6 +95,7 @@ public final class Log implements Checkpointed {
       Clock clock,
       OpenState state,
       LoadedLog loaded,
+      LogPurges purges,
       @Nullable KeyRuns keyRuns) {
     this.disk = disk;
     this.directory = directory;
@@ -119,7 +121,8 @@ public final class Log implements Checkpointed {
     this.snapshots = new ProducerSnapshots(disk, directory);
     this.integrity = new LogIntegrity(this, disk, flusher, state, loaded);
     chain.reportHealthTo(integrity::changed);
-    this.cleaning = new LogCleaning(this, disk, chain, producers, snapshots, flusher);
+    this.purges = purges;
+    this.cleaning = new LogCleaning(this, disk, chain, producers, snapshots, flusher, purges);
     this.tiering = new LogTiering(this, disk, flusher);
     this.retention = new LogRetention(this, clock, chain, snapshots, flusher);
     this.epochs = new LeaderEpochFile(disk, directory, flusher, loaded.epochs());
@@ -157,7 +160,10 @@ public final class Log implements Checkpointed {
           config.hasKeyIndex()
               ? KeyRuns.open(disk, directory, loaded.logEndOffset(), loaded.epochs()::epochAt)
               : null;
-      return new Log(disk, directory, id, config, clock, state, loaded, keyRuns);
+      LogPurges purges =
+          LogPurges.load(
+              new PurgeMarkFile(disk, directory, id), loaded, config.compacts(), clock.nowMs());
+      return new Log(disk, directory, id, config, clock, state, loaded, purges, keyRuns);
     } catch (IOException e) {
       throw new LogIoException("open the log in", directory, e);
     }
@@ -268,6 +274,7 @@ public final class Log implements Checkpointed {
    */
   public void startEpoch(int leaderEpoch) {
     checkUsable();
+    cleaning.endCopy();
     LeaderEpochs withNew = epochs.epochs().followedBy(leaderEpoch, logEndOffset);
     if (!withNew.equals(epochs.epochs())) {
       epochs.remember(withNew);
@@ -625,7 +632,8 @@ public final class Log implements Checkpointed {
         producers.lastStableOffset(logStartOffset, highWatermark),
         logEndOffset,
         chain.sizeInBytes(),
-        epochs.epochs());
+        epochs.epochs(),
+        purges.mark());
   }
 
   void checkUsable() {

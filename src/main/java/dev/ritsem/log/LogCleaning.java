@@ -20,6 +20,7 @@ public final class LogCleaning {
   private final ProducerStates producers;
   private final ProducerSnapshots snapshots;
   private final LogFlusher flusher;
+  private final LogPurges purges;
 
   /** The number of interruptions. */
   private final AtomicInteger interruptions = new AtomicInteger();
@@ -30,13 +31,15 @@ public final class LogCleaning {
       SegmentChain chain,
       ProducerStates producers,
       ProducerSnapshots snapshots,
-      LogFlusher flusher) {
+      LogFlusher flusher,
+      LogPurges purges) {
     this.log = log;
     this.disk = disk;
     this.chain = chain;
     this.producers = producers;
     this.snapshots = snapshots;
     this.flusher = flusher;
+    this.purges = purges;
   }
 
   /**
@@ -69,6 +72,7 @@ public final class LogCleaning {
             log.published(),
             log.config(),
             ActiveProducers.of(producers),
+            purges,
             interruptions.get()),
         target,
         limits,
@@ -90,6 +94,10 @@ public final class LogCleaning {
       return false;
     }
     try {
+      PurgeMark purgeMark = cleaned.purgeMark();
+      if (purgeMark != null) {
+        purges.installPrepared(purgeMark);
+      }
       chain.replace(sources, cleaned.segment(), log.config(), log.nowMs());
       for (Segment source : sources.subList(1, sources.size())) {
         snapshots.remove(source.baseOffset());
@@ -100,6 +108,44 @@ public final class LogCleaning {
     cleaned.putInPlace();
     log.publish();
     return true;
+  }
+
+  /**
+   * Prepares a follower's log for the records of a leader with another purge mark. If the log ends
+   * below that mark, it starts over: its records are set aside, and it inherits the mark. Blocks,
+   * like {@link Log#truncateTo}.
+   */
+  public void continueFrom(PurgeMark leaders) {
+    log.checkUsable();
+    if (log.view().logEndOffset() >= leaders.offset()) {
+      endCopy();
+      return;
+    }
+    if (log.view().sizeInBytes() > 0) {
+      log.setAsideAll();
+    }
+    replaceMark(leaders);
+  }
+
+  /**
+   * The next records do not come from the log whose purge mark this one has inherited. If that copy
+   * is incomplete, it must never be resumed.
+   */
+  void endCopy() {
+    LogView view = log.view();
+    if (view.logEndOffset() < purges.mark().offset()) {
+      replaceMark(purges.mark().next(view.logEndOffset(), view.sizeInBytes(), log.nowMs()));
+    }
+  }
+
+  private void replaceMark(PurgeMark next) {
+    interrupt();
+    try {
+      purges.replace(next);
+    } catch (IOException e) {
+      throw log.breakDown("the purge mark could not be written", e);
+    }
+    log.publish();
   }
 
   /** Invalidates running compactions. */

@@ -39,6 +39,11 @@ public interface LogView {
     return localLogStartOffset();
   }
 
+  /** How far compaction has removed tombstones and transaction markers. */
+  default PurgeMark purgeMark() {
+    return PurgeMark.NONE;
+  }
+
   /** The first offset that is not on all in-sync replicas. */
   long highWatermark();
 

@@ -38,7 +38,8 @@ record PublishedView(
     long lastStableOffset,
     long logEndOffset,
     long sizeInBytes,
-    LeaderEpochs epochs)
+    LeaderEpochs epochs,
+    PurgeMark purgeMark)
     implements LogView {
 
   /** Bytes before the log end that are assumed to be in the page cache. */

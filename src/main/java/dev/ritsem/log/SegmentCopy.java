@@ -74,6 +74,13 @@ final class SegmentCopy {
     return changed;
   }
 
+  /**
+   * The offset after the last tombstone or marker that this copy has purged; 0 if there is none.
+   */
+  long purgedBefore() {
+    return cleaner.purgedBefore() > target.baseOffset() ? cleaner.purgedBefore() : 0;
+  }
+
   boolean isFinished() {
     return index == sources.size();
   }

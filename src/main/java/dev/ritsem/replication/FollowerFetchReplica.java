@@ -92,6 +92,11 @@ public final class FollowerFetchReplica implements FollowerFetchTarget {
         tellOwner(follower, request);
       } else if (answer instanceof FollowerFetchResponse.StartMoved) {
         tellOwner(follower, request);
+      } else if (answer instanceof FollowerFetchResponse.Purged
+          && !log.integrity().damage().isEmpty()
+          && request.lastFetchedEpoch() != FollowerFetchRequest.NO_EPOCH) {
+        // The follower keeps its log while the leader may need it for a repair.
+        return refused(request, request.leaderEpoch(), ErrorCode.KAFKA_STORAGE_ERROR);
       }
       return answer;
     } catch (LogIoException | WireException e) {

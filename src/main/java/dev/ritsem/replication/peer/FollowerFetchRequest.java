@@ -1,5 +1,6 @@
 package dev.ritsem.replication.peer;
 
+import dev.ritsem.log.PurgeMark;
 import dev.ritsem.model.TopicId;
 import dev.ritsem.model.TopicIdPartition;
 
@@ -17,6 +18,8 @@ import dev.ritsem.model.TopicIdPartition;
  *     anyway
  * @param logStartOffset the log start offset that the follower has journaled; {@link #UNREPORTED}
  *     from a broker of an earlier version
+ * @param purgeMark the follower's if its log ends below it, as during a copy of a compacted log;
+ *     otherwise {@link PurgeMark#NONE}
  */
 public record FollowerFetchRequest(
     TopicId topicId,
@@ -27,7 +30,8 @@ public record FollowerFetchRequest(
     long seenHighWatermark,
     int maxBytes,
     long logStartOffset,
-    Purpose purpose) {
+    Purpose purpose,
+    PurgeMark purgeMark) {
 
   /**
    * In place of a log start offset: the leader does not wait for this follower to delete records.
@@ -68,6 +72,30 @@ public record FollowerFetchRequest(
           "out of range: last fetched epoch %d, high watermark %d"
               .formatted(lastFetchedEpoch, seenHighWatermark));
     }
+  }
+
+  /** A request of a replica whose log does not end below its purge mark. */
+  public FollowerFetchRequest(
+      TopicId topicId,
+      int partition,
+      int leaderEpoch,
+      long fetchOffset,
+      int lastFetchedEpoch,
+      long seenHighWatermark,
+      int maxBytes,
+      long logStartOffset,
+      Purpose purpose) {
+    this(
+        topicId,
+        partition,
+        leaderEpoch,
+        fetchOffset,
+        lastFetchedEpoch,
+        seenHighWatermark,
+        maxBytes,
+        logStartOffset,
+        purpose,
+        PurgeMark.NONE);
   }
 
   /** A request as version 1 of the protocol has it. */
@@ -127,6 +155,7 @@ public record FollowerFetchRequest(
         seenHighWatermark,
         bytes,
         logStartOffset,
-        purpose);
+        purpose,
+        purgeMark);
   }
 }

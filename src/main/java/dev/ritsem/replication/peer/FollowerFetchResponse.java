@@ -1,5 +1,6 @@
 package dev.ritsem.replication.peer;
 
+import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
@@ -93,6 +94,21 @@ public sealed interface FollowerFetchResponse {
    */
   record Diverging(TopicId topicId, int partition, int leaderEpoch, int epoch, long endOffset)
       implements FollowerFetchResponse {
+    @Override
+    public boolean endsFetch() {
+      return true;
+    }
+  }
+
+  /**
+   * The follower's log ends below its own purge mark or the leader's, and the marks differ. The
+   * follower {@linkplain dev.ritsem.log.LogCleaning#continueFrom adapts its log} and fetches again.
+   *
+   * @param mark the leader's
+   */
+  record Purged(TopicId topicId, int partition, int leaderEpoch, PurgeMark mark)
+      implements FollowerFetchResponse {
+
     @Override
     public boolean endsFetch() {
       return true;

@@ -1,5 +1,6 @@
 package dev.ritsem.replication.peer;
 
+import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
  *                                | fetch offset i64 | last fetched epoch i32 | high watermark i64
  *                                | max bytes i32
  *                                | since version 2, optional: log start offset i64 | purpose u8
+ *                                | then, optional: purge offset i64 | purge id i64
  *                   2 forget     fetch id i64 | topic id 16 bytes | partition i32
  *  to the follower 16 records    fetch id i64 | leader epoch i32 | high watermark i64
  *                                | log start offset i64 | batches, at least one byte
@@ -26,6 +28,7 @@ import java.nio.ByteBuffer;
  *                  20 restart    fetch id i64 | leader epoch i32 | log start offset i64
  *                                | start offset i64 | state of the records before it
  *                  21 start      as progress, but it ends the fetch; since version 2
+ *                  22 purged     fetch id i64 | leader epoch i32 | purge offset i64 | purge id i64
  *  both ways       32 ping
  * </pre>
  *
@@ -45,14 +48,17 @@ public sealed interface PeerFrame {
   byte RESTART = 20;
 
   byte START_MOVED = 21;
+  byte PURGED = 22;
   byte PING = 32;
 
   int LENGTH_BYTES = 4;
   int FETCH_BYTES = 1 + 8 + 16 + 4 + 4 + 8 + 4 + 8 + 4;
   int LONG_FETCH_BYTES = FETCH_BYTES + 8 + 1;
+  int COPY_FETCH_BYTES = LONG_FETCH_BYTES + 8 + 8;
   int FORGET_BYTES = 1 + 8 + 16 + 4;
   int PROGRESS_BYTES = 1 + 8 + 4 + 8 + 8;
   int DIVERGING_BYTES = 1 + 8 + 4 + 4 + 8;
+  int PURGED_BYTES = 1 + 8 + 4 + 8 + 8;
   int REFUSED_BYTES = 1 + 8 + 4 + 2;
   int PING_BYTES = 1;
 
@@ -60,7 +66,7 @@ public sealed interface PeerFrame {
   int RESTART_BYTES = PROGRESS_BYTES;
 
   /** The longest frame that a follower sends. */
-  int TO_LEADER_BYTES_MAX = LONG_FETCH_BYTES;
+  int TO_LEADER_BYTES_MAX = COPY_FETCH_BYTES;
 
   /** The longest frame that a leader sends, without records. */
   int TO_FOLLOWER_BYTES_MAX = PROGRESS_BYTES;
@@ -115,6 +121,14 @@ public sealed interface PeerFrame {
     }
   }
 
+  /** {@link FollowerFetchResponse.Purged}. */
+  record Purged(long fetchId, int leaderEpoch, PurgeMark mark) implements Answer {
+    @Override
+    public FollowerFetchResponse toAnswer(TopicId topicId, int partition) {
+      return new FollowerFetchResponse.Purged(topicId, partition, leaderEpoch, mark);
+    }
+  }
+
   /** {@link FollowerFetchResponse.Refused}. */
   record Refused(long fetchId, int leaderEpoch, ErrorCode error) implements Answer {
     @Override
@@ -146,7 +160,10 @@ public sealed interface PeerFrame {
     return switch (type) {
       case FETCH ->
           readFetch(
-              frame.remaining() + 1 == LONG_FETCH_BYTES ? frame : exactly(frame, FETCH_BYTES));
+              switch (frame.remaining() + 1) {
+                case LONG_FETCH_BYTES, COPY_FETCH_BYTES -> frame;
+                default -> exactly(frame, FETCH_BYTES);
+              });
       case FORGET -> readForget(exactly(frame, FORGET_BYTES));
       case PING -> readPing(frame);
       default -> throw unknownType(type);
@@ -165,6 +182,7 @@ public sealed interface PeerFrame {
       case PROGRESS -> readRecords(exactly(frame, PROGRESS_BYTES));
       case START_MOVED -> new StartMoved(readRecords(exactly(frame, PROGRESS_BYTES)));
       case DIVERGING -> readDiverging(exactly(frame, DIVERGING_BYTES));
+      case PURGED -> readPurged(exactly(frame, PURGED_BYTES));
       case REFUSED -> readRefused(exactly(frame, REFUSED_BYTES));
       case RESTART -> readRestart(atLeast(frame, RESTART_BYTES + 1));
       case PING -> readPing(frame);
@@ -187,9 +205,8 @@ public sealed interface PeerFrame {
               frame.getLong(),
               frame.getInt(),
               frame.hasRemaining() ? frame.getLong() : FollowerFetchRequest.UNREPORTED,
-              frame.hasRemaining()
-                  ? purpose(frame.get())
-                  : FollowerFetchRequest.Purpose.REPLICATE));
+              frame.hasRemaining() ? purpose(frame.get()) : FollowerFetchRequest.Purpose.REPLICATE,
+              frame.hasRemaining() ? readPurgeMark(frame) : PurgeMark.NONE));
     } catch (IllegalArgumentException e) {
       throw new PeerProtocolException("invalid fetch: " + e.getMessage());
     }
@@ -227,6 +244,15 @@ public sealed interface PeerFrame {
         notNegative("end offset", frame.getLong()));
   }
 
+  private static PeerFrame readPurged(ByteBuffer frame) {
+    return new Purged(
+        frame.getLong(), notNegative("leader epoch", frame.getInt()), readPurgeMark(frame));
+  }
+
+  private static PurgeMark readPurgeMark(ByteBuffer frame) {
+    return new PurgeMark(notNegative("purge offset", frame.getLong()), frame.getLong());
+  }
+
   private static PeerFrame readRefused(ByteBuffer frame) {
     return new Refused(
         frame.getLong(),
@@ -251,6 +277,9 @@ public sealed interface PeerFrame {
 
   /** The size of a fetch without its length. */
   static int bytesOf(FollowerFetchRequest fetch) {
+    if (!fetch.purgeMark().equals(PurgeMark.NONE)) {
+      return COPY_FETCH_BYTES;
+    }
     boolean isShort =
         fetch.logStartOffset() == FollowerFetchRequest.UNREPORTED
             && fetch.purpose() == FollowerFetchRequest.Purpose.REPLICATE;
@@ -266,7 +295,7 @@ public sealed interface PeerFrame {
         .putInt(fetch.lastFetchedEpoch())
         .putLong(fetch.seenHighWatermark())
         .putInt(fetch.maxBytes());
-    if (bytesOf(fetch) == LONG_FETCH_BYTES) {
+    if (bytesOf(fetch) >= LONG_FETCH_BYTES) {
       to.putLong(fetch.logStartOffset())
           .put(
               switch (fetch.purpose()) {
@@ -275,6 +304,13 @@ public sealed interface PeerFrame {
                 case REPAIR -> (byte) 2;
               });
     }
+    if (bytesOf(fetch) == COPY_FETCH_BYTES) {
+      writePurgeMark(to, fetch.purgeMark());
+    }
+  }
+
+  private static void writePurgeMark(ByteBuffer to, PurgeMark mark) {
+    to.putLong(mark.offset()).putLong(mark.id());
   }
 
   static void writeForget(ByteBuffer to, long fetchId, TopicId topicId, int partition) {
@@ -316,6 +352,9 @@ public sealed interface PeerFrame {
           .putInt(diverging.leaderEpoch())
           .putInt(diverging.epoch())
           .putLong(diverging.endOffset());
+    } else if (answer instanceof FollowerFetchResponse.Purged purged) {
+      to.putInt(PURGED_BYTES).put(PURGED).putLong(fetchId).putInt(purged.leaderEpoch());
+      writePurgeMark(to, purged.mark());
     } else if (answer instanceof FollowerFetchResponse.Refused refused) {
       to.putInt(REFUSED_BYTES)
           .put(REFUSED)

@@ -2,6 +2,7 @@ package dev.ritsem.replication.role;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
+import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
 import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.config.TopicSettings;
@@ -87,6 +88,9 @@ public final class FollowerReplica implements ReplicaRole {
   /** That of the leader's last response; {@code Long.MAX_VALUE} before the first. */
   private long leaderHighWatermark = Long.MAX_VALUE;
 
+  /** This log's high watermark in the last request. */
+  private long reportedHighWatermark;
+
   private int uncleanEpoch;
   private @Nullable LogReport reported;
 
@@ -164,19 +168,22 @@ public final class FollowerReplica implements ReplicaRole {
     }
     fetching = true;
     LogView view = log.view();
+    long fetchOffset = Math.max(view.logEndOffset(), fetchOffsetMin);
+    reportedHighWatermark = view.highWatermark();
     link.fetch(
         new FollowerFetchRequest(
             log.id().topicId(),
             log.id().partition(),
             leaderEpoch.value(),
-            Math.max(view.logEndOffset(), fetchOffsetMin),
+            fetchOffset,
             view.latestEpoch(),
             view.highWatermark(),
             bytesMax,
             logStartOffset,
             refetches
                 ? FollowerFetchRequest.Purpose.REFETCH
-                : FollowerFetchRequest.Purpose.REPLICATE));
+                : FollowerFetchRequest.Purpose.REPLICATE,
+            view.purgeMark().from(fetchOffset)));
     refetches = false;
   }
 
@@ -227,7 +234,9 @@ public final class FollowerReplica implements ReplicaRole {
       awaitedLogStart = log.view().logStartOffset();
     } else if (response instanceof FollowerFetchResponse.Restart restart) {
       beginAfterCopied(restart.start());
-    } else {
+    } else if (response instanceof FollowerFetchResponse.Purged purged) {
+      continueFrom(purged.mark());
+    } else if (!isOutdated((FollowerFetchResponse.Diverging) response)) {
       truncate((FollowerFetchResponse.Diverging) response);
     }
     awaitsFlush = tooManyUnflushed();
@@ -318,6 +327,29 @@ public final class FollowerReplica implements ReplicaRole {
     truncate(() -> log.truncateFullyAndStartAt(start));
   }
 
+  private void continueFrom(PurgeMark leaders) {
+    LogView view = log.view();
+    if (view.logEndOffset() < leaders.offset() && view.sizeInBytes() > 0) {
+      logger.warn(
+          "{}: the log ends at offset {}, and the leader has removed tombstones or transaction markers up to offset {}; moving the log to a directory whose name ends in -stray and replicating it again",
+          log.id().topicPartition(),
+          view.logEndOffset(),
+          leaders.offset() - 1);
+    }
+    truncate(() -> log.cleaning().continueFrom(leaders));
+  }
+
+  /**
+   * A request waits at the leader while the high watermark advances. If the leader then deletes its
+   * records, it cannot compare those above the high watermark in the request, although it has
+   * already confirmed them.
+   */
+  private boolean isOutdated(FollowerFetchResponse.Diverging response) {
+    return response.epoch() == LeaderEpoch.NONE.value()
+        && response.endOffset() == reportedHighWatermark
+        && reportedHighWatermark < log.view().highWatermark();
+  }
+
   private void truncate(FollowerFetchResponse.Diverging response) {
     LogView before = log.view();
     Repair repair = FollowerTruncation.repair(before, response);
@@ -367,7 +399,9 @@ public final class FollowerReplica implements ReplicaRole {
           log.id().topicPartition(),
           leaderEpoch,
           committed);
-      truncate(() -> log.setAsideFrom(offset));
+      // Compaction may have removed earlier records in favor of the lost ones.
+      long from = config.compacts() ? Math.min(offset, before.logStartOffset()) : offset;
+      truncate(() -> log.setAsideFrom(from));
       return;
     }
     if (log.integrity().diverged() == null) {

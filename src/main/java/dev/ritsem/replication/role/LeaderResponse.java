@@ -31,6 +31,10 @@ public final class LeaderResponse {
     if (parted != null) {
       return parted;
     }
+    if (!view.purgeMark().from(request.fetchOffset()).equals(request.purgeMark())) {
+      return new FollowerFetchResponse.Purged(
+          request.topicId(), request.partition(), request.leaderEpoch(), view.purgeMark());
+    }
     if (request.logStartOffset() < view.logStartOffset()
         && request.fetchOffset() == view.logEndOffset()) {
       return new FollowerFetchResponse.StartMoved(

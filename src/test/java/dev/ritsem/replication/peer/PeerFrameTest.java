@@ -3,6 +3,7 @@ package dev.ritsem.replication.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.RemoteStart;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicId;
@@ -114,6 +115,19 @@ class PeerFrameTest {
     FollowerFetchResponse.Records progress =
         new FollowerFetchResponse.Records(TOPIC, 3, 4, 5, 6, RecordsSlice.EMPTY);
     assertThat(readAnswer(progress)).isEqualTo(progress);
+  }
+
+  @Test
+  void purgeMarksAreReadAsWritten() {
+    PurgeMark mark = new PurgeMark(7, -8);
+    FollowerFetchRequest fetch =
+        new FollowerFetchRequest(
+            TOPIC, 3, 4, 5, 2, 5, 100, 0, FollowerFetchRequest.Purpose.REPLICATE, mark);
+    FollowerFetchResponse purged = new FollowerFetchResponse.Purged(TOPIC, 3, 4, mark);
+
+    assertThat(PeerFrame.readAtLeader(frame(to -> PeerFrame.writeFetch(to, 9, fetch))))
+        .isEqualTo(new PeerFrame.FetchFrame(9, fetch));
+    assertThat(readAnswer(purged)).isEqualTo(purged);
   }
 
   @Test

@@ -83,6 +83,40 @@ class FollowerReplicaTest {
   }
 
   @Test
+  void recordsThatExpireWhileTheRequestWaitsAreNotReportedAsLost() {
+    lead(2, "a");
+    leader.startEpoch(3);
+    fetchOnce(follower, following, link, leader);
+    FollowerFetchRequest waiting = Objects.requireNonNull(link.take());
+    leader.advanceHighWatermark(1);
+    following.responded(LeaderResponse.to(waiting, leader.view(), MUCH));
+    leader.deleteRecordsBefore(1);
+
+    following.responded(LeaderResponse.to(waiting, leader.view(), MUCH));
+
+    assertThat(follower.integrity().diverged()).isNull();
+    fetchOnce(follower, following, link, leader);
+    assertThat(follower.view().logStartOffset()).isOne();
+  }
+
+  /** The records before them may have been compacted away in favor of the lost ones. */
+  @Test
+  void aCompactedLogThatLosesCommittedRecordsStartsOver() {
+    following.reconfigure(follower.config().with(TopicSettings.CLEANUP_POLICY, List.of("compact")));
+    follower.appendAsLeader(Batches.of("x"), 1);
+    follower.appendAsLeader(Batches.of("y"), 1);
+    follower.advanceHighWatermark(2);
+    link.take();
+    following.assigned(/* newUncleanEpoch= */ 3, null);
+
+    following.responded(new FollowerFetchResponse.Diverging(ID.topicId(), 0, 3, 1, 1));
+    truncate();
+
+    assertThat(follower.view().logEndOffset()).isZero();
+    assertThat(follower.integrity().takeAsideDirectory()).isNotNull();
+  }
+
+  @Test
   void itFollowsTheHighWatermarkAndTheStartOfTheLeadersLog() {
     lead(3, "a", "b");
     lead(3, "c");

@@ -1,0 +1,101 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The owner of a log's {@link PurgeMark}. The mark is on the disk before the records that it
+ * describes are removed or copied, and readers get both in the same view. For the log's writer.
+ */
+final class LogPurges {
+
+  private final PurgeMarkFile file;
+  private PurgeMark mark;
+
+  private LogPurges(PurgeMarkFile file, PurgeMark mark) {
+    this.file = file;
+    this.mark = mark;
+  }
+
+  /**
+   * Reads the mark. If its file is lost or damaged, or Kafka has written the log, any offset
+   * without a record may have been purged.
+   */
+  static LogPurges load(PurgeMarkFile file, LoadedLog log, boolean compacts, long nowMs)
+      throws IOException {
+    boolean exists = file.exists();
+    if (!exists && !compacts) {
+      return new LogPurges(file, PurgeMark.NONE);
+    }
+    Optional<PurgeMark> stored = exists ? file.read() : Optional.empty();
+    if (stored.isPresent()) {
+      return new LogPurges(file, stored.get());
+    }
+    PurgeMark derived = derive(log.segments(), log.logEndOffset(), nowMs);
+    file.write(derived);
+    return new LogPurges(file, derived);
+  }
+
+  private static PurgeMark derive(List<Segment> segments, long logEndOffset, long nowMs)
+      throws IOException {
+    long endOffset = logEndOffset;
+    for (int i = segments.size() - 1; i >= 0; i--) {
+      Segment segment = segments.get(i);
+      long gapEnd = endOfLastGap(segment, endOffset);
+      if (gapEnd > segment.baseOffset()) {
+        return PurgeMark.NONE.next(gapEnd, segment.sizeInBytes(), nowMs);
+      }
+      endOffset = segment.baseOffset();
+    }
+    return PurgeMark.NONE;
+  }
+
+  /** The offset from which on a segment has a record for each offset. */
+  private static long endOfLastGap(Segment segment, long endOffset) throws IOException {
+    if (segment.sizeInBytes() == 0 || !segment.health().damage().isEmpty()) {
+      return endOffset;
+    }
+    long gapEnd = segment.baseOffset();
+    long nextOffset = segment.baseOffset();
+    DiskFile records = segment.file().acquire();
+    try {
+      BatchScanner batches = SegmentLookup.scanner(records, 0, segment.sizeInBytes());
+      while (batches.next()) {
+        RecordBatch batch = batches.batch();
+        if (batch.recordsCount() != batch.nextOffset() - batch.baseOffset()) {
+          gapEnd = batch.nextOffset();
+        } else if (batch.baseOffset() != nextOffset) {
+          gapEnd = batch.baseOffset();
+        }
+        nextOffset = batch.nextOffset();
+      }
+    } finally {
+      segment.file().release();
+    }
+    return nextOffset == endOffset ? Math.min(gapEnd, endOffset) : endOffset;
+  }
+
+  PurgeMark mark() {
+    return mark;
+  }
+
+  /** Stores the mark that a compacted segment needs. For the compaction's thread; blocks. */
+  void prepare(PurgeMark next) throws IOException {
+    file.prepare(next);
+  }
+
+  /** Takes the prepared mark, just before its segment is swapped in. */
+  void installPrepared(PurgeMark next) throws IOException {
+    file.installPrepared();
+    mark = next;
+  }
+
+  /** Takes another mark. Blocks. */
+  void replace(PurgeMark next) throws IOException {
+    file.writeDurably(next);
+    mark = next;
+  }
+}

@@ -285,6 +285,16 @@ public final class SimulatedDisk implements Disk {
     directories.addAll(copy.directories);
   }
 
+  /** Replaces one directory by its content in a backup. */
+  public synchronized void restore(SimulatedDisk backup, Path directory) {
+    SimulatedDisk copy = backup.copy();
+    loseDirectory(directory);
+    copy.directories.stream().filter(path -> path.startsWith(directory)).forEach(directories::add);
+    copy.files().stream()
+        .filter(file -> file.startsWith(directory))
+        .forEach(file -> files.put(file, copy.remove(file)));
+  }
+
   /** Every file, in order. */
   public synchronized List<Path> files() {
     return List.copyOf(files.keySet());

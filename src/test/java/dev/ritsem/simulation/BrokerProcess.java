@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * from the first image on, the {@link SimulatedBroker}. The order is that of {@code NodeAssembly}.
  */
 final class BrokerProcess {
-  private static final Path METADATA = Path.of("/metadata");
+  static final Path METADATA = SimulatedBroker.FIRST_DIRECTORY.resolve("ritsem-metadata");
+  static final Path JOURNAL = SimulatedBroker.FIRST_DIRECTORY.resolve("ritsem-decisions");
+
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(2);
   private static final int RESTART_MS = 500;
 
@@ -55,7 +57,7 @@ final class BrokerProcess {
         SimulatedActorSystem.start(
             machine,
             threads,
-            SimulatedBroker.FIRST_DIRECTORY.resolve("ritsem-decisions"),
+            JOURNAL,
             new QuorumSetup(
                 machine.id(),
                 cluster.voters(),

@@ -28,12 +28,14 @@ final class ClusterFaults {
   private static final int DOWN_MS = 4_000;
   private static final int STILL_MS = 5_000;
   private static final int CUT_MS = 5_000;
+  private static final int ONE_IN_CORRELATED = 4;
 
   private final Cluster cluster;
   private final Random random;
   private final FaultBudget budget;
   private final DiskDamage damage;
   private final List<Fault> faults;
+  private final List<Fault> damages;
   private final int clients;
   private final int pauseMsMax;
 
@@ -54,6 +56,7 @@ final class ClusterFaults {
             : random.nextInt(PAUSE_MS_MIN, PAUSE_MS_MAX);
     this.damage = new DiskDamage(cluster, budget);
     this.faults = List.copyOf(cluster.scenario().faults());
+    this.damages = faults.stream().filter(Fault::isDamage).toList();
     this.clients = Workload.CLIENTS_PER_PARTITION * cluster.scenario().partitions();
   }
 
@@ -99,10 +102,11 @@ final class ClusterFaults {
     }
   }
 
-  /** To the running broker, or while it is down. */
+  /** To one broker or to all, running or down. */
   private void damage(BrokerId victim, Fault fault) {
-    if (!cluster.machine(victim).isAlive()
-        || (fault.hitsRunningBrokers() && random.nextBoolean())) {
+    if (random.nextInt(ONE_IN_CORRELATED) == 0) {
+      damage.injectEverywhere(fault);
+    } else if (!cluster.machine(victim).isAlive() || random.nextBoolean()) {
       damage.inject(fault, victim);
     } else {
       end(
@@ -113,14 +117,23 @@ final class ClusterFaults {
   }
 
   private void damageSometimes(BrokerId victim) {
-    List<Fault> kinds = faults.stream().filter(Fault::isDamage).toList();
-    if (!kinds.isEmpty() && random.nextInt(3) == 0) {
-      damage.inject(any(kinds), victim);
+    while (!damages.isEmpty() && random.nextInt(3) == 0) {
+      damage.inject(any(damages), victim);
+    }
+  }
+
+  /** After all brokers have crashed at the same moment. */
+  private void damageAll() {
+    if (!over && !damages.isEmpty()) {
+      do {
+        damage.injectEverywhere(any(damages));
+      } while (random.nextBoolean());
     }
   }
 
   private void backUpSometimes(BrokerId broker) {
-    if (faults.contains(Fault.RESTORED_BACKUP) && random.nextBoolean()) {
+    if ((faults.contains(Fault.RESTORED_BACKUP) || faults.contains(Fault.LOST_WRITE))
+        && random.nextBoolean()) {
       damage.backUp(broker);
     }
   }
@@ -171,6 +184,9 @@ final class ClusterFaults {
                     Fault.CLEAN_STOP,
                     faults.contains(Fault.POWER_LOSS) ? Fault.POWER_LOSS : Fault.KILL));
     int spreadMs = random.nextBoolean() ? 1 : OUTAGE_SPREAD_MS;
+    if (spreadMs == 1) {
+      cluster.scheduler().afterMs(spreadMs, this::damageAll);
+    }
     for (BrokerId broker : cluster.brokers()) {
       cluster
           .scheduler()

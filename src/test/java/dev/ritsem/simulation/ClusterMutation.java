@@ -54,7 +54,7 @@ class ClusterMutation {
 
   /** What a voter that starts finds of its promises and entries. */
   SimulatedDisk votersDisk(Machine machine) {
-    return machine.votersDisk();
+    return machine.disk();
   }
 
   /** A voter or a writer is about to receive a message from another node. */

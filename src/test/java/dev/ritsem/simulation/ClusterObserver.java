@@ -296,12 +296,8 @@ final class ClusterObserver {
     partitions.values().forEach(partition -> partition.log().decided(end));
   }
 
-  void consumedDamage(TopicIdPartition partition, long fetchOffset) {
-    report(partition, (invariant, log) -> invariant.consumedDamage(log, fetchOffset));
-  }
-
-  void damagedWhileRunning(TopicIdPartition partition) {
-    report(partition, Invariant::damagedWhileRunning);
+  void consumedDamage(TopicIdPartition partition, long offset) {
+    report(partition, (invariant, log) -> invariant.consumedDamage(log, offset));
   }
 
   void consumedCommitted(

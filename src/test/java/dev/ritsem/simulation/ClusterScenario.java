@@ -78,9 +78,9 @@ record ClusterScenario(
 
   private static ClusterScenario draw(Random random) {
     boolean flushBeforeAck = random.nextInt(4) == 0;
-    boolean damages = random.nextInt(3) > 0;
+    boolean damages = random.nextInt(4) > 0;
     Set<Fault> faults =
-        some(Fault.class, random, fault -> !fault.isDamage() ? 50 : damages ? 25 : 0);
+        some(Fault.class, random, fault -> !fault.isDamage() ? 50 : damages ? 30 : 0);
     Cleanup cleanup = cleanup(random);
     boolean tiered = !cleanup.compacts() && random.nextInt(4) == 0;
     if (!tiered) {

@@ -103,7 +103,7 @@ final class Convergence {
       return "the log starts at offset " + view.logStartOffset();
     }
     ScannedReplica files = partition.files(broker);
-    return partition.hasUncommitted(files, view.localLogStartOffset())
+    return !files.uncommitted().isEmpty()
         ? "a batch is not a committed one"
         : partition.defect(files, Math.max(view.logStartOffset(), view.localLogStartOffset()));
   }

@@ -1,45 +1,45 @@
 package dev.ritsem.simulation;
 
-import dev.ritsem.log.Log;
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.model.BrokerId;
-import dev.ritsem.record.RecordBatch;
-import dev.ritsem.replication.Partition;
-import dev.ritsem.replication.PartitionHandle;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The faults that change what a disk had stored. Each is tried on a copy first, for the {@link
- * FaultBudget}.
+ * The faults that change what a disk had stored, in any file or directory. Names only decide how
+ * often a file is chosen. Each fault is tried on a copy first, for the {@link FaultBudget}.
  */
 final class DiskDamage {
-  private static final int BLOCK_BYTES = 512;
-  private static final int LOST_BATCHES_MAX = 4;
+  private static final Path ROOT = Path.of("/");
+  private static final int ATTEMPTS_MAX = 3;
   private static final int ONE_IN_NEWEST = 3;
+  private static final List<Integer> SEGMENT_PERCENTS = List.of(20, 50, 90);
 
   private final Cluster cluster;
   private final Random random;
   private final FaultBudget budget;
   private final Map<BrokerId, SimulatedDisk> backups = new TreeMap<>();
+
+  /** The share of the faults that hit a segment, rather than a file of any kind. */
+  private final int segmentPercent;
+
   private int injected;
 
   /** A change of a disk, which is the same for the disk and for a copy of it. */
-  private record Damage(String description, Consumer<SimulatedDisk> change) {}
+  private record Change(String description, Consumer<SimulatedDisk> action) {}
 
   DiskDamage(Cluster cluster, FaultBudget budget) {
     this.cluster = cluster;
     this.random = cluster.random();
     this.budget = budget;
+    this.segmentPercent = any(SEGMENT_PERCENTS);
   }
 
   int injected() {
@@ -48,179 +48,148 @@ final class DiskDamage {
 
   /** Takes a snapshot of a disk, whether its process runs, has crashed or has stopped. */
   void backUp(BrokerId broker) {
-    backups.put(broker, cluster.machine(broker).disk().copy());
+    backups.put(broker, disk(broker).copy());
   }
 
-  /** Does nothing if the fault finds no target now, or would destroy a last copy. */
+  /** Does nothing if the fault finds no target that the budget allows. */
   void inject(Fault fault, BrokerId victim) {
-    SimulatedDisk disk = cluster.machine(victim).disk();
-    List<ObservedPartition> partitions = cluster.observer().partitions();
-    if (partitions.isEmpty()) {
-      return;
-    }
-    ObservedPartition partition = any(partitions);
-    Damage damage = draw(fault, partition, victim, disk);
-    if (damage == null) {
-      return;
-    }
-    SimulatedDisk trial = disk.copy();
-    damage.change().accept(trial);
-    if (budget.takeDamage(victim, trial)) {
-      cluster.trace().fault("broker %s has %s: %s".formatted(victim, fault, damage.description()));
-      damage.change().accept(disk);
-      injected++;
-      if (cluster.machine(victim).isAlive()) {
-        cluster.observer().damagedWhileRunning(partition.id());
-      }
+    boolean done = false;
+    for (int attempt = 0; attempt < ATTEMPTS_MAX && !done; attempt++) {
+      done = attempt(fault, victim, anyKind(victim));
     }
   }
 
-  private @Nullable Damage draw(
-      Fault fault, ObservedPartition partition, BrokerId victim, SimulatedDisk disk) {
-    return switch (fault) {
-      case DAMAGED_SIDE_FILE -> ofSideFile(disk);
-      case LOST_PARTITION_DIRECTORY -> lose(partition.scanner(victim).directories(disk));
-      case WIPED_DISK -> lose(cluster.scenario().logDirectories());
-      case RESTORED_BACKUP -> restore(backups.get(victim));
-      default -> ofSegment(fault, partition, victim);
-    };
+  /** Damages the same kind of file on all brokers, each in a place of its own. */
+  void injectEverywhere(Fault fault) {
+    Predicate<Path> kind = anyKind(any(cluster.brokers()));
+    cluster.brokers().forEach(broker -> attempt(fault, broker, kind));
   }
 
-  private static @Nullable Damage lose(List<Path> directories) {
-    return directories.isEmpty()
-        ? null
-        : new Damage(directories.toString(), disk -> directories.forEach(disk::loseDirectory));
-  }
-
-  private static @Nullable Damage restore(@Nullable SimulatedDisk backup) {
-    return backup == null ? null : new Damage("all files", disk -> disk.restore(backup));
-  }
-
-  private @Nullable Damage ofSegment(Fault fault, ObservedPartition partition, BrokerId victim) {
-    SegmentScanner scanner = partition.scanner(victim);
-    SimulatedDisk disk = cluster.machine(victim).disk();
-    boolean running = cluster.machine(victim).isAlive();
-    List<Path> segments = scanner.segments(disk);
-    if (segments.isEmpty()) {
-      return null;
+  private boolean attempt(Fault fault, BrokerId victim, Predicate<Path> kind) {
+    List<Path> files = disk(victim).files().stream().filter(kind).toList();
+    if (files.isEmpty()) {
+      return false;
     }
-    Path newest = segments.get(segments.size() - 1);
-    Path file = random.nextInt(ONE_IN_NEWEST) == 0 ? newest : any(segments);
-    List<Integer> batches = scanner.batchPositions(disk, file);
-    if (batches.isEmpty()) {
-      return null;
+    Path file = random.nextInt(ONE_IN_NEWEST) == 0 ? files.get(files.size() - 1) : any(files);
+    Change change = draw(fault, victim, file);
+    if (change == null) {
+      return false;
     }
-    byte[] bytes = SegmentScanner.content(disk, file);
-    int index = random.nextInt(batches.size());
-    int batch = batches.get(index);
-    return switch (fault) {
-      case FLIPPED_BIT ->
-          flip(
-              file,
-              bytes,
-              random.nextInt(batch + RecordBatch.CRC_AT, positionOf(index + 1, batches, bytes)));
-      case FLIPPED_HEADER_BIT ->
-          running && isInPageCache(partition, victim, ByteBuffer.wrap(bytes).getLong(batch))
-              ? null
-              : flip(file, bytes, batch + random.nextInt(RecordBatch.CRC_AT));
-      case ZEROED_BLOCK ->
-          zero(
-              file,
-              bytes,
-              batch / BLOCK_BYTES * BLOCK_BYTES,
-              (batch / BLOCK_BYTES + 1) * BLOCK_BYTES);
-      case LOST_WRITE ->
-          zero(
-              file,
-              bytes,
-              batch,
-              positionOf(index + 1 + random.nextInt(LOST_BATCHES_MAX), batches, bytes));
-      case CUT_SEGMENT ->
-          cut(file, bytes, random.nextBoolean() ? batch : random.nextInt(bytes.length));
-      // A process would go on writing to the open file, and the budget cannot foresee that.
-      case LOST_SEGMENT -> running && file.equals(newest) ? null : loseSegment(file, disk);
-      default -> throw new IllegalArgumentException(fault + " is no damage of a segment");
-    };
+    SimulatedDisk trial = disk(victim).copy();
+    change.action().accept(trial);
+    DamageTrial damage = DamageTrial.of(fault, cluster.machine(victim), trial);
+    if (damage.changed().isEmpty() || !budget.takeDamage(damage)) {
+      return false;
+    }
+    cluster
+        .trace()
+        .fault(
+            "%s broker %s has %s: %s"
+                .formatted(
+                    damage.hitsRunningBroker() ? "running" : "stopped",
+                    victim,
+                    fault,
+                    change.description()));
+    change.action().accept(disk(victim));
+    injected++;
+    return true;
   }
 
   /**
-   * A broker trusts the page cache: it sends records without verifying them for a while after it
-   * has appended or verified them. A client notices all damage there except in these header fields.
+   * Files whose paths differ only in numbers are of one kind, so that rare kinds get their turn.
    */
-  private boolean isInPageCache(ObservedPartition partition, BrokerId victim, long offset) {
-    if (!cluster.process(victim).hasBroker()) {
-      return false;
-    }
-    Partition replica =
-        cluster
-            .process(victim)
-            .replicas()
-            .find(partition.id().topicId(), partition.id().partition());
-    Log log = replica instanceof PartitionHandle handle ? handle.log() : null;
-    return log != null && !log.view().mayBlock(offset);
+  private Predicate<Path> anyKind(BrokerId broker) {
+    boolean segments = random.nextInt(100) < segmentPercent;
+    List<String> kinds =
+        disk(broker).files().stream()
+            .filter(file -> !segments || SegmentScanner.isSegment(file))
+            .map(DiskDamage::kindOf)
+            .distinct()
+            .toList();
+    String kind = kinds.isEmpty() ? "" : any(kinds);
+    return file -> kindOf(file).equals(kind);
   }
 
-  private static int positionOf(int index, List<Integer> batches, byte[] bytes) {
-    return index < batches.size() ? batches.get(index) : bytes.length;
+  /** A partition's number counts, so that a fault can hit all replicas of one partition. */
+  private static String kindOf(Path file) {
+    return file.toString().replaceAll("[0-9a-f]{32}|\\d{2,}", "");
   }
 
-  /** The records alone, or with their indexes. */
-  private Damage loseSegment(Path file, SimulatedDisk disk) {
-    String name = file.toString();
-    String prefix = random.nextBoolean() ? name : name.substring(0, name.lastIndexOf(".log"));
-    List<Path> lost =
-        disk.files().stream().filter(one -> one.toString().startsWith(prefix)).toList();
-    return new Damage(lost.toString(), changed -> lost.forEach(changed::lose));
-  }
-
-  /** A broker refuses to start without meta.properties, which is right. */
-  private @Nullable Damage ofSideFile(SimulatedDisk disk) {
-    Map<String, List<Path>> byKind = new TreeMap<>();
-    for (Path file : disk.files()) {
-      String kind = file.toString().replaceAll("\\d+", "");
-      if (!kind.matches(".*/(topic|__\\w+)-.*\\.log.*|.*meta\\.properties|.*/snapshots/.*")
-          && !(kind.contains("/journal/") && needsJournal())) {
-        byKind.computeIfAbsent(kind, unused -> new ArrayList<>()).add(file);
-      }
-    }
-    if (byKind.isEmpty()) {
-      return null;
-    }
-    Path file = any(any(List.copyOf(byKind.values())));
-    byte[] bytes = SegmentScanner.content(disk, file);
-    return switch (bytes.length == 0 ? 0 : random.nextInt(3)) {
-      case 0 -> new Damage(file + " is lost", changed -> changed.lose(file));
-      case 1 -> flip(file, bytes, random.nextInt(bytes.length));
-      default -> cut(file, bytes, random.nextInt(bytes.length));
+  private @Nullable Change draw(Fault fault, BrokerId victim, Path file) {
+    return switch (fault) {
+      case LOST_FILE -> loseFiles(victim, file);
+      case LOST_DIRECTORY -> lose(List.of(anyDirectoryAbove(file)));
+      case WIPED_DISK -> lose(cluster.scenario().logDirectories());
+      case RESTORED_BACKUP ->
+          restore(victim, random.nextInt(3) > 0 ? ROOT : anyDirectoryAbove(file));
+      default -> changeContent(fault, victim, file);
     };
   }
 
-  /** Without its manifest a compacted log cannot tell missing segments from Apache Kafka's gaps. */
-  private boolean needsJournal() {
-    Set<Fault> faults = cluster.scenario().faults();
-    return (faults.contains(Fault.LOST_SEGMENT) || faults.contains(Fault.CUT_SEGMENT))
-        && cluster.observer().partitions().stream()
-            .anyMatch(partition -> partition.log().isCompacted());
+  /** The file alone, or with those that differ only in their extension. */
+  private Change loseFiles(BrokerId victim, Path file) {
+    String stem = file.toString().replaceFirst("(?<=[^/]\\.)[^/]*$", "");
+    List<Path> lost =
+        random.nextBoolean()
+            ? List.of(file)
+            : disk(victim).files().stream().filter(one -> one.toString().startsWith(stem)).toList();
+    return new Change(lost.toString(), disk -> lost.forEach(disk::lose));
   }
 
-  private Damage flip(Path file, byte[] bytes, int position) {
-    int bit = random.nextInt(Byte.SIZE);
-    bytes[position] = (byte) (bytes[position] ^ (1 << bit));
-    return new Damage(
-        "%s, byte %d, bit %d".formatted(file, position, bit), disk -> disk.put(file, bytes));
+  private Path anyDirectoryAbove(Path file) {
+    int parents = file.getNameCount() - 1;
+    int depth = random.nextInt(4) > 0 ? parents : 1 + random.nextInt(parents);
+    return ROOT.resolve(file.subpath(0, depth));
   }
 
-  private static Damage zero(Path file, byte[] bytes, int from, int to) {
-    Arrays.fill(bytes, from, Math.min(to, bytes.length), (byte) 0);
-    return new Damage(
-        "%s, bytes %d to %d of %d".formatted(file, from, to, bytes.length),
-        disk -> disk.put(file, bytes));
+  private static Change lose(List<Path> directories) {
+    return new Change(directories.toString(), disk -> directories.forEach(disk::loseDirectory));
   }
 
-  private static Damage cut(Path file, byte[] bytes, int size) {
-    return new Damage(
-        "%s, cut to %d of %d bytes".formatted(file, size, bytes.length),
-        disk -> disk.put(file, Arrays.copyOf(bytes, size)));
+  /** Sometimes the voter's files are on a disk of their own. */
+  private @Nullable Change restore(BrokerId victim, Path directory) {
+    if (!backups.containsKey(victim)) {
+      return null;
+    }
+    SimulatedDisk backup = backups.get(victim).copy();
+    boolean withVoter = random.nextBoolean();
+    if (!withVoter) {
+      backup.restore(disk(victim), BrokerProcess.METADATA);
+    }
+    return new Change(
+        directory + (withVoter ? "" : ", except for the voter's files"),
+        disk -> disk.restore(backup, directory));
+  }
+
+  private @Nullable Change changeContent(Fault fault, BrokerId victim, Path file) {
+    SimulatedDisk disk = disk(victim);
+    byte[] bytes = SegmentScanner.content(disk, file);
+    if (bytes.length == 0) {
+      return null;
+    }
+    SimulatedDisk backup = backups.get(victim);
+    ContentDamage.Result result =
+        ContentDamage.of(
+            fault,
+            new ContentDamage.Target(
+                bytes,
+                new ArrayList<>(SegmentScanner.batchesIn(bytes).keySet()),
+                backup != null && backup.exists(file)
+                    ? SegmentScanner.content(backup, file)
+                    : new byte[0],
+                () -> SegmentScanner.content(disk, anyOtherFile(disk, file))),
+            random);
+    return new Change(file + ", " + result.description(), one -> one.put(file, result.bytes()));
+  }
+
+  /** Often one with the same format, whose bytes look valid. */
+  private Path anyOtherFile(SimulatedDisk disk, Path file) {
+    String format = random.nextBoolean() ? file.toString().replaceFirst(".*[./]", "") : "";
+    return any(disk.files().stream().filter(one -> one.toString().endsWith(format)).toList());
+  }
+
+  private SimulatedDisk disk(BrokerId broker) {
+    return cluster.machine(broker).disk();
   }
 
   private <T> T any(List<T> choices) {

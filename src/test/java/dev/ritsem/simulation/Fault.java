@@ -24,31 +24,36 @@ enum Fault {
   TIER_FAILURE,
   /** An object in the tier is damaged or lost after its upload. */
   DAMAGED_OBJECT,
-  /** A bit of a batch that its checksum covers. */
   FLIPPED_BIT,
-  /**
-   * A bit of the base offset, length, leader epoch or magic byte, which the checksum leaves out.
-   */
-  FLIPPED_HEADER_BIT,
+  /** Several bits, close together or anywhere in the file. */
+  FLIPPED_BITS,
   ZEROED_BLOCK,
-  /** The disk confirms the write of some batches and stores nothing. */
+  /** Random bytes in the place of stored ones. */
+  GARBAGE,
+  /** Bytes that were meant for another position, of the same file or of another one. */
+  MISDIRECTED_WRITE,
+  /** A part of a file, or all of it, has its earlier content again. */
   LOST_WRITE,
-  CUT_SEGMENT,
-  LOST_SEGMENT,
-  /** An index, a snapshot, a checkpoint or the replicas' journal is damaged or lost. */
-  DAMAGED_SIDE_FILE,
-  LOST_PARTITION_DIRECTORY,
-  /** The whole disk is replaced by an earlier copy. */
+  CUT_FILE,
+  APPENDED_GARBAGE,
+  LOST_FILE,
+  LOST_DIRECTORY,
+  /** The whole disk, or one directory, is replaced by an earlier copy. */
   RESTORED_BACKUP,
   WIPED_DISK;
 
-  /** Whether the fault can damage the disk of a running process. */
-  boolean hitsRunningBrokers() {
-    return isDamage() && compareTo(LOST_SEGMENT) <= 0;
-  }
-
-  /** Whether the fault changes bytes that the disk had stored. */
+  /** Whether the fault changes what the disk had stored. */
   boolean isDamage() {
     return compareTo(FLIPPED_BIT) >= 0;
+  }
+
+  /** Whether the fault changes the content of one file. */
+  boolean changesContent() {
+    return isDamage() && compareTo(LOST_FILE) < 0;
+  }
+
+  /** Whether the fault can leave bytes in a file that the file never had there. */
+  boolean forgesContent() {
+    return changesContent() && this != LOST_WRITE;
   }
 }

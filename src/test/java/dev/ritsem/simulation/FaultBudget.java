@@ -7,6 +7,7 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -22,31 +23,28 @@ import java.util.stream.Stream;
  * copy of each committed record must remain on some replica or in the tier. Which one has it, and
  * whether any broker knows that, does not matter.
  *
- * <p>The budget is smaller in four cases, in which the promise of docs/concepts/guarantees.md ends:
- *
- * <ul>
- *   <li>Copies behind missing or zeroed bytes above a replica's checkpoints do not count. After a
- *       crash the replica takes such damage for an interrupted write, and truncates its log there.
- *   <li>The end of the log must remain on a replica for which an election waits, or be known there
- *       from a checkpoint. An election does not wait for a stopped replica that was out of sync.
- *   <li>Copies on replicas that a reassignment adds or removes do not count. A broker deletes such
- *       a replica on request, and cannot know of damage elsewhere that is still undetected now.
- *   <li>One replica of a compacted log must keep all records, because ranges from replicas that are
- *       compacted differently cannot be combined.
- * </ul>
+ * <p>The {@link VoterBudget} does the same for the metadata. Every other limit is an {@link
+ * Exclusion}.
  */
 final class FaultBudget {
   private final Cluster cluster;
   private final ClusterObserver observer;
+  private final SparedFiles spared;
+  private final VoterBudget voters;
 
   /** The replicas that a reassignment would remove whose result is not known yet. */
   private final Map<TopicIdPartition, Set<BrokerId>> leaving = new HashMap<>();
+
+  /** For each partition, the last process whose active segment was removed while it ran. */
+  private final Map<TopicIdPartition, Life> unlinked = new HashMap<>();
 
   private boolean anyDamage;
 
   FaultBudget(Cluster cluster) {
     this.cluster = cluster;
     this.observer = cluster.observer();
+    this.spared = new SparedFiles(cluster);
+    this.voters = new VoterBudget(cluster);
   }
 
   /** Whether a machine may lose power now; if so, its disk counts as harmed. */
@@ -58,36 +56,81 @@ final class FaultBudget {
     }
     SimulatedDisk worst = cluster.machine(victim).disk().durableCopy();
     boolean allowed =
-        observer.partitions().stream()
-            .allMatch(partition -> leavesCopies(partition, victim, worst));
+        !Exclusion.NEWEST_RECORDS.applies()
+            || observer.partitions().stream()
+                .allMatch(partition -> leavesCopies(partition, victim, worst));
     if (allowed) {
       observer.partitions().forEach(partition -> partition.harm(victim));
     }
     return allowed;
   }
 
-  /** Whether a disk may be changed to the given one now; if so, it counts as harmed. */
-  boolean takeDamage(BrokerId victim, SimulatedDisk damaged) {
+  /** Whether the damage may happen now; if so, the checker is told of it. */
+  boolean takeDamage(DamageTrial damage) {
+    if (spared.excludes(damage) || !voters.allows(damage)) {
+      return false;
+    }
     observer.checkDisks();
-    for (ObservedPartition partition : observer.partitions()) {
-      if (!leavesCopies(partition, victim, damaged)
-          || !sparesUncommitted(partition, victim, damaged)) {
-        return false;
-      }
+    if (!observer.partitions().stream().allMatch(partition -> allows(partition, damage))) {
+      return false;
     }
     anyDamage = true;
-    observer.partitions().forEach(partition -> partition.harm(victim));
+    voters.take(damage);
+    observer.partitions().forEach(partition -> take(partition, damage));
+    if (damage.fault().forgesContent()) {
+      Path file = damage.changed().get(0);
+      damage
+          .victim()
+          .forgeries()
+          .add(
+              file,
+              SegmentScanner.content(damage.before(), file),
+              SegmentScanner.content(damage.after(), file));
+      observer.partitions().forEach(one -> one.scanner(damage.victim().id()).forget());
+    }
     return true;
+  }
+
+  private boolean allows(ObservedPartition partition, DamageTrial damage) {
+    BrokerId victim = damage.victim().id();
+    return leavesCopies(partition, victim, damage.after())
+        && !(partition.losesActiveSegment(damage) && !isReplicatedFromNowOn(partition, victim))
+        && !(Exclusion.UNCOMMITTED_RECORDS.applies() && hitsUncommitted(partition, damage))
+        && !(Exclusion.PAGE_CACHE.applies()
+            && new PageCache(cluster, partition, damage).hasUndetectableDamage());
+  }
+
+  private void take(ObservedPartition partition, DamageTrial damage) {
+    BrokerId victim = damage.victim().id();
+    if (partition.losesActiveSegment(damage)) {
+      unlinked.put(partition.id(), Life.of(damage.victim()));
+    }
+    if (partition.scanner(victim).segments(damage.before()).stream().anyMatch(damage::changes)
+        || partition.losesActiveSegment(damage)) {
+      partition.harm(victim);
+    }
+    if (Exclusion.PAGE_CACHE.applies()) {
+      BitSet offsets = new PageCache(cluster, partition, damage).damagedOffsets();
+      observer.report(
+          partition.id(), (invariant, log) -> invariant.damagedInPageCache(log, offsets));
+    }
+  }
+
+  /** Whether another disk gets each record that a broker appends to a file without a name. */
+  private boolean isReplicatedFromNowOn(ObservedPartition partition, BrokerId victim) {
+    return ClusterScenario.MIN_IN_SYNC > 1 && !isUnlinkedElsewhere(partition, victim);
+  }
+
+  private boolean isUnlinkedElsewhere(ObservedPartition partition, BrokerId victim) {
+    Life life = unlinked.get(partition.id());
+    return life != null && life.continues() && !life.machine().id().equals(victim);
   }
 
   /** Whether the tier may lose some offsets now. */
   boolean takeObjectDamage(ObservedPartition partition, OffsetRange offsets) {
     BitSet lost = new BitSet();
     lost.set((int) offsets.from(), (int) offsets.to());
-    holders(partition)
-        .forEach(
-            broker ->
-                lost.andNot(partition.scanner(broker).survivors(cluster.machine(broker).disk())));
+    holders(partition).forEach(broker -> lost.andNot(survivors(partition, broker).offsets()));
     if (!lost.isEmpty()) {
       return false;
     }
@@ -103,7 +146,7 @@ final class FaultBudget {
     BitSet lost = copies(partition, observer.registration(partition).replicas());
     lost.andNot(copies(partition, staying));
     lost.clear(0, (int) partition.deletedBefore());
-    if (anyDamage && !lost.isEmpty()) {
+    if (Exclusion.REASSIGNED_COPIES.applies() && anyDamage && !lost.isEmpty()) {
       return false;
     }
     cluster.brokers().stream()
@@ -121,8 +164,9 @@ final class FaultBudget {
    * Batches that are not committed yet may still be, and nothing protects their other copies. So
    * they are only cut off the newest segment, and not while its process runs.
    */
-  private boolean sparesUncommitted(
-      ObservedPartition partition, BrokerId victim, SimulatedDisk after) {
+  private boolean hitsUncommitted(ObservedPartition partition, DamageTrial damage) {
+    BrokerId victim = damage.victim().id();
+    SimulatedDisk after = damage.after();
     ScannedReplica damaged = partition.scanner(victim).scan(after);
     List<StoredBatch> kept = damaged.uncommitted();
     boolean leavesGarbage = !damaged.garbage().equals(partition.files(victim).garbage());
@@ -134,32 +178,48 @@ final class FaultBudget {
               || leavesGarbage
               || batch.baseOffset() < partition.scanner(victim).activeBaseOffset(after)
               || kept.stream().anyMatch(other -> other.crc() == batch.crc()))) {
-        return false;
+        return true;
       }
     }
-    return true;
+    return false;
   }
 
-  /** Also protects records that may be deleted or compacted away, but have not been. */
   private boolean leavesCopies(ObservedPartition partition, BrokerId victim, SimulatedDisk after) {
     List<BrokerId> others = new ArrayList<>(holders(partition));
     boolean victimCounts = others.remove(victim);
     BitSet remaining = copies(partition, others);
-    BitSet lost = partition.files(victim).intact();
-    boolean hadEnd = lost.length() >= partition.log().endOffset();
-    BitSet own = partition.scanner(victim).survivors(after);
+    ScannedReplica before = partition.files(victim);
+    if (isUnlinkedElsewhere(partition, victim)
+        && !partition.scanner(victim).scan(after).uncommitted().containsAll(before.uncommitted())) {
+      return false;
+    }
+    BitSet lost = before.intact();
+    boolean knewEnd =
+        lost.length() >= partition.log().endOffset() || survivors(partition, victim).knowsEnd();
+    CrashSurvivors survivors = partition.survivors(victim, after);
+    BitSet own = survivors.offsets();
     if (victimCounts) {
       remaining.or(own);
     }
     lost.andNot(own);
-    if (!lost.isEmpty() && partition.log().isCompacted() && !hasWholeCopy(partition, others)) {
+    if (Exclusion.COMPACTED_RANGES.applies()
+        && !lost.isEmpty()
+        && partition.log().isCompacted()
+        && !hasWholeCopy(partition, others)) {
       return false;
     }
     lost.andNot(remaining);
-    return lost.nextSetBit((int) partition.deletedBefore()) < 0
-        && ((!hadEnd && !knowsEnd(partition, victim))
-            || partition.scanner(victim).knowsEnd(after)
-            || isEndAwaitedWithout(partition, victim));
+    return lost.nextSetBit((int) protectedFrom(partition)) < 0
+        && !(Exclusion.UNAWAITED_REPLICAS.applies()
+            && knewEnd
+            && !survivors.knowsEnd()
+            && !isEndAwaitedWithout(partition, victim));
+  }
+
+  private static long protectedFrom(ObservedPartition partition) {
+    return Exclusion.EXPIRED_RECORDS.applies()
+        ? partition.deletedBefore()
+        : partition.log().deletableBefore();
   }
 
   private boolean hasWholeCopy(ObservedPartition partition, List<BrokerId> brokers) {
@@ -173,7 +233,8 @@ final class FaultBudget {
    */
   private boolean isEndAwaitedWithout(ObservedPartition partition, BrokerId victim) {
     PartitionRegistration registration = observer.registration(partition);
-    Predicate<BrokerId> keepsEnd = broker -> !broker.equals(victim) && knowsEnd(partition, broker);
+    Predicate<BrokerId> keepsEnd =
+        broker -> !broker.equals(victim) && survivors(partition, broker).knowsEnd();
     return registration.isr().stream().filter(keepsEnd.negate()).count()
             < ClusterScenario.MIN_IN_SYNC
         && Stream.of(
@@ -185,12 +246,15 @@ final class FaultBudget {
             .anyMatch(keepsEnd);
   }
 
-  private boolean knowsEnd(ObservedPartition partition, BrokerId broker) {
-    return partition.scanner(broker).knowsEnd(cluster.machine(broker).disk());
+  private CrashSurvivors survivors(ObservedPartition partition, BrokerId broker) {
+    return partition.survivors(broker, cluster.machine(broker).disk());
   }
 
   private List<BrokerId> holders(ObservedPartition partition) {
     PartitionRegistration registration = observer.registration(partition);
+    if (!Exclusion.REASSIGNED_COPIES.applies()) {
+      return registration.replicas();
+    }
     return registration.targetReplicas().stream()
         .filter(
             broker ->
@@ -205,8 +269,7 @@ final class FaultBudget {
 
   private BitSet copies(ObservedPartition partition, List<BrokerId> brokers) {
     BitSet copies = partition.tierFiles().intact();
-    brokers.forEach(
-        broker -> copies.or(partition.scanner(broker).survivors(cluster.machine(broker).disk())));
+    brokers.forEach(broker -> copies.or(survivors(partition, broker).offsets()));
     return copies;
   }
 }

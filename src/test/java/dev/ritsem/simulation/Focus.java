@@ -16,10 +16,11 @@ enum Focus {
   /** Damage to the log of a group coordinator, which then has to load it. */
   GROUP_DAMAGE(EnumSet.of(Fault.FLIPPED_BIT), EnumSet.of(Operation.ELECT_PREFERRED)),
   /** Logs lose records while their replicas are idle. */
-  IDLE_DAMAGE(EnumSet.of(Fault.CUT_SEGMENT), EnumSet.of(Operation.ELECT_PREFERRED)),
+  IDLE_DAMAGE(EnumSet.of(Fault.CUT_FILE), EnumSet.of(Operation.ELECT_PREFERRED)),
   /** Compacted logs lose records while the whole cluster is stopped. */
-  OUTAGE_DAMAGE(
-      EnumSet.of(Fault.OUTAGE, Fault.CLEAN_STOP, Fault.LOST_PARTITION_DIRECTORY), Set.of()),
+  OUTAGE_DAMAGE(EnumSet.of(Fault.OUTAGE, Fault.CLEAN_STOP, Fault.LOST_DIRECTORY), Set.of()),
+  /** All brokers crash, and each replica is damaged in other batches. */
+  CRASH_DAMAGE(EnumSet.of(Fault.OUTAGE, Fault.FLIPPED_BIT, Fault.FLIPPED_BITS), Set.of()),
   /** Brokers start with metadata from before the topic was created, or created again. */
   OLD_IMAGES(
       EnumSet.of(Fault.OLD_IMAGE, Fault.OUTAGE, Fault.POWER_LOSS),

@@ -19,7 +19,7 @@ final class Machine {
   private final Scheduler scheduler;
   private final MachineClock clock;
   private final SimulatedDisk disk = new SimulatedDisk();
-  private SimulatedDisk votersDisk = new SimulatedDisk();
+  private final Forgeries forgeries = new Forgeries();
   private final Deque<Runnable> backlog = new ArrayDeque<>();
 
   /** Counts the processes: which one a timer or a message was meant for. */
@@ -58,19 +58,12 @@ final class Machine {
     return clock;
   }
 
-  /** What the logs are on. */
   SimulatedDisk disk() {
     return disk;
   }
 
-  /** What the metadata journal's voter keeps. */
-  SimulatedDisk votersDisk() {
-    return votersDisk;
-  }
-
-  /** Replaces the disk by an empty one. */
-  void replaceVotersDisk(SimulatedDisk other) {
-    votersDisk = other;
+  Forgeries forgeries() {
+    return forgeries;
   }
 
   int life() {
@@ -97,14 +90,12 @@ final class Machine {
   void killed() {
     died();
     disk.killProcess();
-    votersDisk.killProcess();
   }
 
   /** Power loss: the disk loses data that was not flushed. */
   void lostPower(Random random) {
     died();
     disk.crash(random);
-    votersDisk.crash(random);
   }
 
   /**

@@ -284,16 +284,16 @@ final class Mutations {
     SimulatedDisk votersDisk(Machine machine) {
       SimulatedDisk copy = copies.get(machine.id());
       if (copy != null) {
-        machine.replaceVotersDisk(copy.copy());
+        machine.disk().restore(copy, BrokerProcess.METADATA);
       }
-      return machine.votersDisk();
+      return machine.disk();
     }
 
     @Override
     QuorumMessage delivered(BrokerProcess process, QuorumMessage message) {
       Cluster cluster = process.cluster();
       if (copies.isEmpty() && !cluster.observer().partitions().isEmpty()) {
-        cluster.brokers().forEach(id -> copies.put(id, cluster.machine(id).votersDisk().copy()));
+        cluster.brokers().forEach(id -> copies.put(id, cluster.machine(id).disk().copy()));
       }
       return message;
     }

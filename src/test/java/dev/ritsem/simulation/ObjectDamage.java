@@ -7,9 +7,8 @@ import dev.ritsem.tier.config.TierSettings;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
- * The fault that damages an object in the tier after its upload. Within the promise of
- * docs/concepts/guarantees.md, a replica must still have its records, and must not have verified
- * the object so recently that it may delete them without another look.
+ * The fault that damages an object in the tier after its upload. A replica must still have its
+ * records.
  */
 final class ObjectDamage {
   /** Between a replica's decision to delete a segment and the removal of its files. */
@@ -28,7 +27,8 @@ final class ObjectDamage {
       ObservedPartition partition = cluster.observer().partitionOf(segment);
       OffsetRange offsets = new OffsetRange(segment.startOffset(), segment.endOffset() + 1);
       if (partition != null
-          && cluster.tier().unreadForMs(segment) > trustedMs
+          && (!Exclusion.VERIFIED_OBJECTS.applies()
+              || cluster.tier().unreadForMs(segment) > trustedMs)
           && budget.takeObjectDamage(partition, offsets)) {
         cluster
             .trace()

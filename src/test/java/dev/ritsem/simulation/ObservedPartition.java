@@ -54,12 +54,13 @@ final class ObservedPartition {
       SimulatedDisk tier) {
     this.tier = tier;
     this.tierScanner =
-        new SegmentScanner(log, List.of(SimulatedTier.directoryOf(log.partition().topicId())));
+        new SegmentScanner(
+            log, List.of(SimulatedTier.directoryOf(log.partition().topicId())), new Forgeries());
     this.log = log;
     this.machines = machines;
-    machines
-        .keySet()
-        .forEach(broker -> scanners.put(broker, new SegmentScanner(log, logDirectories)));
+    machines.forEach(
+        (broker, machine) ->
+            scanners.put(broker, new SegmentScanner(log, logDirectories, machine.forgeries())));
   }
 
   CommittedLog log() {
@@ -105,6 +106,19 @@ final class ObservedPartition {
                     || !Arrays.equals(
                         SegmentScanner.content(disk, file), SegmentScanner.content(durable, file)))
         .toList();
+  }
+
+  CrashSurvivors survivors(BrokerId broker, SimulatedDisk disk) {
+    return new CrashSurvivors(log, scanner(broker), disk);
+  }
+
+  /** Whether a running broker would go on appending to a file that has no name. */
+  boolean losesActiveSegment(DamageTrial damage) {
+    SegmentScanner scanner = scanner(damage.victim().id());
+    long activeBaseOffset = scanner.activeBaseOffset(damage.before());
+    return scanner.segments(damage.before()).stream()
+        .anyMatch(
+            file -> SegmentScanner.baseOffsetOf(file) == activeBaseOffset && damage.unlinks(file));
   }
 
   ScannedReplica tierFiles() {
@@ -230,21 +244,5 @@ final class ObservedPartition {
       return "it has unreadable bytes";
     }
     return null;
-  }
-
-  /** Whether files have a batch that is not committed, and that no deletion covers. */
-  boolean hasUncommitted(ScannedReplica files, long logStartOffset) {
-    return files.uncommitted().stream().anyMatch(batch -> !isDeletedCopy(batch, logStartOffset));
-  }
-
-  /** A fault may have changed the offset of a deleted batch, but not its checksum. */
-  private boolean isDeletedCopy(StoredBatch batch, long logStartOffset) {
-    return log.batches().stream()
-        .anyMatch(
-            original ->
-                original.nextOffset() <= logStartOffset
-                    && original.producerId() == batch.producerId()
-                    && original.producerEpoch() == batch.producerEpoch()
-                    && original.baseSequence() == batch.baseSequence());
   }
 }

@@ -42,7 +42,7 @@ enum OldBug {
 
   /** A log consists of whichever segment files are found. */
   MISSING_SEGMENT(
-      scenario -> has(scenario, Fault.LOST_SEGMENT),
+      scenario -> has(scenario, Fault.LOST_FILE),
       "LogStartMovesForAReason|ConsumersMissNothing|offset \\d+ is missing",
       new SourceEdit(
           "log.LogLoader",

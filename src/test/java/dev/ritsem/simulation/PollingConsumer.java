@@ -76,7 +76,9 @@ final class PollingConsumer {
     }
     List<StoredBatch> batches = verified(fetched.records());
     if (batches.stream().mapToInt(StoredBatch::sizeInBytes).sum() < fetched.records().remaining()) {
-      observer.consumedDamage(client.partition(), from);
+      observer.consumedDamage(
+          client.partition(),
+          batches.isEmpty() ? from : batches.get(batches.size() - 1).nextOffset());
     }
     observer.consumed(client.partition(), from, batches);
     if (readCommitted) {

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
+import java.io.IOException;
 import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +57,7 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
         event.getThrowableProxy() instanceof ThrowableProxy proxy ? proxy.getThrowable() : null;
     for (; cause != null; cause = cause.getCause()) {
       line.append(" <- ").append(cause);
-      bug = bug == null && (isBug(cause) || isOfVoter(event)) ? cause : bug;
+      bug = bug == null && (isBug(cause) || isOfVoter(event, cause)) ? cause : bug;
     }
     cluster.trace().note(line.toString());
   }
@@ -65,9 +66,11 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
     return BUGS.stream().anyMatch(type -> type.isInstance(failure));
   }
 
-  /** No fault hits the disks of the voters. */
-  private static boolean isOfVoter(ILoggingEvent event) {
-    return event.getMessage().startsWith("Metadata journal");
+  /** A voter fails only if its disk does. */
+  private static boolean isOfVoter(ILoggingEvent event, Throwable rootCause) {
+    return event.getMessage().startsWith("Metadata journal")
+        && rootCause.getCause() == null
+        && !(rootCause instanceof IOException);
   }
 
   /** Fails if a broker has logged a bug. */

@@ -1,8 +1,6 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.model.TopicPartition;
-import dev.ritsem.record.RecordBatch;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.ScannedReplica.Garbage;
@@ -10,7 +8,6 @@ import dev.ritsem.simulation.invariant.StoredBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,9 +15,9 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * finds every batch with a valid checksum, also behind damaged bytes.
  */
 final class SegmentScanner {
-  private static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
-  private static final int SECTOR_BYTES = 512;
+  private static final Pattern SEGMENT = Pattern.compile("\\d{20}(\\..+)?\\.log(\\.swap)?");
 
   private final CommittedLog log;
   private final List<Path> directories;
+  private final Forgeries forgeries;
 
   /** The last result for each file, which is valid while the file has the same bytes. */
   private final Map<Path, Scanned> cache = new HashMap<>();
@@ -40,8 +37,9 @@ final class SegmentScanner {
   /** The file in which {@link #findNext} was last successful. */
   private @Nullable Path newest;
 
-  SegmentScanner(CommittedLog log, List<Path> logDirectories) {
+  SegmentScanner(CommittedLog log, List<Path> logDirectories, Forgeries forgeries) {
     this.log = log;
+    this.forgeries = forgeries;
     this.directories =
         logDirectories.stream()
             .map(one -> one.resolve(log.partition().topicPartition().toString()))
@@ -61,7 +59,7 @@ final class SegmentScanner {
     List<Path> segments = new ArrayList<>();
     for (Path directory : directories) {
       for (Path file : disk.filesBelow(directory)) {
-        if (file.toString().endsWith(".log") || file.toString().endsWith(".log.swap")) {
+        if (isSegment(file)) {
           segments.add(file);
         }
       }
@@ -69,12 +67,21 @@ final class SegmentScanner {
     return segments;
   }
 
+  static boolean isSegment(Path file) {
+    return SEGMENT.matcher(file.getFileName().toString()).matches()
+        && !file.startsWith(BrokerProcess.JOURNAL);
+  }
+
+  Forgeries forgeries() {
+    return forgeries;
+  }
+
   /** The base offset of the newest segment; 0 if there is none. */
   long activeBaseOffset(SimulatedDisk disk) {
     return segments(disk).stream().mapToLong(SegmentScanner::baseOffsetOf).max().orElse(0);
   }
 
-  private static long baseOffsetOf(Path segment) {
+  static long baseOffsetOf(Path segment) {
     return Long.parseLong(segment.getFileName().toString().replaceFirst("\\..*", ""));
   }
 
@@ -108,68 +115,9 @@ final class SegmentScanner {
     return Math.max(lastBase, scan(disk).intact().length());
   }
 
-  /** The committed log was truncated, so all batches must be compared with it again. */
+  /** All batches must be looked at again: the log was truncated, or some were forged. */
   void forget() {
     cache.clear();
-  }
-
-  /** The intact offsets that the recovery after a crash keeps. */
-  BitSet survivors(SimulatedDisk disk) {
-    ScannedReplica files = scan(disk);
-    boolean hasDamagedHeader = files.uncommitted().stream().anyMatch(this::isChangedCopy);
-    long kept =
-        Math.max(recoveryPoint(disk), hasDamagedHeader ? 0 : checkpoint(disk, HIGH_WATERMARKS));
-    BitSet missing = log.requiredFrom(Math.max(kept, log.deletableBefore()));
-    missing.andNot(files.intact());
-    for (Garbage garbage : files.garbage()) {
-      StoredBatch original = log.at(garbage.afterOffset());
-      if (!hasDamagedHeader && original != null && isBitRot(garbage, original, disk)) {
-        missing.clear((int) original.baseOffset(), (int) original.nextOffset());
-      } else if (garbage.afterOffset() >= kept) {
-        missing.set((int) garbage.afterOffset());
-      }
-    }
-    int cut = missing.nextSetBit(0);
-    return cut < 0 ? files.intact() : files.intact().get(0, cut);
-  }
-
-  private boolean isChangedCopy(StoredBatch batch) {
-    return log.batches().stream().anyMatch(original -> original.crc() == batch.crc());
-  }
-
-  /** Whether one batch has its length and no sector of zeros, and an intact one follows it. */
-  private static boolean isBitRot(Garbage garbage, StoredBatch original, SimulatedDisk disk) {
-    ByteBuffer bytes = ByteBuffer.wrap(content(disk, garbage.file()));
-    int end = garbage.position() + original.sizeInBytes();
-    int sectorEnd = (garbage.position() / SECTOR_BYTES + 1) * SECTOR_BYTES;
-    return end < bytes.limit()
-        && StoredBatch.at(bytes, end) != null
-        && RecordBatch.at(bytes, garbage.position()).sizeInBytes() == original.sizeInBytes()
-        && IntStream.range(garbage.position(), Math.min(sectorEnd, end))
-            .anyMatch(position -> bytes.get(position) != 0);
-  }
-
-  /** Whether the replica keeps the last committed record after a crash, or would miss it. */
-  boolean knowsEnd(SimulatedDisk disk) {
-    return Math.max(survivors(disk).length(), recoveryPoint(disk)) >= log.endOffset();
-  }
-
-  private long recoveryPoint(SimulatedDisk disk) {
-    return checkpoint(disk, "recovery-point-offset-checkpoint");
-  }
-
-  /** The replica's offset in a checkpoint file; 0 if that has no readable line for it. */
-  private long checkpoint(SimulatedDisk disk, String fileName) {
-    TopicPartition name = log.partition().topicPartition();
-    Pattern line = Pattern.compile("(?m)^%s %d (\\d+)\n".formatted(name.topic(), name.partition()));
-    for (Path directory : directories(disk)) {
-      Path file = directory.resolveSibling(fileName);
-      if (disk.exists(file)) {
-        Matcher found = line.matcher(new String(content(disk, file), StandardCharsets.US_ASCII));
-        return found.find() ? Long.parseLong(found.group(1)) : 0;
-      }
-    }
-    return 0;
   }
 
   /** The batch that begins at the end of the committed log; null if the disk has none. */
@@ -194,9 +142,18 @@ final class SegmentScanner {
     return null;
   }
 
-  /** The positions of the batches with a valid checksum in a file. */
-  List<Integer> batchPositions(SimulatedDisk disk, Path file) {
-    return List.copyOf(scan(disk, file).positions);
+  /** The batches with a valid checksum, by their positions. */
+  static SortedMap<Integer, StoredBatch> batchesIn(byte[] content) {
+    SortedMap<Integer, StoredBatch> batches = new TreeMap<>();
+    ByteBuffer bytes = ByteBuffer.wrap(content);
+    for (int position = 0; position < content.length; ) {
+      StoredBatch batch = StoredBatch.at(bytes, position);
+      if (batch != null) {
+        batches.put(position, batch);
+      }
+      position += batch == null ? 1 : batch.sizeInBytes();
+    }
+    return batches;
   }
 
   static byte[] content(SimulatedDisk disk, Path file) {
@@ -223,7 +180,6 @@ final class SegmentScanner {
     private final BitSet intact = new BitSet();
     private final List<StoredBatch> uncommitted = new ArrayList<>();
     private final List<Garbage> garbage = new ArrayList<>();
-    private final List<Integer> positions = new ArrayList<>();
     private byte[] bytes = {};
     private long nextOffset;
 
@@ -242,10 +198,11 @@ final class SegmentScanner {
       ByteBuffer buffer = ByteBuffer.wrap(now);
       boolean inGarbage = false;
       for (int position = bytes.length; position < now.length; ) {
-        StoredBatch batch = StoredBatch.at(buffer, position);
+        StoredBatch found = StoredBatch.at(buffer, position);
+        StoredBatch batch =
+            found == null || forgeries.contains(file, position, found) ? null : found;
         if (batch != null) {
           uncommitted.add(batch);
-          positions.add(position);
           nextOffset = batch.nextOffset();
         } else if (!inGarbage) {
           garbage.add(new Garbage(file, position, nextOffset));

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * assembled as in {@code NodeAssembly}, behind the {@link FrontEnd}.
  */
 final class SimulatedBroker {
-  /** Also has the replicas' journal and the image file. */
+  /** Also has the replicas' journal, the image file and the voter's files. */
   static final Path FIRST_DIRECTORY = Path.of("/data");
 
   private final Cluster cluster;

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -31,6 +32,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 final class SimulatedTier {
   private static final Path ROOT = Path.of("/tier");
   private static final int ONE_IN_DAMAGED = 4;
+  private static final int ONE_IN_LOST = 4;
 
   private final Random random;
   private final Scheduler scheduler;
@@ -91,34 +93,50 @@ final class SimulatedTier {
 
   private void damageSometimes(Path upload) {
     if (damagesUploads && random.nextInt(ONE_IN_DAMAGED) == 0) {
-      byte[] bytes = SegmentScanner.content(objects, upload);
-      flipBit(bytes, ObservedStore.recordBytes(bytes));
-      objects.put(upload, bytes);
+      damageContent(upload);
     }
   }
 
-  private void flipBit(byte[] bytes, int before) {
-    int position = random.nextInt(before);
-    bytes[position] = (byte) (bytes[position] ^ (1 << random.nextInt(Byte.SIZE)));
-  }
-
-  /** Loses or truncates an object, or flips a bit of its records, and returns what it has done. */
+  /** Loses an object or changes its content, and returns what it has done. */
   String damage(RemoteLogSegmentMetadata segment) {
     String name = ObservedStore.nameOf(segment);
     Path file = ROOT.resolve(name);
-    byte[] bytes = SegmentScanner.content(objects, file);
-    int kind = random.nextInt(3);
     damaged.add(segment.remoteLogSegmentId());
-    switch (kind) {
-      case 0 -> objects.lose(file);
-      case 1 -> objects.put(file, Arrays.copyOf(bytes, random.nextInt(bytes.length)));
-      default -> {
-        flipBit(bytes, segment.segmentSizeInBytes());
-        objects.put(file, bytes);
-      }
+    String description = "is lost";
+    if (random.nextInt(ONE_IN_LOST) == 0) {
+      objects.lose(file);
+    } else {
+      description = damageContent(file);
     }
     update(name);
-    return List.of("is lost", "is truncated", "has a flipped bit").get(kind);
+    return description;
+  }
+
+  private String damageContent(Path file) {
+    byte[] bytes = SegmentScanner.content(objects, file);
+    int exposed =
+        Exclusion.OBJECT_INDEXES.applies() ? ObservedStore.recordBytes(bytes) : bytes.length;
+    Fault fault = any(Stream.of(Fault.values()).filter(Fault::changesContent).toList());
+    ContentDamage.Result result =
+        ContentDamage.of(
+            fault,
+            new ContentDamage.Target(
+                Arrays.copyOf(bytes, exposed),
+                List.copyOf(SegmentScanner.batchesIn(bytes).keySet()),
+                new byte[0],
+                () -> SegmentScanner.content(objects, any(objects.files()))),
+            random);
+    byte[] changed = result.bytes();
+    if (changed.length == exposed) {
+      System.arraycopy(changed, 0, bytes, 0, exposed);
+      changed = bytes;
+    }
+    objects.put(file, changed);
+    return "has %s: %s".formatted(fault, result.description());
+  }
+
+  private <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
   }
 
   /** For how long no broker has read an object. */

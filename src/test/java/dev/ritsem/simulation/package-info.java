@@ -7,7 +7,7 @@
  *
  * <p>May use all classes without Netty. If a core is package-private, a test class beside it gives
  * access. Start reading at {@code Simulation}; {@code Fault} lists the faults, {@code FaultBudget}
- * limits them, and {@code ClusterMutation} tests the simulation itself.
+ * and {@code Exclusion} limit them, and {@code ClusterMutation} tests the simulation itself.
  */
 @NullMarked
 package dev.ritsem.simulation;

@@ -10,6 +10,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.ProducerIdAndEpoch;
 import dev.ritsem.model.TopicIdPartition;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
@@ -87,10 +88,10 @@ public interface Invariant {
   default void offsetFetched(String group, long offset) {}
 
   /** A consumer has received bytes that are no batch with a valid checksum. */
-  default void consumedDamage(CommittedLog log, long fetchOffset) {}
+  default void consumedDamage(CommittedLog log, long offset) {}
 
-  /** A fault has changed a segment of a running broker. */
-  default void damagedWhileRunning(CommittedLog log) {}
+  /** A fault has changed records that a broker has just appended or verified. */
+  default void damagedInPageCache(CommittedLog log, BitSet offsets) {}
 
   /** A consumer has received OFFSET_OUT_OF_RANGE for the offset up to which it had read. */
   default void readOutOfRange(CommittedLog log, long offset) {}

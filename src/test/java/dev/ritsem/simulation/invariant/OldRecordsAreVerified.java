@@ -1,27 +1,32 @@
 package dev.ritsem.simulation.invariant;
 
 import dev.ritsem.model.TopicIdPartition;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
- * No consumer receives a damaged batch. Only damage under a running broker can get through, because
- * a broker trusts records for a while after it has appended or verified them.
+ * No consumer receives a damaged batch, unless a broker had just appended or verified that batch
+ * when it was damaged.
  */
 public final class OldRecordsAreVerified implements Invariant {
-  private final Set<TopicIdPartition> damagedWhileRunning = new HashSet<>();
+  private final Map<TopicIdPartition, BitSet> damagedInPageCache = new HashMap<>();
 
   @Override
-  public void damagedWhileRunning(CommittedLog log) {
-    damagedWhileRunning.add(log.partition());
+  public void damagedInPageCache(CommittedLog log, BitSet offsets) {
+    excused(log).or(offsets);
   }
 
   @Override
-  public void consumedDamage(CommittedLog log, long fetchOffset) {
-    if (!damagedWhileRunning.contains(log.partition())) {
+  public void consumedDamage(CommittedLog log, long offset) {
+    if (!excused(log).get((int) offset)) {
       throw new Violation(
           OldRecordsAreVerified.class,
-          "a consumer of %s got damaged bytes for offset %d".formatted(log, fetchOffset));
+          "a consumer of %s got damaged bytes for offset %d".formatted(log, offset));
     }
+  }
+
+  private BitSet excused(CommittedLog log) {
+    return damagedInPageCache.computeIfAbsent(log.partition(), partition -> new BitSet());
   }
 }

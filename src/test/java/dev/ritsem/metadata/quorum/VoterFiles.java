@@ -1,0 +1,117 @@
+package dev.ritsem.metadata.quorum;
+
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.metadata.quorum.QuorumMessage.VoterId;
+import dev.ritsem.metadata.quorum.VoterSegment.Name;
+import dev.ritsem.metadata.quorum.VoterStateFile.VoterState;
+import dev.ritsem.model.BrokerId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** What is intact in a voter's directory, including the files that it has set aside. */
+public final class VoterFiles {
+  private final BrokerId id;
+  private final @Nullable VoterState state;
+  private final NavigableMap<LogEnd, QuorumEntry> entries = new TreeMap<>();
+
+  private VoterFiles(BrokerId id, @Nullable VoterState state) {
+    this.id = id;
+    this.state = state;
+  }
+
+  public static VoterFiles read(BrokerId id, SimulatedDisk disk, Path directory) {
+    try {
+      // The process may have run out of file handles.
+      SimulatedDisk copy = disk.copy();
+      VoterFiles files = new VoterFiles(id, readState(copy, directory));
+      for (Path file : copy.filesBelow(directory)) {
+        Name name = nameOf(file);
+        if (name != null) {
+          VoterSegment.intactEntries(name, ByteBuffer.wrap(copy.content(file)))
+              .forEach(found -> files.entries.put(LogEnd.of(found.entry()), found.entry()));
+        }
+      }
+      return files;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static @Nullable VoterState readState(SimulatedDisk disk, Path directory)
+      throws IOException {
+    try {
+      return new VoterStateFile(disk, directory).read();
+    } catch (DamagedJournalException noIntactCopy) {
+      return null;
+    }
+  }
+
+  public static boolean isSegment(Path file) {
+    return Name.of(file.getFileName().toString()) != null;
+  }
+
+  private static @Nullable Name nameOf(Path file) {
+    return Name.of(file.getFileName().toString().replaceFirst("^\\d+\\.", ""));
+  }
+
+  public BrokerId id() {
+    return id;
+  }
+
+  /** Null if the voter's state is lost. */
+  public @Nullable UUID incarnation() {
+    return state == null ? null : state.incarnation();
+  }
+
+  /** Whether the votes and the end of the log are the same. */
+  public boolean hasStateOf(VoterFiles other) {
+    return Objects.equals(withoutOthers(), other.withoutOthers());
+  }
+
+  private @Nullable VoterState withoutOthers() {
+    return state == null ? null : state.withOthers(List.of());
+  }
+
+  public boolean areEntriesAmong(List<VoterFiles> voters) {
+    return entries.keySet().stream()
+        .allMatch(entry -> voters.stream().anyMatch(voter -> voter.entries.containsKey(entry)));
+  }
+
+  /** Whether the last entry that this voter has confirmed, or a newer one, is intact somewhere. */
+  public boolean isEndAmong(List<VoterFiles> voters) {
+    return voters.stream().anyMatch(voter -> voter.entries.ceilingKey(flushed()) != null);
+  }
+
+  /** Whether this incarnation counts in the newest voter set that another voter has. */
+  public boolean isMemberFor(VoterFiles other) {
+    return state != null
+        && other.entries.descendingMap().values().stream()
+            .filter(entry -> entry.kind() == QuorumEntry.Kind.VOTER_SET)
+            .limit(1)
+            .anyMatch(entry -> VoterSet.decode(entry.payload()).counts(id, state.incarnation()));
+  }
+
+  /** Whether another voter has recorded that this one had more entries than it has now. */
+  public boolean isKnownAsOldBy(VoterFiles witness) {
+    if (state == null || witness.state == null) {
+      return false;
+    }
+    StoredIndexes stored = new StoredIndexes();
+    stored.addAll(witness.state.others());
+    long lastIndex =
+        entries.keySet().stream().mapToLong(LogEnd::index).reduce(flushed().index(), Math::max);
+    return stored.hasForgotten(new VoterId(id, state.incarnation()), lastIndex);
+  }
+
+  private LogEnd flushed() {
+    return state == null ? LogEnd.EMPTY : state.flushed();
+  }
+}

@@ -1,0 +1,74 @@
+package dev.ritsem.simulation;
+
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Everything that the cluster simulation spares the brokers, or excuses, although an intact copy of
+ * each committed record would remain. Each entry is a limitation in docs/concepts/guarantees.md,
+ * which {@link ExclusionTest} enforces. {@code -Dritsem.simulation.allow=NAME,NAME} switches
+ * entries off.
+ */
+enum Exclusion {
+  /**
+   * A power loss is assumed to take everything that is not flushed. Beyond a replica's checkpoints,
+   * copies do not count if they follow bytes that look like an interrupted write.
+   */
+  NEWEST_RECORDS("The newest records can be lost if all replicas crash together"),
+  /** Uncommitted batches are only cut off the end of the log, and only of a stopped broker. */
+  UNCOMMITTED_RECORDS("Corrupt unreplicated records can block writes"),
+  /** The end of the log remains on a replica for which an election waits. */
+  UNAWAITED_REPLICAS("Elections do not always wait for out-of-sync replicas"),
+  /** One replica of a compacted log keeps all records. */
+  COMPACTED_RANGES("Compacted topics may need one fully intact replica"),
+  /** Records keep an intact copy even after retention may have deleted it on another replica. */
+  EXPIRED_RECORDS("A corrupt segment can outlive its intact copies"),
+  /** No replica of a compacted log loses both segments and its journal. */
+  GAPS_WITHOUT_MANIFEST("Without a journal, missing segments can go unnoticed"),
+  /** An object is damaged only if no broker has just verified it. */
+  VERIFIED_OBJECTS("Offloaded records are as durable as the storage backend"),
+  /**
+   * Records that a broker has just written or verified are damaged only in ways that a client
+   * detects, and consumers may receive them.
+   */
+  PAGE_CACHE("Memory errors are not detected"),
+  /** meta.properties is spared, and a log directory is replaced only while its broker is down. */
+  LOG_DIRECTORY("A node does not repair the identity of a log directory"),
+  /** A voter returns to an old copy of its state only if the other voters can tell. */
+  UNWITNESSED_BACKUP("A restored voter needs a witness"),
+  /** Copies do not count if they follow any damage but flipped bits in the body of a batch. */
+  RECOVERY_CUTS("Known bug: recovery can discard intact batches that follow corrupt ones"),
+  /** Indexes, snapshots and checkpoints are flipped, cut or lost, while their broker is down. */
+  DERIVED_FILES("Known bug: indexes and checkpoints are verified only at startup"),
+  /** Only the records in an object are damaged. */
+  OBJECT_INDEXES("The indexes inside an object have no checksum"),
+  /** The same as for derived files, and the journal's snapshots are spared. */
+  REPLICA_JOURNAL("Known bug: the replica journal is not repaired"),
+  /** A running broker loses neither a directory nor an active segment. */
+  OPEN_FILES("Known bug: a replica that loses open files needs a restart"),
+  /** Copies on the replicas that a reassignment adds or removes do not count. */
+  REASSIGNED_COPIES("Known bug: a reassignment can delete the last intact copy");
+
+  private static final Set<Exclusion> SWITCHED_OFF =
+      Stream.of(System.getProperty("ritsem.simulation.allow", "").split(","))
+          .filter(name -> !name.isEmpty())
+          .map(Exclusion::valueOf)
+          .collect(Collectors.toCollection(() -> EnumSet.noneOf(Exclusion.class)));
+
+  private final String limitation;
+
+  Exclusion(String limitation) {
+    this.limitation = limitation;
+  }
+
+  /** The bold words that begin its item under "Limitations". */
+  String limitation() {
+    return limitation;
+  }
+
+  boolean applies() {
+    return !SWITCHED_OFF.contains(this);
+  }
+}

@@ -1,0 +1,75 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.log.Log;
+import dev.ritsem.model.BrokerId;
+import dev.ritsem.replication.Partition;
+import dev.ritsem.replication.PartitionHandle;
+import dev.ritsem.simulation.invariant.StoredBatch;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a fault does to the records of one replica that its broker sends without verifying them,
+ * because it has just appended or verified them. See {@link Exclusion#PAGE_CACHE}.
+ */
+final class PageCache {
+  private final BitSet damagedOffsets = new BitSet();
+  private boolean undetectable;
+
+  PageCache(Cluster cluster, ObservedPartition partition, DamageTrial damage) {
+    BrokerId broker = damage.victim().id();
+    Log log = openLog(cluster, partition, broker);
+    if (log != null && damage.fault().changesContent()) {
+      partition.scanner(broker).segments(damage.before()).stream()
+          .filter(damage::changes)
+          .forEach(file -> compare(log, file, damage));
+    }
+  }
+
+  /** The offsets at which a consumer may receive bytes that are no valid batch. */
+  BitSet damagedOffsets() {
+    return damagedOffsets;
+  }
+
+  /** Whether a client or a follower would receive a wrong batch with a valid checksum. */
+  boolean hasUndetectableDamage() {
+    return undetectable;
+  }
+
+  private void compare(Log log, Path file, DamageTrial damage) {
+    Map<Integer, StoredBatch> after =
+        SegmentScanner.batchesIn(SegmentScanner.content(damage.after(), file));
+    long from = SegmentScanner.baseOffsetOf(file);
+    for (Map.Entry<Integer, StoredBatch> stored :
+        SegmentScanner.batchesIn(SegmentScanner.content(damage.before(), file)).entrySet()) {
+      StoredBatch batch = stored.getValue();
+      StoredBatch replacement = after.get(stored.getKey());
+      if (partOfLog(log, batch)
+          && !batch.equals(replacement)
+          && !log.view().mayBlock(batch.baseOffset())) {
+        damagedOffsets.set((int) Math.min(from, batch.baseOffset()), (int) batch.nextOffset());
+        undetectable |= replacement != null;
+      }
+      from = partOfLog(log, batch) ? batch.nextOffset() : from;
+    }
+  }
+
+  private static boolean partOfLog(Log log, StoredBatch batch) {
+    return batch.baseOffset() >= 0 && batch.baseOffset() < log.view().logEndOffset();
+  }
+
+  private static @Nullable Log openLog(
+      Cluster cluster, ObservedPartition partition, BrokerId broker) {
+    if (!cluster.machine(broker).isAlive() || !cluster.process(broker).hasBroker()) {
+      return null;
+    }
+    Partition replica =
+        cluster
+            .process(broker)
+            .replicas()
+            .find(partition.id().topicId(), partition.id().partition());
+    return replica instanceof PartitionHandle handle ? handle.log() : null;
+  }
+}

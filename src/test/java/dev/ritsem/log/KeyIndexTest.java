@@ -200,6 +200,20 @@ class KeyIndexTest extends LogFixture {
         });
   }
 
+  @Test
+  void truncatedRecordsAreNotFound() {
+    commit(List.of(new Numbered("a", 1)));
+    commit(List.of(new Numbered("a", 2)));
+    assertThat(read("a", 1, 2, false).lastSequence()).isEqualTo(2);
+    index().spillTail();
+
+    log.truncateTo(1);
+    commit(List.of(new Numbered("b", 1)));
+
+    assertThat(read("a", 1, 2, false).lastSequence()).isOne();
+    assertThat(read("b", 1, 2, false).lastSequence()).isOne();
+  }
+
   private void injectFault(Random random) {
     switch (random.nextInt(4)) {
       case 0 -> log.truncateTo(random.nextInt(model.size() + 1));

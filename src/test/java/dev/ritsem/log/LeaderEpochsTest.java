@@ -111,4 +111,17 @@ class LeaderEpochsTest {
 
     assertThat(epochs.followedBy(3, 189)).isEqualTo(LeaderEpochs.NONE.with(2, 0).with(3, 13));
   }
+
+  @Test
+  void coversOnlyOffsetsFromTheFirstEpochOn() {
+    assertThat(EPOCHS.cover(9)).isFalse();
+    assertThat(EPOCHS.cover(10)).isTrue();
+  }
+
+  @Test
+  void anEpochThatBeginsAgainKeepsOneEntry() {
+    assertThat(EPOCHS.with(4, 40).entries())
+        .containsExactly(new LeaderEpochs.Entry(2, 10), new LeaderEpochs.Entry(4, 40));
+    assertThat(EPOCHS.followedBy(7, 30)).isEqualTo(EPOCHS);
+  }
 }

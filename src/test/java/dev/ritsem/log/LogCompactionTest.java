@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import static dev.ritsem.log.Compactions.firstReplacement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -277,23 +278,8 @@ class LogCompactionTest {
     return run(begin(cleanedUpTo));
   }
 
-  private long run(LogCompaction cleaning) {
-    while (true) {
-      LogWork.Step step = cleaning.step();
-      if (step instanceof LogWork.Commit commit) {
-        assertThat(commit.change().test(log)).isTrue();
-      } else if (step == LogWork.End.DONE) {
-        return cleaning.result().cleanedUpToOffset();
-      }
-    }
-  }
-
-  private static LogWork.Commit firstReplacement(LogCompaction cleaning) {
-    while (true) {
-      if (cleaning.step() instanceof LogWork.Commit commit) {
-        return commit;
-      }
-    }
+  private static long run(LogCompaction cleaning) {
+    return Compactions.finish(cleaning).cleanedUpToOffset();
   }
 
   private static List<LogRecord> committed(Log log) {

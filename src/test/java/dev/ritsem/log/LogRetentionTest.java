@@ -4,9 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.WireException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rolling, retention, and the deletion of records. */
 class LogRetentionTest extends LogFixture {
@@ -158,5 +166,132 @@ class LogRetentionTest extends LogFixture {
     assertThat(segmentCount()).isOne();
     log.appendAsLeader(TestBatches.of(NOW_MS - 8_999, "d"), 0);
     assertThat(segmentCount()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1_000})
+  void aSegmentExpiresWhenItsNewestRecordIsOlderThanTheRetention(long retentionMs) {
+    log.reconfigure(config.with(TopicSettings.RETENTION_MS, retentionMs));
+    append("closed");
+    log.roll();
+    append("active");
+    log.flush();
+
+    clock.advanceMs(retentionMs);
+    assertThat(log.applyRetention()).isZero();
+    assertThat(segmentCount()).isEqualTo(2);
+
+    clock.advanceMs(1);
+    assertThat(log.applyRetention()).isOne();
+    log.flush();
+    assertThat(log.applyRetention()).as("the segment that was active").isOne();
+  }
+
+  @Test
+  void theActiveSegmentIsNotClosedBeforeItsNewestRecordHasExpired() {
+    log.reconfigure(config.with(TopicSettings.RETENTION_MS, 1_000L));
+    append("a");
+    clock.advanceMs(1_000);
+
+    log.applyRetention();
+
+    assertThat(segmentCount()).isOne();
+  }
+
+  @Test
+  void anExpiredActiveSegmentIsNotClosedBehindOneThatHasNotExpired() {
+    log.reconfigure(config.with(TopicSettings.RETENTION_MS, 1_000L));
+    log.appendAsLeader(TestBatches.of(NOW_MS + 1_000_000, "future"), 0);
+    log.roll();
+    append("a");
+    clock.advanceMs(10_000);
+
+    log.applyRetention();
+
+    assertThat(segmentCount()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1, 1", "0, 2"})
+  void onlyRecordsWithoutATimestampAreAsOldAsTheirFile(long timestampMs, int segments) {
+    disk.stampWith(clock::nowMs);
+    log.reconfigure(
+        config.with(TopicSettings.RETENTION_MS, 1_000L).with(TopicSettings.SEGMENT_MS, NOW_MS * 2));
+    log.appendAsLeader(TestBatches.of(timestampMs, "a"), 0);
+    log.advanceHighWatermark(1);
+
+    assertThat(newestOfFirstSegmentMs()).isEqualTo(timestampMs < 0 ? NOW_MS : timestampMs);
+    log.applyRetention();
+
+    assertThat(segmentCount()).isEqualTo(segments);
+  }
+
+  @Test
+  void aDamagedSegmentIsAtLeastAsYoungAsItsFile() {
+    disk.stampWith(clock::nowMs);
+    log.appendAsLeader(TestBatches.of(NOW_MS - 5_000, "a"), 0);
+    log.roll();
+    log.flush();
+    assertThat(newestOfFirstSegmentMs()).isEqualTo(NOW_MS - 5_000);
+
+    firstSegment().health().verified(List.of(new Damage(new OffsetRange(0, 1), 0, 10)));
+
+    assertThat(newestOfFirstSegmentMs()).isEqualTo(NOW_MS);
+  }
+
+  @Test
+  void aSegmentWhoseAgeCannotBeReadIsVerifiedAndDoesNotExpire() {
+    log.appendAsLeader(TestBatches.of(-1, "a"), 0);
+    log.roll();
+    log.flush();
+    disk.lose(LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG));
+
+    assertThat(newestOfFirstSegmentMs()).isEqualTo(clock.nowMs());
+    assertThat(firstSegment().health().isSuspect()).isTrue();
+  }
+
+  @Test
+  void aSegmentThatEndsAtTheLogStartOffsetIsDeletedWithItsProducerSnapshot() {
+    for (int sequence = 0; sequence < 2; sequence++) {
+      log.appendAsLeader(TestBatches.idempotent(7, 0, sequence, clock.nowMs(), 1), 0);
+      log.roll();
+    }
+    log.advanceHighWatermark(2);
+    log.flush();
+    Path snapshot = LogFileNames.file(DIRECTORY, 1, LogFileNames.PRODUCER_SNAPSHOT);
+    assertThat(disk.files()).contains(snapshot);
+
+    assertThat(log.deleteRecordsBefore(0)).isZero();
+    assertThat(log.deleteRecordsBefore(2)).isEqualTo(2);
+
+    assertThat(log.applyRetention()).isEqualTo(2);
+    assertThat(disk.files()).doesNotContain(snapshot);
+  }
+
+  @Test
+  void theNeedForAFlushIsReportedUntilItHappens() {
+    log.reconfigure(config.with(TopicSettings.RETENTION_MS, 1_000L));
+    append("a");
+    log.roll();
+    log.applyRetention();
+    assertThat(log.expiredAwaitFlush()).as("nothing has expired").isFalse();
+
+    append("b");
+    clock.advanceMs(10_000);
+    log.applyRetention();
+    log.applyRetention();
+    assertThat(log.expiredAwaitFlush()).isTrue();
+  }
+
+  private Segment firstSegment() {
+    return log.published().segments().get(0);
+  }
+
+  private long newestOfFirstSegmentMs() {
+    try {
+      return new Retention(log.published(), config, 0, clock.nowMs()).newestOfFirstSegmentMs();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -37,6 +37,7 @@ class LogTieringTest extends LogFixture {
   private static final class CopiedRecords implements RemoteLog {
     private long endOffset;
     private int endEpoch;
+    private long verifiedEnd = Long.MAX_VALUE;
 
     /** After so many calls it is not known any more what was copied. */
     private int knownCalls = Integer.MAX_VALUE;
@@ -48,7 +49,7 @@ class LogTieringTest extends LogFixture {
 
     @Override
     public long verifiedUpTo(OffsetRange local) {
-      return Math.max(local.from(), Math.min(local.to(), endOffset));
+      return Math.max(local.from(), Math.min(local.to(), Math.min(endOffset, verifiedEnd)));
     }
 
     @Override
@@ -387,5 +388,60 @@ class LogTieringTest extends LogFixture {
     log.reconfigure(untiered.with(TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE, true));
 
     assertThat(log.view().logStartOffset()).isEqualTo(remote.endOffset);
+  }
+
+  @Test
+  void aLocalSegmentStaysUntilItsCopyIsVerifiedAndItsRemovalJournaled() {
+    fill(100);
+    log.flush();
+    log.integrity().journaled(log.integrity().manifest());
+    clock.advanceMs(10_000);
+    List<ClosedSegment> closed = log.tiering().closedSegments(0);
+    remote.endOffset = closed.get(2).endOffset();
+    remote.verifiedEnd = closed.get(0).endOffset();
+
+    assertThat(log.applyRetention()).isZero();
+    log.integrity().journaled(log.integrity().manifest());
+
+    assertThat(log.applyRetention()).isOne();
+    assertThat(log.view().localLogStartOffset()).isEqualTo(remote.verifiedEnd);
+  }
+
+  @Test
+  void withoutFurtherCopiesTheLogStartMovesOnlyWhenRecordsWithoutACopyExpire() {
+    log.reconfigure(
+        config
+            .with(TopicSettings.REMOTE_LOG_COPY_DISABLE, true)
+            .with(TopicSettings.RETENTION_MS, 1_000L));
+    for (String value : List.of("copied", "only local")) {
+      append(value);
+      log.roll();
+      clock.advanceMs(1_000);
+    }
+    log.flush();
+    remote.endOffset = 1;
+    remote.verifiedEnd = 0;
+
+    assertThat(log.applyRetention()).isOne();
+    assertThat(log.view().logStartOffset()).isZero();
+
+    clock.advanceMs(1);
+    assertThat(log.applyRetention()).isOne();
+    assertThat(log.view().logStartOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void aCopiedSegmentStaysLocalUntilItExpires() {
+    for (String value : List.of("old", "young")) {
+      append(value);
+      log.roll();
+      clock.advanceMs(1_000);
+    }
+    log.flush();
+    remote.endOffset = 2;
+    assertThat(log.applyRetention()).isOne();
+
+    clock.advanceMs(1);
+    assertThat(log.applyRetention()).isOne();
   }
 }

@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A transaction begins at offset 0, and is open in the snapshot of the second segment. */
 class ProducerReplayTest extends LogFixture {
@@ -138,10 +140,20 @@ class ProducerReplayTest extends LogFixture {
     assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {0, SECOND_BASE + 1})
+  void anAbortInTheFirstRecoveredSegmentIsIndexedAgain(long recoveryPoint) {
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, NOW_MS), 0);
+    log.flush();
+
+    disk.killProcess();
+    log = open(new OpenState(false, recoveryPoint, 0, SECOND_BASE + 1));
+
+    assertThat(log.view().abortedTransactions(0, SECOND_BASE + 1)).hasSize(1);
+  }
+
   private void abortAndCompact() {
-    ByteBuffer marker =
-        BatchBuilder.endTransaction(ControlRecordType.ABORT, 1, PRODUCER, (short) 0, NOW_MS);
-    log.appendAsLeader(TestBatches.validated(marker, NOW_MS), 0);
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, NOW_MS), 0);
     appendKeyed(LARGE_BYTES);
     appendKeyed(1);
     log.roll();
@@ -155,15 +167,8 @@ class ProducerReplayTest extends LogFixture {
   }
 
   private void compact() {
-    LogCompaction compaction =
-        log.cleaning().begin(log.cleaning().candidate(0), LIMITS, /* deletionsExpire= */ true);
-    for (LogWork.Step step = compaction.step();
-        step != LogWork.End.DONE;
-        step = compaction.step()) {
-      if (step instanceof LogWork.Commit commit) {
-        assertThat(commit.change().test(log)).isTrue();
-      }
-    }
+    Compactions.finish(
+        log.cleaning().begin(log.cleaning().candidate(0), LIMITS, /* deletionsExpire= */ true));
   }
 
   private void deleteFirstSegment() {

@@ -4,6 +4,7 @@ import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.BatchRules;
 import dev.ritsem.record.BatchValidator;
 import dev.ritsem.record.Compression;
+import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.Origin;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.ValidatedBatches;
@@ -28,6 +29,12 @@ public final class TestBatches {
   public static ValidatedBatches transactional(
       long producerId, int epoch, int sequence, long timestampMs, int records) {
     return from(producerId, epoch, sequence, timestampMs, records, true);
+  }
+
+  /** The marker that ends the transaction of a producer in its first epoch. */
+  static ValidatedBatches marker(long producerId, ControlRecordType outcome, long timestampMs) {
+    return validated(
+        BatchBuilder.endTransaction(outcome, 1, producerId, (short) 0, timestampMs), timestampMs);
   }
 
   public static ValidatedBatches validated(ByteBuffer batch, long nowMs) {

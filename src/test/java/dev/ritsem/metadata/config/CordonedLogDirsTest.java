@@ -8,9 +8,13 @@ import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.metadata.config.ConfigAlteration.ConfigOperation;
 import dev.ritsem.metadata.config.ConfigRequest.AlterBrokerConfigs;
 import dev.ritsem.metadata.controller.ClusterFixture;
+import dev.ritsem.metadata.topic.NewReassignment;
 import dev.ritsem.metadata.topic.NewTopic;
+import dev.ritsem.metadata.topic.PartitionResult;
+import dev.ritsem.metadata.topic.TopicRequest;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.TopicPartition;
 import dev.ritsem.node.NodeSettings;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +64,21 @@ class CordonedLogDirsTest {
     Settings settings = NodeSettings.of(Map.of("log.dirs", "/a,/b", "cordoned.log.dirs", "/b,/c"));
 
     assertThatThrownBy(() -> LogSettings.directories(settings)).hasMessageEndingWith(": /c");
+  }
+
+  @Test
+  void noReplicaIsReassignedToACordonedBroker() {
+    cluster.assigned("events", 0);
+    cordon(1, "*");
+    NewReassignment move = new NewReassignment(new TopicPartition("events", 0), List.of(1));
+
+    assertThat(
+            cluster
+                .core
+                .decide(cluster.image, new TopicRequest.AlterReassignments(List.of(move), true))
+                .reply())
+        .extracting(PartitionResult::error)
+        .containsExactly(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
   }
 
   private void cordon(int broker, String directories) {

@@ -7,6 +7,7 @@ import dev.ritsem.metadata.quorum.ElectionRound.Outcome;
 import dev.ritsem.metadata.quorum.QuorumEntry.Kind;
 import dev.ritsem.metadata.quorum.QuorumMessage.AppendRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.AppendResponse;
+import dev.ritsem.metadata.quorum.QuorumMessage.CatchUpRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.StoredIndex;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoterId;
@@ -16,10 +17,14 @@ import dev.ritsem.metadata.quorum.WriterEpoch.Reader;
 import dev.ritsem.model.BrokerId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,7 +38,8 @@ class WriterEpochTest {
       List.of(new BrokerId(1), new BrokerId(2), new BrokerId(3));
 
   private final List<QuorumMessage> sent = new ArrayList<>();
-  private final WriterEpoch writerEpoch = writerEpoch();
+  private final Map<BrokerId, QuorumMessage> lastSent = new HashMap<>();
+  private WriterEpoch writerEpoch = writerEpoch(List.of());
 
   @Test
   void anEntryOfAnEarlierEpochIsNotCommittedByAMajority() {
@@ -189,7 +195,226 @@ class WriterEpochTest {
     assertThat(writerEpoch.committed()).isEqualTo(8);
   }
 
-  private WriterEpoch writerEpoch() {
+  @Test
+  void aCommandIsSentAtOnceAndCompletesWhenAMajorityHasIt() {
+    assertThat(writerEpoch.epoch()).isEqualTo(EPOCH);
+    assertThat(writerEpoch.foundIndex()).isEqualTo(10);
+    settle(0);
+    assertThat(writerEpoch.isQuiet()).isTrue();
+
+    CompletableFuture<Long> done = writerEpoch.append(ByteBuffer.allocate(1), 0, 60_000);
+    assertThat(writerEpoch.lastIndex()).isEqualTo(12);
+    assertThat(appendTo(2).previousIndex()).isEqualTo(11);
+    assertThat(appendTo(2).entries()).extracting(QuorumEntry::index).containsExactly(12L);
+    accept(1, 12);
+    assertThat(done).isNotDone();
+
+    accept(2, 12);
+    assertThat(done).isCompletedWithValue(12L);
+    assertThat(writerEpoch.isQuiet()).as("requests are pending").isFalse();
+  }
+
+  @Test
+  void aReadAndAVoterChangeAreSentAtOnce() {
+    settle(0);
+    writerEpoch.confirm(new Reader(60_000, new CompletableFuture<>()), 0);
+    assertThat(appendTo(2).round()).isOne();
+    for (int voter = 1; voter <= 3; voter++) {
+      respond(voter, true, 11, 11, 1, 0);
+    }
+    assertThat(writerEpoch.isQuiet()).isTrue();
+
+    CompletableFuture<Long> unused = change(3, false);
+
+    assertThat(appendTo(2).entries()).extracting(QuorumEntry::kind).containsExactly(Kind.VOTER_SET);
+  }
+
+  @Test
+  void onlyTheLocalVoterLearnsOfACommitBeforeTheNextHeartbeat() {
+    writerEpoch.tick(0);
+    accept(1, 11);
+    lastSent.clear();
+
+    accept(2, 11);
+
+    assertThat(lastSent).containsOnlyKeys(new BrokerId(1));
+    assertThat(appendTo(1).committed()).isEqualTo(11);
+  }
+
+  @Test
+  void heartbeatsAndRetriesAreSentWhenTheyAreDue() {
+    settle(50_000);
+    writerEpoch.tick(50_000 + WriterEpoch.HEARTBEAT_MS - 1);
+    assertThat(lastSent).isEmpty();
+
+    long nowMs = 50_000 + WriterEpoch.HEARTBEAT_MS;
+    writerEpoch.tick(nowMs);
+    assertThat(lastSent).hasSize(3);
+
+    lastSent.clear();
+    CompletableFuture<Long> unused = writerEpoch.append(ByteBuffer.allocate(1), nowMs, 99_000);
+    writerEpoch.tick(nowMs + WriterEpoch.RETRY_MS - 1);
+    assertThat(lastSent).isEmpty();
+    writerEpoch.tick(nowMs + WriterEpoch.RETRY_MS);
+    assertThat(appendTo(2).entries()).hasSize(1);
+
+    writerEpoch.tick(nowMs + 2_000);
+    assertThat(appendTo(2).entries()).as("unreachable since the first request").isEmpty();
+  }
+
+  @Test
+  void commandsAndReadsFailAtTheirDeadline() {
+    CompletableFuture<Long> command = writerEpoch.append(ByteBuffer.allocate(1), 0, 1_000);
+    CompletableFuture<Long> later = writerEpoch.append(ByteBuffer.allocate(1), 0, 9_000);
+    Reader reader = new Reader(1_000, new CompletableFuture<>());
+    writerEpoch.confirm(reader, 0);
+    writerEpoch.tick(999);
+    assertThat(command).isNotDone();
+    assertThat(writerEpoch.isStalled()).isFalse();
+
+    writerEpoch.tick(1_000);
+    assertThat(command).isCompletedExceptionally();
+    assertThat(reader.done()).isCompletedExceptionally();
+    assertThat(writerEpoch.isStalled()).isTrue();
+
+    accept(1, 13);
+    accept(2, 13);
+    assertThat(later).isCompletedWithValue(13L);
+  }
+
+  @Test
+  void theEndOfTheEpochFailsCommandsAndHandsOnReads() {
+    CompletableFuture<Long> command = writerEpoch.append(ByteBuffer.allocate(1), 0, 1_000);
+    Reader reader = new Reader(1_000, new CompletableFuture<>());
+    writerEpoch.confirm(reader, 0);
+
+    assertThat(writerEpoch.end("replaced")).containsExactly(reader);
+    assertThat(command).isCompletedExceptionally();
+
+    for (int voter = 1; voter <= 3; voter++) {
+      respond(voter, true, 12, 12, 1, 0);
+    }
+    assertThat(reader.done()).as("the next epoch confirms it").isNotDone();
+  }
+
+  @Test
+  void aVoterThatLacksEntriesNoLongerInMemoryFetchesThemFromTheVoterWithTheMost() {
+    settle(0);
+    respond(3, false, 0, 2, 0, 0);
+    assertThat(catchUpOf(3).source()).as("the local one among equals").isEqualTo(new BrokerId(1));
+    assertThat(catchUpOf(3).target()).isEqualTo(11);
+
+    respond(1, true, 11, 10, 0, 0);
+    respond(3, false, 0, 2, 0, 0);
+    assertThat(catchUpOf(3).source()).isEqualTo(new BrokerId(2));
+  }
+
+  @Test
+  void aVoterIsNotSentToASourceWithoutMoreCommittedEntries() {
+    writerEpoch.tick(0);
+    respond(1, false, 0, 2, 0, 0);
+    respond(2, false, 0, 2, 0, 0);
+    lastSent.clear();
+
+    respond(3, false, 0, 2, 0, 0);
+
+    assertThat(lastSent).isEmpty();
+  }
+
+  @Test
+  void entriesLeaveTheMemoryWhenAllVotersHaveThemAndOneHasCommittedThem() {
+    settle(0);
+
+    respond(3, false, 0, 10, 0, 0);
+
+    assertThat(lastSent.get(new BrokerId(3))).isInstanceOf(CatchUpRequest.class);
+  }
+
+  @Test
+  void aVoterIsCaughtUpWhenItHasTheLastEntry() {
+    respond(2, true, 10, 8, 0, 5);
+    respond(3, true, 11, 8, 0, 5);
+
+    assertThat(writerEpoch.voters())
+        .filteredOn(voter -> voter.caughtUpMs == 5)
+        .extracting(VoterProgress::id)
+        .containsExactly(new BrokerId(3));
+  }
+
+  @Test
+  void aNewlyNamedVoterGetsHeartbeats() {
+    BrokerId added = new BrokerId(4);
+
+    writerEpoch.votersAre(Stream.concat(IDS.stream(), Stream.of(added)).toList());
+    writerEpoch.tick(0);
+
+    assertThat(lastSent).containsKey(added);
+  }
+
+  @Test
+  void theEvidenceOfTheElectionReachesTheVotersUnlessItIsOfAReplacedDisk() {
+    StoredIndex present = new StoredIndex(new VoterId(new BrokerId(2), incarnation(2, 0)), 7);
+    StoredIndex replaced = new StoredIndex(new VoterId(new BrokerId(2), incarnation(2, 9)), 7);
+    writerEpoch = writerEpoch(List.of(present, replaced));
+
+    accept(1, 10);
+
+    assertThat(appendTo(2).stored()).contains(present).doesNotContain(replaced);
+  }
+
+  @Test
+  void anotherDiskOfAVoterIsBelievedOnlyAfterASilenceAndTheFormerOneNeverAgain() {
+    settle(50_000);
+    answer(2, incarnation(2, 7), false, 0, 50_999);
+    assertThat(writerEpoch.voterSet().incarnationOf(new BrokerId(2))).isEqualTo(incarnation(2, 0));
+
+    answer(2, incarnation(2, 7), false, 0, 51_000);
+    assertThat(writerEpoch.voterSet().incarnationOf(new BrokerId(2))).isNull();
+
+    writerEpoch.tick(60_000);
+    assertThat(appendTo(2).stored())
+        .contains(new StoredIndex(new VoterId(new BrokerId(2), incarnation(2, 0)), Long.MAX_VALUE));
+    answer(2, incarnation(2, 0), true, 12, 70_000);
+    assertThat(writerEpoch.voters()).noneMatch(voter -> voter.matched == 12);
+  }
+
+  @Test
+  void aLostDiskStaysInTheVoterSetUntilAMajorityOfTheOthersResponds() {
+    settle(50_000);
+    respond(1, true, 11, 11, 0, 52_000);
+
+    answer(2, incarnation(2, 7), false, 0, 52_000);
+
+    assertThat(writerEpoch.voterSet().incarnationOf(new BrokerId(2))).isEqualTo(incarnation(2, 0));
+    writerEpoch.tick(60_000);
+    assertThat(appendTo(2).stored()).noneMatch(stored -> stored.index() == Long.MAX_VALUE);
+  }
+
+  /** All voters have all entries and know that they are committed. */
+  private void settle(long nowMs) {
+    writerEpoch.tick(nowMs);
+    for (int voter : new int[] {1, 2, 3, 1}) {
+      respond(voter, true, 11, 11, 0, nowMs);
+    }
+    lastSent.clear();
+  }
+
+  private AppendRequest appendTo(int voter) {
+    return (AppendRequest) Objects.requireNonNull(lastSent.get(new BrokerId(voter)));
+  }
+
+  private CatchUpRequest catchUpOf(int voter) {
+    return (CatchUpRequest) Objects.requireNonNull(lastSent.get(new BrokerId(voter)));
+  }
+
+  private void respond(
+      int voter, boolean accepted, long matched, long committed, long round, long nowMs) {
+    VoterId id = new VoterId(new BrokerId(voter), incarnation(voter, 0));
+    writerEpoch.onAppendResponse(
+        new AppendResponse(id, WRITER, EPOCH, accepted, matched, committed, round), nowMs);
+  }
+
+  private WriterEpoch writerEpoch(List<StoredIndex> stored) {
     TreeMap<BrokerId, UUID> incarnations = new TreeMap<>();
     IDS.forEach(id -> incarnations.put(id, incarnation(id.value(), 0)));
     VoterSet voterSet = VoterSet.of(incarnations);
@@ -214,8 +439,11 @@ class WriterEpochTest {
         WRITER,
         IDS,
         EPOCH,
-        (to, message) -> sent.add(message),
-        new Outcome(votes.get(0), 8, voterSet, votes, List.of()),
+        (to, message) -> {
+          sent.add(message);
+          lastSent.put(to, message);
+        },
+        new Outcome(votes.get(0), 8, voterSet, votes, stored),
         log,
         0);
   }

@@ -10,6 +10,10 @@ import dev.ritsem.metadata.controller.ControllerResult;
 import dev.ritsem.metadata.controller.ControllerSettings;
 import dev.ritsem.metadata.controller.ElectionSettings;
 import dev.ritsem.metadata.controller.RequestLimits;
+import dev.ritsem.metadata.quota.ClientQuotasChanged;
+import dev.ritsem.metadata.quota.MutationClient;
+import dev.ritsem.metadata.quota.QuotaEntity;
+import dev.ritsem.metadata.quota.QuotaKey;
 import dev.ritsem.metadata.topic.TopicEvent.TopicConfigsChanged;
 import dev.ritsem.metadata.topic.TopicRequest.CreateTopics;
 import dev.ritsem.metadata.topic.TopicRequest.DeleteTopics;
@@ -107,7 +111,7 @@ class TopicDeletionTest {
   void refusesToDeleteTwiceInOneRequest() {
     TopicImage a = cluster.created("a", 1, 1);
 
-    assertThat(delete(TopicRef.named("a"), TopicRef.named("a")))
+    assertThat(delete(TopicRef.named("a"), TopicRef.named("a"), TopicRef.named("a")))
         .extracting(TopicResult::message)
         .containsExactly("Duplicate topic name.");
     assertThat(delete(TopicRef.of(a.id()), TopicRef.of(a.id())))
@@ -175,6 +179,25 @@ class TopicDeletionTest {
 
     assertThat(delete(TopicRef.named("orders"))).allMatch(TopicResult::succeeded);
     assertThat(delete(TopicRef.named("__remote_log_metadata"))).allMatch(TopicResult::succeeded);
+  }
+
+  @Test
+  void deletedPartitionsCountAgainstTheMutationQuota() {
+    cluster.created("large", 100, 1);
+    cluster.created("next", 1, 1);
+    cluster.apply(
+        new ClientQuotasChanged(
+            new QuotaEntity("alice", null, null),
+            Map.of(QuotaKey.CONTROLLER_MUTATION_RATE.text(), 0.01),
+            List.of()));
+    DeleteTopics request =
+        new DeleteTopics(
+            List.of(TopicRef.named("large"), TopicRef.named("next")),
+            new MutationClient("alice", "app", true));
+
+    assertThat(cluster.core.decide(cluster.image, request).reply())
+        .extracting(TopicResult::error)
+        .containsExactly(ErrorCode.NONE, ErrorCode.THROTTLING_QUOTA_EXCEEDED);
   }
 
   private List<TopicResult> delete(TopicRef... topics) {

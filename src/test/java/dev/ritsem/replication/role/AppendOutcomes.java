@@ -13,6 +13,22 @@ public final class AppendOutcomes implements Consumer<AppendResult> {
 
   private final BlockingQueue<AppendResult> results = new LinkedBlockingQueue<>();
 
+  private final long waitSeconds;
+
+  /** For answers that another thread gives. */
+  public AppendOutcomes() {
+    this(WAIT_SECONDS_MAX);
+  }
+
+  private AppendOutcomes(long waitSeconds) {
+    this.waitSeconds = waitSeconds;
+  }
+
+  /** For a role that the test calls directly: a missing answer fails at once. */
+  static AppendOutcomes immediate() {
+    return new AppendOutcomes(0);
+  }
+
   @Override
   public void accept(AppendResult result) {
     results.add(result);
@@ -21,7 +37,7 @@ public final class AppendOutcomes implements Consumer<AppendResult> {
   /** The next answer; fails if none comes. */
   public AppendResult next() {
     try {
-      AppendResult result = results.poll(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+      AppendResult result = results.poll(waitSeconds, TimeUnit.SECONDS);
       assertThat(result).as("an answer").isNotNull();
       return result;
     } catch (InterruptedException e) {

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Keeps what a follower requests. */
 public final class FollowerLink implements FollowedPartition {
   private @Nullable FollowerFetchRequest request;
+  private boolean cancelled;
 
   @Override
   public void fetch(FollowerFetchRequest next) {
@@ -24,5 +25,11 @@ public final class FollowerLink implements FollowedPartition {
   }
 
   @Override
-  public void cancel() {}
+  public void cancel() {
+    cancelled = true;
+  }
+
+  boolean isCancelled() {
+    return cancelled;
+  }
 }

@@ -327,6 +327,67 @@ class LeaderCoreTest {
     Seeds.forEach(LeaderCoreTest.class, 300, seed -> new History(Seeds.random(seed)).run());
   }
 
+  @Test
+  void aFollowerIsCaughtUpWheneverItReachesTheLogEndOfThisFetchOrTheLast() {
+    LeaderCore<String> core = leader(List.of(SELF, SECOND), 0, 10);
+    core.followerFetched(SECOND, 1, 0, 1_000);
+    core.followerFetched(SECOND, 1, 10, 5_000);
+    core.followerFetched(SECOND, 1, 0, 6_000);
+    assertThat(core.propose(ANY, 3, 15_000)).as("caught up at 5 s").isNull();
+
+    append(core, 20, 15_000);
+    core.followerFetched(SECOND, 1, 10, 15_000);
+    assertThat(core.propose(ANY, 3, 16_000)).as("has what the leader had at 6 s").isNull();
+    assertThat(core.propose(ANY, 3, 16_001)).hasSize(1);
+  }
+
+  @Test
+  void theLagOfAnIdleFollowerCountsFromTheDeletionThatItLacks() {
+    LeaderCore<String> core = leader(List.of(SELF, SECOND), 0, 10);
+    core.followerStartsAt(SECOND, 1, 0);
+    core.followerFetched(SECOND, 1, 10, 0);
+
+    core.deletedBefore(5, 60_000);
+
+    assertThat(core.propose(ANY, 3, 70_000)).isNull();
+    assertThat(core.propose(ANY, 3, 70_001)).hasSize(1);
+  }
+
+  @Test
+  void aLeaderIsUnsettledWhileAnAppendWaitsForItsOwnFlush() {
+    LeaderCore<String> core = leader(List.of(SELF), 0, 0);
+    core.appended(1, 0);
+    core.waitFor(ALL, 1, 100, "a");
+
+    assertThat(core.isUnsettled()).isTrue();
+  }
+
+  @Test
+  void appendsThatWereGivenUpAreNotAnsweredAgain() {
+    LeaderCore<String> core = leader(List.of(SELF), 0, 0);
+    core.appended(1, 0);
+    core.waitFor(ALL, 1, 100, "a");
+    assertThat(core.giveUpWaiting()).containsExactly("a");
+
+    core.localEnd(1);
+
+    assertThat(core.localEnd()).isOne();
+    assertThat(core.released()).isEmpty();
+  }
+
+  @Test
+  void aRepeatedAppendIsNotAnsweredBeforeAnEarlierOneEvenIfThatTimesOut() {
+    LeaderCore<String> core = leader(List.of(SELF, SECOND), 0, 10);
+    core.waitFor(ALL, 10, 100, "later records");
+    core.waitFor(ALL, 5, 200, "repeated");
+    assertThat(core.expired(100)).containsExactly("later records");
+
+    core.followerFetched(SECOND, 1, 5, 100);
+    assertThat(core.released()).isEmpty();
+    core.followerFetched(SECOND, 1, 10, 100);
+    assertThat(core.released()).hasSize(1);
+  }
+
   private static final class History {
     private final Random random;
     private final Set<BrokerId> isr = new HashSet<>(Set.of(SELF, SECOND));

@@ -2,50 +2,16 @@ package dev.ritsem.replication.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.ritsem.log.Log;
-import dev.ritsem.log.OpenState;
-import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.log.config.LogConfig;
-import dev.ritsem.metadata.topic.AlterPartitionResult;
 import dev.ritsem.metadata.topic.IsrMember;
 import dev.ritsem.metadata.topic.IsrProposal;
-import dev.ritsem.metadata.topic.PartitionRegistration;
-import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
-import dev.ritsem.model.TopicId;
-import dev.ritsem.model.TopicIdPartition;
-import dev.ritsem.testing.ManualClock;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class LeaderReplicaTest {
-  private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(7, 7), "topic", 0);
-  private static final BrokerId SELF = new BrokerId(1);
-  private static final BrokerId SECOND = new BrokerId(2);
-  private static final BrokerId THIRD = new BrokerId(3);
-  private static final List<BrokerId> REPLICAS = List.of(SELF, SECOND, THIRD);
-  private static final LeaderEpoch EPOCH = new LeaderEpoch(4);
-
-  private final ManualClock clock = new ManualClock(1_700_000_000_000L);
-  private final AtomicBoolean lease = new AtomicBoolean(true);
-  private final AppendOutcomes answers = new AppendOutcomes();
-  private final RecordingOwner owner = new RecordingOwner();
-  private final RefusedBatches refused = new RefusedBatches();
-  private final Log log =
-      Log.open(
-          new SimulatedDisk(),
-          Path.of("/data/topic-0"),
-          ID,
-          LogConfig.defaults(),
-          clock,
-          OpenState.UNKNOWN);
-
+class LeaderReplicaTest extends LeaderFixture {
   @Test
   void commitsAfterTheEndOfTheLeaseAreNotAcknowledged() {
     LeaderReplica leading = leading(SELF, SECOND);
@@ -232,34 +198,5 @@ class LeaderReplicaTest {
     leading.append(Batches.allReplicas("a"), answers);
     leading.isrAnswered(proposal, refused(ErrorCode.INELIGIBLE_REPLICA));
     assertThat(answers.next().isStored()).isTrue();
-  }
-
-  private LeaderReplica leading(BrokerId... isr) {
-    return new LeaderReplica(
-        log,
-        refused,
-        new LeaderAndIsr(EPOCH, 0, REPLICAS, List.of(isr)),
-        LogConfig.defaults(),
-        Leaders.node(SELF, clock, lease::get),
-        owner);
-  }
-
-  private static void followerFetched(LeaderReplica leading, BrokerId follower, long offset) {
-    leading.followerFetched(follower, Leaders.BROKER_EPOCH, EPOCH, offset);
-  }
-
-  private static AlterPartitionResult committed(int partitionEpoch, BrokerId... isr) {
-    return result(
-        ErrorCode.NONE,
-        new PartitionRegistration(REPLICAS, List.of(isr), SELF, EPOCH.value(), partitionEpoch));
-  }
-
-  private static AlterPartitionResult refused(ErrorCode error) {
-    return result(error, null);
-  }
-
-  private static AlterPartitionResult result(
-      ErrorCode error, @Nullable PartitionRegistration committed) {
-    return new AlterPartitionResult(ID.topicId(), 0, error, committed);
   }
 }

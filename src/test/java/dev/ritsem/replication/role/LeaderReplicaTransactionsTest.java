@@ -31,7 +31,7 @@ class LeaderReplicaTransactionsTest {
   private static final long PRODUCER = 7;
 
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
-  private final AppendOutcomes answers = new AppendOutcomes();
+  private final AppendOutcomes answers = AppendOutcomes.immediate();
   private final Log log =
       Log.open(
           new SimulatedDisk(),

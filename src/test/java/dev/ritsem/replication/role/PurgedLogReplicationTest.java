@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.ritsem.log.CleanerLimits;
+import dev.ritsem.log.Compactions;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogCompaction;
-import dev.ritsem.log.LogWork;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.SimulatedDisk;
@@ -284,13 +284,7 @@ class PurgedLogReplicationTest {
                   log.cleaning().candidate(0),
                   new CleanerLimits(1 << 12, 0.9, 4096, 1 << 20),
                   /* deletionsExpire= */ true);
-      for (LogWork.Step step = compaction.step();
-          step != LogWork.End.DONE;
-          step = compaction.step()) {
-        if (step instanceof LogWork.Commit commit) {
-          assertThat(commit.change().test(log)).isTrue();
-        }
-      }
+      Compactions.finish(compaction);
     }
 
     /** Fetches one batch at a time, until the end of the log or this many responses. */

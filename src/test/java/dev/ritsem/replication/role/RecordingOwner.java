@@ -2,6 +2,8 @@ package dev.ritsem.replication.role;
 
 import dev.ritsem.metadata.topic.IsrProposal;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,9 @@ public final class RecordingOwner implements ReplicaRole.Owner {
   private final Queue<Runnable> truncations = new ArrayDeque<>();
   private boolean flushDue;
   private boolean replaced;
+  private boolean viewChanged;
+  private boolean watches;
+  private final List<Long> wakeUps = new ArrayList<>();
 
   @Override
   public void flushSoon() {
@@ -28,10 +33,26 @@ public final class RecordingOwner implements ReplicaRole.Owner {
   }
 
   @Override
-  public void viewChanged() {}
+  public void viewChanged() {
+    viewChanged = true;
+  }
+
+  /** Whether readers were woken since the last call. */
+  boolean takeViewChange() {
+    boolean changed = viewChanged;
+    viewChanged = false;
+    return changed;
+  }
 
   @Override
-  public void wakeAfter(long delayMs) {}
+  public void wakeAfter(long delayMs) {
+    wakeUps.add(delayMs);
+  }
+
+  /** The delays of all requested wake-ups. */
+  List<Long> wakeUps() {
+    return wakeUps;
+  }
 
   @Override
   public void propose(IsrProposal proposal) {
@@ -54,7 +75,13 @@ public final class RecordingOwner implements ReplicaRole.Owner {
   }
 
   @Override
-  public void watchFollowers(boolean watch) {}
+  public void watchFollowers(boolean watch) {
+    watches = watch;
+  }
+
+  boolean watchesFollowers() {
+    return watches;
+  }
 
   @Override
   public void truncate(Runnable truncation) {

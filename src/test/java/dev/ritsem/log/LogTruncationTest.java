@@ -1,0 +1,167 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** After a truncation, nothing that was derived from the removed records remains. */
+class LogTruncationTest extends LogFixture {
+  private static final long PRODUCER = 7;
+
+  @Test
+  void aTruncatedBatchIsNoDuplicateWhenItsProducerSendsItAgain() {
+    append("a");
+    produce(0);
+
+    log.truncateTo(1);
+
+    assertThat(log.producers()).isEmpty();
+    assertThat(produce(0).duplicate()).isFalse();
+  }
+
+  @Test
+  void theProducersOfTheRemainingBatchesAreKnown() {
+    produce(0);
+    produce(1);
+
+    log.truncateTo(1);
+
+    assertThat(produce(0).duplicate()).isTrue();
+    assertThat(produce(1).duplicate()).isFalse();
+  }
+
+  @Test
+  void removedOffsetsCountAsUnflushedAndLoseTheirEpochsAndSnapshots() {
+    append("a");
+    log.appendAsLeader(TestBatches.idempotent(PRODUCER, 0, 0, NOW_MS, 1), 3);
+    log.roll();
+    log.flush();
+    assertThat(snapshots()).isNotEmpty();
+
+    log.truncateTo(1);
+
+    assertThat(log.recoveryPoint()).isOne();
+    assertThat(log.view().latestEpoch()).isZero();
+    assertThat(snapshots()).isEmpty();
+  }
+
+  @Test
+  void aLogThatStartsOverHasNothingToFlushAndNoSnapshots() {
+    produce(0);
+    log.roll();
+
+    log.truncateFullyAndStartAt(50);
+
+    assertThat(log.recoveryPoint()).isEqualTo(50);
+    assertThat(snapshots()).isEmpty();
+  }
+
+  @Test
+  void committedRecordsAreHiddenBeforeTheirFilesChange() {
+    fill(3);
+    List<Long> seen = new ArrayList<>();
+    disk.beforeChange(() -> seen.add(log.view().highWatermark()));
+
+    log.truncateTo(1);
+
+    assertThat(seen).containsOnly(1L);
+  }
+
+  @Test
+  void aTruncationAtTheLogEndDropsOnlyAnEpochWithoutRecords() {
+    fill(1);
+    log.startEpoch(4);
+    LogCompaction running = beginCompaction();
+
+    log.truncateTo(1);
+
+    assertThat(log.view().latestEpoch()).isZero();
+    assertThat(running.isCurrent()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 3, 3", "true, 3, 0", "true, 2, 2"})
+  void belowTheFirstSegmentALogIsEmptiedAndATieredOneStartsOver(
+      boolean tiered, long offset, long end) {
+    log.reconfigure(config.with(TopicSettings.REMOTE_STORAGE_ENABLE, tiered));
+    log.truncateFullyAndStartAt(RemoteStarts.of(2, 5));
+    append("a");
+
+    log.truncateTo(offset);
+
+    assertThat(log.view().logEndOffset()).isEqualTo(end);
+    assertThat(log.view().sizeInBytes()).isZero();
+  }
+
+  @Test
+  void aRestartFromRemoteStorageKeepsOnlyTheLeadersSnapshot() {
+    produce(0);
+    log.roll();
+
+    log.truncateFullyAndStartAt(RemoteStarts.of(0, 5));
+
+    assertThat(snapshots()).containsExactly(5L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 0", "3, 3"})
+  void aLogThatIsSetAsideIsShortIfItHadCommittedRecords(long highWatermark, long requiredEnd) {
+    log.truncateFullyAndStartAt(2);
+    produce(0);
+    log.advanceHighWatermark(highWatermark);
+
+    log.setAsideAll();
+
+    assertThat(log.view().logEndOffset()).isEqualTo(2);
+    assertThat(log.integrity().requiredEnd()).isEqualTo(requiredEnd);
+    assertThat(log.integrity().takeAsideDirectory()).isNotNull();
+  }
+
+  @Test
+  void producerStateThatWasRebuiltAcrossDamageIsMarkedForAnotherReplay() throws IOException {
+    for (int sequence = 0; sequence < 3; sequence++) {
+      produce(sequence);
+    }
+    disk.corrupt(LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG), RecordBatch.HEADER_BYTES);
+
+    log.truncateTo(2);
+
+    assertThat(log.integrity().manifest().replayFrom()).isZero();
+  }
+
+  @Test
+  void aFollowersAppendReportsItsFirstOffset() {
+    ByteBuffer batches = ByteBuffer.allocate(1_000);
+    batches.put(TestBatches.placed(0, 0, NOW_MS, "a")).put(TestBatches.placed(1, 0, NOW_MS, "b"));
+
+    assertThat(log.appendAsFollower(batches.flip()).firstOffset()).isZero();
+  }
+
+  private LogAppend produce(int sequence) {
+    return log.appendAsLeader(TestBatches.idempotent(PRODUCER, 0, sequence, NOW_MS, 1), 0);
+  }
+
+  private LogCompaction beginCompaction() {
+    CleanerLimits limits = new CleanerLimits(1 << 10, 0.9, 4096, 1 << 20);
+    return log.cleaning().begin(log.cleaning().candidate(0), limits, /* deletionsExpire= */ true);
+  }
+
+  private Set<Long> snapshots() {
+    try {
+      return PartitionFiles.snapshots(disk, DIRECTORY);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

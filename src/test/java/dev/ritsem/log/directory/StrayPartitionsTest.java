@@ -1,0 +1,92 @@
+package dev.ritsem.log.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.log.Log;
+import dev.ritsem.log.OpenState;
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.model.TopicId;
+import dev.ritsem.model.TopicIdPartition;
+import dev.ritsem.testing.ManualClock;
+import dev.ritsem.testing.Seeds;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StrayPartitionsTest {
+  private static final Path DATA = Path.of("/data");
+  private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(1, 2), "orders", 0);
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final ManualClock clock = new ManualClock(1_700_000_000_000L);
+
+  @BeforeEach
+  void createPartition() {
+    Log.open(disk, DATA.resolve("orders-0"), ID, LogConfig.defaults(), clock, OpenState.UNKNOWN)
+        .close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "1000, false", "1000, true"})
+  void aStrayIsRemovedWhenItsRetentionHasPassed(long retentionMs, boolean restart)
+      throws IOException {
+    StrayPartitions strays = new StrayPartitions(disk, DATA, clock);
+    Path stray = strays.setAside(ID);
+    if (restart) {
+      strays = new StrayPartitions(disk, DATA, clock);
+    }
+    clock.advanceMs(retentionMs);
+
+    strays.removeExpired(-1);
+    strays.removeExpired(retentionMs + 1);
+    assertThat(disk.filesBelow(stray)).isNotEmpty();
+
+    strays.removeExpired(retentionMs);
+    assertThat(disk.exists(stray)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+  void aPartitionStaysSetAsideAfterAPowerCut(int seed) throws IOException {
+    Path stray = new StrayPartitions(disk, DATA, clock).setAside(ID);
+
+    disk.crash(Seeds.random(Seeds.scramble(seed)));
+
+    assertThat(disk.filesBelow(stray)).isNotEmpty();
+  }
+
+  @Test
+  void onlyDirectoriesThatRitsemHasSetAsideAreRemoved() throws IOException {
+    Path ofKafka = DATA.resolve(LogFileNames.strayDirectory(ID, ""));
+    disk.rename(DATA.resolve("orders-0"), ofKafka);
+
+    new StrayPartitions(disk, DATA, clock).removeExpired(0);
+
+    assertThat(disk.filesBelow(ofKafka)).isNotEmpty();
+    assertThat(StrayPartitions.isStray("orders-0")).isFalse();
+  }
+
+  @Test
+  void aRemovalThatFailsIsReportedAndRepeated() throws IOException {
+    StrayPartitions strays = new StrayPartitions(disk, DATA, clock);
+    Path stray = strays.setAside(ID);
+    disk.beforeChange(
+        () -> {
+          throw new LogIoException("remove", stray, new IOException("Input/output error"));
+        });
+    assertThatThrownBy(() -> strays.removeExpired(0)).isInstanceOf(LogIoException.class);
+
+    disk.beforeChange(() -> {});
+    strays.removeExpired(0);
+
+    assertThat(disk.exists(stray)).isFalse();
+  }
+}

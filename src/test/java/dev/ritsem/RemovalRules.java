@@ -36,9 +36,7 @@ class RemovalRules {
           // A snapshot has replaced the entries, or the quorum's leader lacks them.
           "JournalFile.delete",
           "JournalFile.truncate",
-          "VoterDirectory.readSegments",
-          "Segment.cutFile",
-          "InterruptedSwap.finish");
+          "VoterDirectory.readSegments");
 
   @ArchTest
   static final ArchRule one_class_removes_bytes_from_logs_and_journals =

@@ -49,10 +49,7 @@ final class EpochsInBatches {
   /** Reads the batch with an offset, or the next one before the end. */
   private boolean confirms(int epoch, long offset, long end, boolean mayBeginWithinBatch)
       throws IOException {
-    Segment segment = segments.get(0);
-    for (Segment next : segments) {
-      segment = next.baseOffset() <= offset ? next : segment;
-    }
+    Segment segment = segments.get(floor(offset));
     DiskFile file = segment.file().acquire();
     try {
       int limit = segment.sizeInBytes();
@@ -72,6 +69,15 @@ final class EpochsInBatches {
     }
   }
 
+  /** The last segment that begins at or before an offset, or the first one. */
+  private int floor(long offset) {
+    int index = segments.size() - 1;
+    while (index > 0 && segments.get(index).baseOffset() > offset) {
+      index--;
+    }
+    return index;
+  }
+
   /**
    * Adds the epochs in the headers to those of the manifest. A header has no checksum, so an epoch
    * is ignored if it cannot exist, or if it has a single batch and an older epoch continues.
@@ -82,7 +88,7 @@ final class EpochsInBatches {
     LeaderEpochs found = known;
     LeaderEpochs beforeLastBatch = known;
     ByteBuffer buffer = ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES);
-    for (Segment segment : segments) {
+    for (Segment segment : segments.subList(floor(fromOffset), segments.size())) {
       DiskFile file = segment.file().acquire();
       try {
         BatchScanner batches = segment.scanner(file, 0, segment.sizeInBytes(), buffer);

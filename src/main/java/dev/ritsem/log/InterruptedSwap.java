@@ -5,7 +5,6 @@ import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.Removal;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Finishes what a process began that died while it put a cleaned segment in place. The order of
  * names that {@link SegmentChain#replace} gives decides: from the moment on at which the new
  * records are called {@code .log.swap}, they count; they are whole and durable before. So those
- * whose place they take are removed, from the new segment's base up to where it ends. Without a
+ * whose place they take are set aside, from the new segment's base up to where it ends. Without a
  * {@code .log.swap}, the old ones count, and other {@code .swap} files go. Each step may be the
  * last one again.
  */
@@ -27,10 +26,12 @@ final class InterruptedSwap {
 
   private final Disk disk;
   private final Path directory;
+  private final SetAsideRecords setAside;
 
-  private InterruptedSwap(Disk disk, Path directory) {
+  private InterruptedSwap(Disk disk, Path directory, SetAsideRecords setAside) {
     this.disk = disk;
     this.directory = directory;
+    this.setAside = setAside;
   }
 
   /** Whether a file is part of one. */
@@ -39,8 +40,8 @@ final class InterruptedSwap {
   }
 
   /** Brings a directory in order in which such files lie. */
-  static void finish(Disk disk, Path directory) throws IOException {
-    InterruptedSwap swap = new InterruptedSwap(disk, directory);
+  static void finish(Disk disk, Path directory, SetAsideRecords setAside) throws IOException {
+    InterruptedSwap swap = new InterruptedSwap(disk, directory, setAside);
     List<Disk.Entry> files = disk.list(directory);
     for (Disk.Entry file : files) {
       if (isPart(file)) {
@@ -59,7 +60,14 @@ final class InterruptedSwap {
   }
 
   private void finish(long baseOffset, Disk.Entry swap, List<Disk.Entry> files) throws IOException {
-    long endOffset = endOf(swap);
+    // Damaged headers must not reach the active segment, which compaction never replaces.
+    long activeBase =
+        files.stream()
+            .mapToLong(file -> LogFileNames.offset(file.name(), LogFileNames.LOG).orElse(0))
+            .max()
+            .orElse(0);
+    long endOffset =
+        Math.max(baseOffset + 1, endOf(swap, baseOffset, Math.max(activeBase, baseOffset)));
     LOG.info(
         "{}: finishing an interrupted compaction of offsets {} to {}",
         directory,
@@ -68,7 +76,7 @@ final class InterruptedSwap {
     for (Disk.Entry file : files) {
       OptionalLong old = LogFileNames.offset(file.name(), LogFileNames.LOG);
       if (old.isPresent() && old.getAsLong() >= baseOffset && old.getAsLong() < endOffset) {
-        Removal.destroy(disk, file.path());
+        setAside.addSegment(file.path(), old.getAsLong());
         if (old.getAsLong() > baseOffset) {
           deleteIndexes(old.getAsLong());
         }
@@ -89,20 +97,16 @@ final class InterruptedSwap {
     }
   }
 
-  /** The offset after the segment's last batch, which is where the next segment begins. */
-  private long endOf(Disk.Entry swap) throws IOException {
+  /** The offset after the segment's last intact batch, which is where the next segment begins. */
+  private long endOf(Disk.Entry swap, long baseOffset, long endOffsetMax) throws IOException {
+    SegmentBounds bounds =
+        SegmentBounds.complete(
+            Math.toIntExact(swap.sizeInBytes()),
+            endOffsetMax,
+            KnownEpochs.NONE,
+            /* compacted= */ true);
     try (DiskFile file = disk.openForReading(swap.path())) {
-      BatchScanner batches =
-          new BatchScanner(
-              file,
-              0,
-              Math.toIntExact(swap.sizeInBytes()),
-              ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES));
-      long endOffset = 0;
-      while (batches.next()) {
-        endOffset = batches.batch().nextOffset();
-      }
-      return endOffset;
+      return DamageMap.of(file, baseOffset, bounds).nextOffset();
     }
   }
 

@@ -15,41 +15,24 @@ final class InterruptedWrite {
 
   private InterruptedWrite() {}
 
-  /** False if an intact batch follows, and the damaged ones are unreadable, or lack no sector. */
+  /** Whether a power loss can have cut a file to this size in the middle of a complete write. */
+  static boolean mayEndAt(int sizeInBytes) {
+    return sizeInBytes % SECTOR_BYTES == 0;
+  }
+
+  /** Whether a crash can have caused the damage. */
   static boolean explains(Damage damage, DiskFile file) throws IOException {
-    return damage.endPosition() >= file.size()
-        || (BadSectors.areAbsent(file, damage.position(), damage.endPosition())
-            && (!hasWholeBatches(damage, file) || hasUnwrittenSector(damage, file)));
+    return BadSectors.areAbsent(file, damage.position(), damage.endPosition())
+        && (hasUnwrittenSector(damage, file)
+            || (damage.endPosition() >= file.size() && !hasWholeBatches(damage, file)));
   }
 
-  /**
-   * Whether only one batch lies between the damage and the end, and nothing confirms its offsets.
-   * Its checksum leaves them out, so they could make the log seem longer than any other.
-   */
-  static boolean leavesEndUnconfirmed(Damage damage, DiskFile file, int endPosition)
-      throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);
-    long offsets = 0;
-    for (long position = damage.position(); ; ) {
-      BadSectors.read(file, bytes.clear(), position);
-      RecordBatch header = RecordBatch.at(bytes.clear(), 0);
-      if (position >= damage.endPosition() || header.sizeInBytes() < RecordBatch.HEADER_BYTES) {
-        return position == damage.endPosition()
-            && position + header.sizeInBytes() == endPosition
-            && offsets != damage.offsets().size();
-      }
-      offsets += header.lastOffsetDelta() + 1L;
-      position += header.sizeInBytes();
-    }
-  }
-
-  /** Otherwise the batch after the damage may be part of the value of an incomplete one. */
   private static boolean hasWholeBatches(Damage damage, DiskFile file) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(RecordBatch.LOG_OVERHEAD_BYTES);
     long position = damage.position();
     while (position < damage.endPosition()) {
       file.read(header.clear(), position);
-      int length = header.getInt(RecordBatch.LENGTH_AT);
+      int length = header.hasRemaining() ? 0 : header.getInt(RecordBatch.LENGTH_AT);
       if (length <= 0) {
         return false;
       }
@@ -65,11 +48,12 @@ final class InterruptedWrite {
   private static boolean hasUnwrittenSector(Damage damage, DiskFile file) throws IOException {
     ByteBuffer zeros = ByteBuffer.allocate(SECTOR_BYTES);
     ByteBuffer sector = ByteBuffer.allocate(SECTOR_BYTES);
-    int leadingZeros = Long.numberOfLeadingZeros(damage.offsets().from()) / Byte.SIZE;
+    long offsetBegins =
+        damage.position() + (long) Long.numberOfLeadingZeros(damage.offsets().from()) / Byte.SIZE;
     for (long from = damage.position(); from < damage.endPosition(); ) {
       int bytes = (int) (SECTOR_BYTES - from % SECTOR_BYTES);
-      file.read(sector.clear().limit(bytes), from);
-      if (bytes > leadingZeros && sector.flip().equals(zeros.limit(bytes))) {
+      int read = file.read(sector.clear().limit(bytes), from);
+      if (from + read > offsetBegins && sector.flip().equals(zeros.limit(read))) {
         return true;
       }
       from += bytes;

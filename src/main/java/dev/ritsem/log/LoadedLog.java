@@ -23,4 +23,5 @@ record LoadedLog(
     long recoveryPoint,
     long closedUpTo,
     TransactionIndexChecksums transactionChecksums,
-    long replayFrom) {}
+    long replayFrom,
+    SetAsideRecords setAside) {}

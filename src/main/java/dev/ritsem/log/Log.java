@@ -105,6 +105,7 @@ public final class Log implements Checkpointed {
     this.source =
         new PublishedView.Source(
             id.topicPartition().toString(),
+            this::config,
             new RecentFiles(),
             new ReadAheads(clock),
             new PublishedView.AttachedRemote(config.tieredEpoch()));
@@ -153,8 +154,7 @@ public final class Log implements Checkpointed {
       Clock clock,
       OpenState state) {
     try {
-      LoadedLog loaded =
-          new LogLoader(disk, directory, id.topicPartition(), config, state, clock.nowMs()).load();
+      LoadedLog loaded = new LogLoader(disk, directory, id, config, state, clock).load();
       PartitionMetadataFile.ensure(disk, directory, id);
       KeyRuns keyRuns =
           config.hasKeyIndex()

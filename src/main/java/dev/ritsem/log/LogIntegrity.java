@@ -1,10 +1,10 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.disk.Disk;
-import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.OffsetRange;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public final class LogIntegrity {
   /** Null for a log without a journal, whose decisions count at once. */
   private volatile @Nullable LogManifest journaled;
 
-  private volatile @Nullable Path setAside;
+  private final SetAsideRecords setAside;
 
   LogIntegrity(Log log, Disk disk, LogFlusher flusher, OpenState state, LoadedLog loaded) {
     this.log = log;
@@ -48,6 +48,7 @@ public final class LogIntegrity {
     this.flusher = flusher;
     this.requiredEnd = state.requiredEnd() > loaded.logEndOffset() ? state.requiredEnd() : 0;
     this.replayFrom = loaded.replayFrom();
+    this.setAside = loaded.setAside();
   }
 
   /**
@@ -202,7 +203,7 @@ public final class LogIntegrity {
     for (Segment segment : closedSegments()) {
       if (segment.hasDamagedIndex()) {
         try {
-          SegmentRecovery.ofIndexes(segment, log.config().indexIntervalBytes()).run();
+          SegmentIndexer.rebuild(segment, log.config().indexIntervalBytes());
         } catch (NoSuchFileException e) {
           LOG.debug("{}: deleted before its indexes were rebuilt", segment);
         } catch (IOException e) {
@@ -217,29 +218,30 @@ public final class LogIntegrity {
     return segments.subList(0, segments.size() - 1);
   }
 
-  // Records that a truncation sets aside.
+  // Records that are set aside.
 
   /** Creates the directory of a stray partition, for records that may be the last copy. */
   Path newAsideDirectory() throws IOException {
-    Path aside;
-    long time = log.nowMs();
-    do {
-      aside =
-          log.directory()
-              .resolveSibling(LogFileNames.strayDirectory(log.id(), Long.toHexString(time++)));
-    } while (disk.exists(aside));
-    disk.createDirectories(aside);
-    disk.forceDirectory(Objects.requireNonNull(aside.getParent()));
-    PartitionMetadataFile.ensure(disk, aside, log.id());
-    setAside = aside;
-    return aside;
+    return setAside.newDirectory();
   }
 
-  /** The directory in which a truncation has set records aside since the last call; or null. */
-  public @Nullable Path takeAsideDirectory() {
-    Path aside = setAside;
-    setAside = null;
-    return aside;
+  /** The directories in which records were set aside since the last call. */
+  public List<Path> takeAsideDirectories() {
+    return setAside.takeNewDirectories();
+  }
+
+  /**
+   * Reads batches that a recovery has cut from this log, for the repair of any replica. Blocks.
+   *
+   * @param maxBytes the first batch may exceed it
+   * @return whole batches from the one with the offset on; no bytes if there are none
+   */
+  public ByteBuffer readSetAside(long offset, int maxBytes) {
+    try {
+      return setAside.read(offset, maxBytes);
+    } catch (IOException e) {
+      throw new LogIoException("read the records set aside from", log.directory(), e);
+    }
   }
 
   // The manifest.
@@ -271,10 +273,16 @@ public final class LogIntegrity {
         localStart,
         flushed,
         requiredEnd,
-        view.epochs().startsBefore(flushed),
+        view.epochs().startsBefore(view.logEndOffset()),
         sealed,
         damaged,
         replayFrom);
+  }
+
+  /** The leader epoch of the last record. The manifest changes with it. */
+  public int lastEpoch() {
+    PublishedView view = log.published();
+    return view.epochAt(view.logEndOffset() - 1);
   }
 
   /** Changes when a flush has sealed another segment. */

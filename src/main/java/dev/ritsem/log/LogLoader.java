@@ -7,6 +7,8 @@ import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.Removal;
 import dev.ritsem.log.producer.ProducerStates;
+import dev.ritsem.model.Clock;
+import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -26,9 +28,9 @@ import org.slf4j.LoggerFactory;
  *   <li>the segments are compared with the manifest: {@link ManifestCheck};
  *   <li>after a clean shutdown the indexes of closed segments only have to exist, and the end of
  *       the active segment is found from its last index entry;
- *   <li>after a crash the batches from the recovery point on are validated. The log is truncated at
- *       the first incomplete write above the flushed offset and the high watermark: {@link
- *       SegmentRecovery};
+ *   <li>after a crash the batches from the recovery point on are validated. The log ends at the
+ *       first incomplete write above the flushed offset and the high watermark: {@link
+ *       SegmentRecovery}. What follows is {@linkplain SetAsideRecords set aside};
  *   <li>leader epochs that begin beyond the end are dropped, those found in batches are added;
  *   <li>the producers' state comes from the newest valid snapshot and the batches after it.
  * </ol>
@@ -42,6 +44,7 @@ final class LogLoader {
   private final LogConfig config;
   private final OpenState state;
   private final long nowMs;
+  private final SetAsideRecords setAside;
 
   private final List<Segment> segments = new ArrayList<>();
   private LeaderEpochs epochs = LeaderEpochs.NONE;
@@ -53,24 +56,25 @@ final class LogLoader {
   LogLoader(
       Disk disk,
       Path directory,
-      TopicPartition partition,
+      TopicIdPartition id,
       LogConfig config,
       OpenState state,
-      long nowMs)
+      Clock clock)
       throws IOException {
     this.disk = disk;
     this.directory = directory;
-    this.partition = partition;
+    this.partition = id.topicPartition();
     this.config = config;
     this.state = state;
-    this.nowMs = nowMs;
+    this.nowMs = clock.nowMs();
+    this.setAside = new SetAsideRecords(disk, directory, id, clock);
     disk.createDirectories(directory);
     this.transactionChecksums = TransactionIndexChecksums.read(disk, directory);
   }
 
   LoadedLog load() throws IOException {
     OldMessageFormats.refuseForeign(disk, directory, state);
-    PartitionFiles files = PartitionFiles.sweep(disk, directory);
+    PartitionFiles files = PartitionFiles.sweep(disk, directory, setAside);
     loadEpochs();
     findSegments(files);
     long rebuiltFrom = Math.min(recover(files), forgetStateAcrossDamage(files));
@@ -80,12 +84,19 @@ final class LogLoader {
           directory,
           logEndOffset,
           state.logStartOffset());
-      remove(segments.get(0).baseOffset());
+      setAsideFrom(0);
       removeSnapshots(files, Set.of());
     }
     if (segments.isEmpty()) {
       logEndOffset = state.logStartOffset();
       segments.add(Segment.create(disk, directory, logEndOffset, nowMs));
+    }
+    if (setAside.ofRecovery() != null) {
+      LOG.warn(
+          "{}: the log ends at offset {}; the bytes that recovery has cut are in {}",
+          directory,
+          logEndOffset,
+          setAside.ofRecovery());
     }
     removeStraySnapshots(files);
     ProducerStates producers = new ProducerStates(partition);
@@ -136,15 +147,13 @@ final class LogLoader {
     long logStartOffset = Math.max(state.logStartOffset(), firstReadable());
     // An epoch that begins at the log end has no records yet and is kept.
     epochs = epochs.truncatedTo(logEndOffset + 1);
-    long journaled = Math.min(state.manifest().flushedOffset(), logEndOffset);
+    long journaled = Math.min(state.manifest().epochsEnd(), logEndOffset);
     EpochsInBatches inBatches = new EpochsInBatches(segments, journaled, logEndOffset);
     if (logEndOffset > Math.max(logStartOffset, journaled)
         && !(epochs.cover(Math.max(logStartOffset, segments.get(0).baseOffset()))
             && inBatches.confirm(epochs))) {
       // The checkpoint is missing, damaged, or beyond the log end.
-      epochs =
-          inBatches.read(
-              epochs.truncatedTo(journaled), Math.max(state.leaderEpochMax(), epochs.latest()));
+      epochs = inBatches.read(epochs.truncatedTo(journaled), knownEpochs().max());
     }
     LeaderEpochs known = epochs.startingAt(logStartOffset);
     if (!known.equals(written)) {
@@ -163,7 +172,8 @@ final class LogLoader {
         Math.min(state.recoveryPoint(), logEndOffset),
         closedUpTo(),
         transactionChecksums,
-        replayFrom);
+        replayFrom,
+        setAside);
   }
 
   /**
@@ -201,14 +211,18 @@ final class LogLoader {
               files.has(baseOffset, LogFileNames.TRANSACTION_INDEX));
       found.add(segment);
     }
-    segments.addAll(ManifestCheck.of(disk, directory, state.manifest(), found, expected(found)));
+    segments.addAll(
+        ManifestCheck.of(disk, directory, state.manifest(), found, expected(found), setAside));
     segments.forEach(segment -> segment.setCreatedMs(nowMs));
   }
 
   private ManifestCheck.Expected expected(List<Segment> found) throws IOException {
     long flushed = state.cleanShutdown() ? Long.MAX_VALUE : state.flushedOffset();
     return new ManifestCheck.Expected(
-        startByEpochs(), found.size() > 1 && hasNoGapsOfKafka() ? flushed : 0);
+        startByEpochs(),
+        found.size() > 1 && hasNoGapsOfKafka() ? flushed : 0,
+        knownEpochs(),
+        config.compacts());
   }
 
   /**
@@ -257,7 +271,7 @@ final class LogLoader {
     for (int i = 0; i < Math.min(recoverFrom, segments.size() - 1); i++) {
       if (!files.hasIndexes(segments.get(i).baseOffset())) {
         LOG.info("{}: rebuilding the indexes", segments.get(i));
-        SegmentRecovery.ofIndexes(segments.get(i), config.indexIntervalBytes()).run();
+        SegmentIndexer.rebuild(segments.get(i), config.indexIntervalBytes());
         segments.get(i).force(true);
       }
     }
@@ -292,38 +306,35 @@ final class LogLoader {
   private void recoverSegments(int from, long checksumsFrom) throws IOException {
     for (int i = from; i < segments.size(); i++) {
       Segment segment = segments.get(i);
-      boolean gap = i > from && segment.baseOffset() != logEndOffset;
-      if (gap && segment.baseOffset() > state.flushedOffset()) {
-        LOG.warn(
-            "{}: removing the segments starting at offset {}; the preceding log ends at"
-                + " offset {}",
-            directory,
-            segment.baseOffset(),
-            logEndOffset);
-        remove(segment.baseOffset());
+      if (i > from
+          && segment.baseOffset() != logEndOffset
+          && segment.baseOffset() > state.keptOffset()) {
+        setAsideFrom(i);
         return;
       }
-      long endOffset = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE;
+      long endOffset =
+          i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : SegmentBounds.OPEN_END;
       boolean wasDamaged = state.manifest().damagedSegments().contains(segment.baseOffset());
-      SegmentRecovery.Crash crash =
-          new SegmentRecovery.Crash(state, wasDamaged ? 0 : checksumsFrom, endOffset, epochs);
-      SegmentRecovery recovery =
-          SegmentRecovery.afterCrash(segment, crash, config.indexIntervalBytes());
       if (wasDamaged) {
         segment.health().suspect();
       }
-      recovery.run();
-      epochs = recovery.epochs();
-      logEndOffset = recovery.nextOffset();
-      if (recovery.cut()) {
-        LOG.warn(
-            "{}: truncated after the last valid batch; the log ends at offset {}",
-            segment,
-            logEndOffset);
-        remove(logEndOffset > segment.baseOffset() ? logEndOffset : segment.baseOffset() + 1);
-        return;
-      }
+      logEndOffset =
+          new SegmentRecovery(segment, config, state, knownEpochs(), endOffset)
+              .run(wasDamaged ? 0 : checksumsFrom);
+      setAside.addTail(segment, logEndOffset);
     }
+    if (!segments.get(segments.size() - 1).isSizeKnown()) {
+      // Appends would land among the bytes that the repair replaces.
+      segments.add(Segment.create(disk, directory, logEndOffset, nowMs));
+    }
+  }
+
+  private KnownEpochs knownEpochs() {
+    return new KnownEpochs(
+        epochs,
+        state.manifest().epochsEnd(),
+        written,
+        Math.max(state.leaderEpochMax(), epochs.latest()));
   }
 
   private boolean resume(Segment segment) throws IOException {
@@ -349,19 +360,15 @@ final class LogLoader {
     written = epochs;
     // The file has no checksum, and neither has the epoch in a batch.
     LogManifest manifest = state.manifest();
-    epochs =
-        LeaderEpochs.ofStarts(manifest.epochs()).continuedAt(manifest.flushedOffset(), written);
+    epochs = LeaderEpochs.ofStarts(manifest.epochs()).continuedAt(manifest.epochsEnd(), written);
   }
 
-  /** Removes the segments that begin at or after an offset, the last one first. */
-  private void remove(long fromOffset) throws IOException {
-    for (int i = segments.size() - 1; i >= 0; i--) {
-      Segment segment = segments.get(i);
-      if (segment.baseOffset() < fromOffset) {
-        break;
-      }
-      segment.deleteFiles();
-      segments.remove(i);
+  /** Takes the segments from an index on out of the log, the last one first. */
+  private void setAsideFrom(int index) throws IOException {
+    while (segments.size() > index) {
+      Segment segment = segments.remove(segments.size() - 1);
+      setAside.addSegment(segment.file().path(), segment.baseOffset());
+      segment.deleteIndexes();
     }
     disk.forceDirectory(directory);
   }

@@ -12,7 +12,8 @@ import java.util.List;
  * @param localStartOffset the first offset that must be on the local disk
  * @param flushedOffset everything below this offset was flushed
  * @param requiredEnd of a short log: the end offset that it has had; otherwise 0
- * @param epochs the leader epochs below the flushed offset, each with its first offset
+ * @param epochs the leader epochs with records, each with its first offset. Unlike the rest, they
+ *     include unflushed records, whose headers nothing else could confirm
  * @param segments those that end after the local start offset, oldest first
  * @param damagedSegments the base offsets of segments with damage, which are verified at the next
  *     start
@@ -45,6 +46,12 @@ public record LogManifest(
   public static LogManifest startingAt(long logStartOffset) {
     return new LogManifest(
         logStartOffset, logStartOffset, 0, 0, List.of(), List.of(), List.of(), NO_REPLAY);
+  }
+
+  /** The leader epochs are known below this offset. A newer one may have begun at any later. */
+  long epochsEnd() {
+    return Math.max(
+        flushedOffset, epochs.isEmpty() ? 0 : epochs.get(epochs.size() - 1).offset() + 1);
   }
 
   public LogManifest withSegments(List<SealedSegment> other) {

@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,6 +31,8 @@ final class ManifestCheck {
   private final Disk disk;
   private final Path directory;
   private final LogManifest manifest;
+  private final Expected expected;
+  private final SetAsideRecords setAside;
   private final Map<Long, SealedSegment> sealed = new HashMap<>();
   private final NavigableMap<Long, Segment> segments = new TreeMap<>();
   private final Set<Long> doubtful = new TreeSet<>();
@@ -41,9 +44,17 @@ final class ManifestCheck {
    *     that is unknown
    * @param contiguousUpTo below this offset each segment ends where the next one begins
    */
-  record Expected(long startOffset, long contiguousUpTo) {}
+  record Expected(long startOffset, long contiguousUpTo, KnownEpochs epochs, boolean compacted) {}
 
-  private ManifestCheck(Disk disk, Path directory, LogManifest manifest, List<Segment> found) {
+  private ManifestCheck(
+      Disk disk,
+      Path directory,
+      LogManifest manifest,
+      List<Segment> found,
+      Expected expected,
+      SetAsideRecords setAside) {
+    this.expected = expected;
+    this.setAside = setAside;
     this.disk = disk;
     this.directory = directory;
     this.manifest = manifest;
@@ -58,16 +69,21 @@ final class ManifestCheck {
    * @param found those that have a file
    */
   static List<Segment> of(
-      Disk disk, Path directory, LogManifest manifest, List<Segment> found, Expected expected)
+      Disk disk,
+      Path directory,
+      LogManifest manifest,
+      List<Segment> found,
+      Expected expected,
+      SetAsideRecords setAside)
       throws IOException {
     if (found.isEmpty()) {
       return found;
     }
     if (isUnjournaledRestart(manifest, found)) {
-      found.get(0).deleteFiles();
+      Removal.delete(disk, found.get(0).file().path());
       return List.of();
     }
-    ManifestCheck check = new ManifestCheck(disk, directory, manifest, found);
+    ManifestCheck check = new ManifestCheck(disk, directory, manifest, found, expected, setAside);
     check.addMissing();
     if (manifest.flushedOffset() <= manifest.localStartOffset()
         && expected.startOffset() < found.get(0).baseOffset()
@@ -198,17 +214,14 @@ final class ManifestCheck {
         new ArrayList<>(
             SegmentVerifier.damageOf(
                 segment,
-                new SegmentVerifier.Bounds(
-                    segment.sizeInBytes(),
-                    endOffset,
-                    LeaderEpochs.ofStarts(manifest.epochs()),
-                    manifest.flushedOffset())));
+                SegmentBounds.complete(
+                    segment.sizeInBytes(), endOffset, expected.epochs(), expected.compacted())));
     Damage last = damage.isEmpty() ? null : damage.get(damage.size() - 1);
     if (last != null && last.offsets().from() == endOffset) {
       // All batches are there; only the size of the file is unexpected.
       damage.remove(damage.size() - 1);
       segment.setSizeInBytes(last.position());
-      segment.cutFile();
+      setAside.addTail(segment, endOffset);
     } else if (last != null
         && last.endPosition() == segment.sizeInBytes()
         && manifest.damagedSegments().contains(segment.baseOffset())) {

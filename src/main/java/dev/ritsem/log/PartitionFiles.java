@@ -33,12 +33,13 @@ public final class PartitionFiles {
 
   private PartitionFiles() {}
 
-  static PartitionFiles sweep(Disk disk, Path directory) throws IOException {
+  static PartitionFiles sweep(Disk disk, Path directory, SetAsideRecords setAside)
+      throws IOException {
     PartitionFiles files = new PartitionFiles();
     List<Disk.Entry> indexes = new ArrayList<>();
     List<Disk.Entry> entries = disk.list(directory);
     if (entries.stream().anyMatch(InterruptedSwap::isPart)) {
-      InterruptedSwap.finish(disk, directory);
+      InterruptedSwap.finish(disk, directory, setAside);
       entries = disk.list(directory);
     }
     for (Disk.Entry entry : entries) {

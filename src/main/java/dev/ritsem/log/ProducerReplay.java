@@ -166,8 +166,9 @@ final class ProducerReplay {
       return false;
     }
     passedDamage(segment);
-    SegmentVerifier.Bounds bounds =
-        new SegmentVerifier.Bounds(segment.sizeInBytes(), endOffset, LeaderEpochs.NONE, 0);
+    SegmentBounds bounds =
+        SegmentBounds.complete(
+            segment.sizeInBytes(), endOffset, KnownEpochs.NONE, /* compacted= */ true);
     return batches.skipping(SegmentVerifier.damageOf(segment, bounds)).next();
   }
 

@@ -1,5 +1,6 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.config.LogConfig;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.index.AbortedTransaction;
@@ -14,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +58,11 @@ record PublishedView(
 
   /** The state that all views of a log share. */
   record Source(
-      String name, RecentFiles recentFiles, ReadAheads readAheads, AttachedRemote remote) {}
+      String name,
+      Supplier<LogConfig> config,
+      RecentFiles recentFiles,
+      ReadAheads readAheads,
+      AttachedRemote remote) {}
 
   /** The remote log that was attached last, as long as it is of the log's tiered epoch. */
   static final class AttachedRemote {
@@ -339,8 +345,10 @@ record PublishedView(
   }
 
   SegmentVerifier verifier(int index, int endPosition, long endOffset) {
+    boolean compacted = source.config().get().compacts();
     return new SegmentVerifier(
-        segments.get(index), new SegmentVerifier.Bounds(endPosition, endOffset, epochs, endOffset));
+        segments.get(index),
+        SegmentBounds.complete(endPosition, endOffset, KnownEpochs.certain(epochs), compacted));
   }
 
   /** Notes the result of a verifier that has read a whole segment. */

@@ -188,10 +188,12 @@ final class Segment {
 
   /** Whether this segment is known to have another checksum at this size. */
   boolean contradicts(long computed, int bytes) {
-    return health.isSealed()
-        && checksum != UNKNOWN_CHECKSUM
-        && bytes == sizeInBytes
-        && computed != checksum;
+    return isSealedAt(bytes) && checksum != UNKNOWN_CHECKSUM && computed != checksum;
+  }
+
+  /** Whether this segment is closed, with this size. */
+  boolean isSealedAt(int bytes) {
+    return health.isSealed() && bytes == sizeInBytes;
   }
 
   /** Adds a batch to a segment's checksum, which is odd, so that it is never unknown. */
@@ -342,17 +344,6 @@ final class Segment {
   private void indexMaxTimestamp() throws IOException {
     if (maxTimestamp >= 0) {
       timeIndex.appendIfNewer(maxTimestamp, offsetOfMaxTimestamp);
-    }
-  }
-
-  /**
-   * Truncates the file of a closed segment after its last complete batch and flushes it, because
-   * the removed bytes must not reappear below records that are written later.
-   */
-  void cutFile() throws IOException {
-    try (DiskFile open = disk.open(file.path())) {
-      Removal.destroyFrom(open, sizeInBytes);
-      open.force();
     }
   }
 
@@ -511,7 +502,7 @@ final class Segment {
     deleteIndexes();
   }
 
-  private void deleteIndexes() throws IOException {
+  void deleteIndexes() throws IOException {
     Removal.delete(disk, offsetIndex.file().path());
     Removal.delete(disk, timeIndex.file().path());
     Removal.delete(disk, transactionIndex.file().path());

@@ -197,7 +197,7 @@ final class SegmentChain {
     reopenedFile.force();
     reopened.truncateIndexes(position, endOffset);
     if (!SegmentTail.resume(reopened).sound()) {
-      SegmentRecovery.ofIndexes(reopened, config.indexIntervalBytes()).run();
+      SegmentIndexer.rebuild(reopened, config.indexIntervalBytes());
     }
     return endOffset;
   }

@@ -73,7 +73,7 @@ public final class SegmentPatch {
     // A larger patch shows that this log was compacted once, whatever the topic's policy is now.
     boolean isUncompacted =
         !log.config().compacts() && !hasGaps && (bytes < damagedBytes || !segment.isSizeKnown());
-    return bytes == damagedBytes || isUncompacted;
+    return bytes == damagedBytes || damage.offsets().size() == 0 || isUncompacted;
   }
 
   /**
@@ -180,6 +180,13 @@ public final class SegmentPatch {
   }
 
   private void splice(Path records) throws IOException {
+    if (disk.exists(records)) {
+      // Unlike an exact copy, this patch does not prove that the damaged bytes have nothing more.
+      Path aside =
+          LogFileNames.file(
+              log.integrity().newAsideDirectory(), damage.offsets().from(), LogFileNames.LOG);
+      Removal.copyAside(disk, records, damage.position(), damage.endPosition(), aside);
+    }
     Path spliced = LogFileNames.withSuffix(records, LogFileNames.TEMPORARY);
     try (DiskFile old = disk.open(records);
         DiskFile patch = disk.open(file);

@@ -15,6 +15,7 @@ final class ManifestReports {
 
   private LogManifest sent = LogManifest.EMPTY;
   private long sealedUpTo;
+  private int lastEpoch;
   private int inFlight;
 
   // What waits for the manifests in flight.
@@ -36,9 +37,10 @@ final class ManifestReports {
     }
   }
 
-  /** Cheap enough for each flush and each response of the leader. */
-  void sendIfSealedOrTrimmed(Log log) {
+  /** Cheap enough for each append, each flush and each response of the leader. */
+  void sendIfOutdated(Log log) {
     if (log.integrity().sealedUpTo() != sealedUpTo
+        || log.integrity().lastEpoch() != lastEpoch
         || log.logStartOffset() != sent.logStartOffset()) {
       sendIfChanged(log);
     }
@@ -70,6 +72,7 @@ final class ManifestReports {
   void sendLast(Log log) {
     mayHaveChanged = false;
     sealedUpTo = log.integrity().sealedUpTo();
+    lastEpoch = log.integrity().lastEpoch();
     if (integrityChanged || !log.integrity().manifest().equals(sent)) {
       send(log, AfterJournal.NOTHING);
     }

@@ -196,7 +196,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     if (assigned instanceof PartitionCommand.Lead lead) {
       try {
         role.lead(open, lead.committed(), lead.recovery());
-        manifests.sendIfSealedOrTrimmed(open);
+        manifests.sendIfOutdated(open);
       } catch (RuntimeException | Error fault) {
         fail("cannot become leader", fault);
       }
@@ -237,6 +237,9 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
       stash.stash(append);
     } else {
       partition.refuse(append.request(), append.listener());
+    }
+    if (leader != null && log != null) {
+      manifests.sendIfOutdated(log);
     }
     return this;
   }
@@ -321,7 +324,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     applyToFollower(command);
     Runnable truncation = role.takeTruncation();
     if (truncation == null && log != null) {
-      manifests.sendIfSealedOrTrimmed(log);
+      manifests.sendIfOutdated(log);
     }
     return truncation == null || log == null
         ? this
@@ -419,7 +422,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
       maintain(Maintenance.RETENTION);
     }
     if (log != null) {
-      manifests.sendIfSealedOrTrimmed(log);
+      manifests.sendIfOutdated(log);
       tasks.doNext(log);
     }
     return this;

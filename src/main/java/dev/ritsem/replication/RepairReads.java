@@ -87,9 +87,15 @@ final class RepairReads implements FollowerFetchTarget {
 
   private ByteBuffer read(long from, int maxBytes) {
     Log log = partition.log();
-    LogView view = log == null ? null : log.view();
-    if (view == null || from < view.localLogStartOffset()) {
+    if (log == null) {
       return ByteBuffer.allocate(0);
+    }
+    LogView view = log.view();
+    if (from < view.localLogStartOffset()
+        || from >= view.logEndOffset()
+        || log.integrity().damage().stream()
+            .anyMatch(range -> range.from() <= from && from < range.to())) {
+      return log.integrity().readSetAside(from, maxBytes);
     }
     if (view.mayBlock(from)) {
       view.readAhead(from, maxBytes);

@@ -306,8 +306,140 @@ class LogDamageTest extends LogFixture {
 
     log = open(new OpenState(false, 0, 0, highWatermark));
 
-    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
-    assertThat(log.integrity().damage()).isEmpty();
+    // Below the high watermark it may be a committed batch behind a damaged length, so it stays.
+    assertThat(log.view().logEndOffset()).isEqualTo(highWatermark);
+    assertThat(damagedOffsets()).isEqualTo(highWatermark - RECORDS);
+    assertThat(readUntilError()).isEqualTo(RECORDS);
+  }
+
+  /**
+   * The case of a wrong length that claims the rest of the file, with no checksum to disprove it.
+   */
+  @Test
+  void aBatchWithADamagedLengthAndValueHidesNoLaterOne() throws IOException {
+    Path active = segments().get(segments().size() - 1);
+    long first = log.published().endOffsetOf(segments().size() - 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "second"), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "after the checkpoint"), 2);
+    byte[] bytes = disk.content(active);
+    bytes[RecordBatch.LENGTH_AT + 1] ^= 1;
+    bytes[RecordBatch.HEADER_BYTES + 3] ^= 1;
+    disk.killProcess();
+    disk.put(active, bytes);
+
+    log = open(new OpenState(false, 0, 0, RECORDS + 1));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS + 2);
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(first, first + 1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBatchInTheValueOfADamagedOneIsNoRecord(boolean crashes) throws IOException {
+    log.roll();
+    ByteBuffer forged = fromTwin(RECORDS - 1);
+    int valueBytes = forged.remaining() + 50;
+    log.appendAsLeader(TestBatches.of(NOW_MS, "x".repeat(valueBytes), "y", "z"), 2);
+    log.appendAsLeader(TestBatches.of(NOW_MS, "next"), 2);
+    Path active = segments().get(segments().size() - 1);
+    ByteBuffer bytes = ByteBuffer.wrap(disk.content(active));
+    int inValue = RecordBatch.HEADER_BYTES + 20;
+    bytes.position(inValue).put(forged).putLong(inValue, RECORDS + 1);
+    disk.put(active, bytes.array());
+
+    if (crashes) {
+      disk.killProcess();
+      log = open(new OpenState(false, 0, 0, RECORDS + 4));
+    }
+    run(log.integrity().verification(/* suspectOnly= */ false));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(RECORDS, RECORDS + 3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void laterBatchesThatAreWrittenToTheWrongPlaceDoNotHideThoseBetween(boolean crashes)
+      throws IOException {
+    Path segment = segments().get(0);
+    byte[] intact = disk.content(segment);
+    int size = RecordBatch.at(ByteBuffer.wrap(intact), 0).sizeInBytes();
+    byte[] damaged = intact.clone();
+    System.arraycopy(intact, 8 * size, damaged, size, 2 * size);
+    disk.put(segment, damaged);
+
+    if (crashes) {
+      disk.killProcess();
+      log = open(new OpenState(false, 0, 0, RECORDS));
+    }
+    run(log.integrity().verification(/* suspectOnly= */ false));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 3));
+    repair();
+    assertThat(disk.content(segment)).isEqualTo(intact);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void bytesBehindAClosedSegmentAreSetAside(boolean whileClosed) throws IOException {
+    Path segment = segments().get(0);
+    byte[] intact = disk.content(segment);
+    byte[] longer = Arrays.copyOf(intact, intact.length + 100);
+    Arrays.fill(longer, intact.length, longer.length, (byte) 7);
+
+    if (whileClosed) {
+      restart(() -> disk.put(segment, longer));
+    } else {
+      disk.put(segment, longer);
+      run(log.integrity().verification(/* suspectOnly= */ false));
+      repair();
+    }
+
+    assertThat(disk.content(segment)).isEqualTo(intact);
+    assertThat(readUntilError()).isEqualTo(RECORDS);
+    assertThat(bytesSetAside()).isEqualTo(100);
+  }
+
+  @Test
+  void whatARecoveryCutsRepairsAnotherReplica() throws IOException {
+    long bytes = log.view().sizeInBytes();
+    byte[] zeroed = disk.content(segments().get(0));
+    Arrays.fill(zeroed, 0, 512, (byte) 0);
+    disk.killProcess();
+    disk.put(segments().get(0), zeroed);
+
+    log = open(OpenState.UNKNOWN);
+    restart(() -> {});
+
+    assertThat(log.view().logEndOffset()).isZero();
+    assertThat(bytesSetAside()).isEqualTo(bytes);
+    assertThat(log.integrity().readSetAside(1, 1).remaining()).as("it was zeroed").isZero();
+    for (long offset = 8; offset < RECORDS; offset++) {
+      assertThat(log.integrity().readSetAside(offset, 1)).isEqualTo(fromTwin(offset));
+    }
+  }
+
+  @Test
+  void whatTheLeaderHasContradictedRepairsNothing() {
+    log.setAsideFrom(5);
+
+    assertThat(log.integrity().readSetAside(10, 1_000).remaining()).isZero();
+  }
+
+  /** Checksums leave out the epoch, and the checkpoint of the epochs has no checksum. */
+  @Test
+  void theManifestHasTheEpochsOfUnflushedRecords() throws IOException {
+    log.appendAsLeader(TestBatches.of(NOW_MS, "unflushed"), 5);
+    LogManifest manifest = log.integrity().manifest();
+    disk.killProcess();
+    disk.put(
+        DIRECTORY.resolve(LogFileNames.LEADER_EPOCHS),
+        "0\n1\n2 30\n".getBytes(StandardCharsets.UTF_8));
+
+    log = open(OpenState.UNKNOWN.with(manifest, 5));
+
+    assertThat(log.view().epochAt(RECORDS)).isEqualTo(5);
+    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS + 1);
+    assertThat(log.integrity().isSuspect()).isFalse();
   }
 
   @Test
@@ -454,8 +586,13 @@ class LogDamageTest extends LogFixture {
 
     log = open(new OpenState(false, RECORDS + 2, 0, RECORDS + 2));
 
-    assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
-    assertThat(log.integrity().requiredEnd()).isEqualTo(RECORDS + 2);
+    if (laterBatches == 0) {
+      assertThat(log.view().logEndOffset()).isEqualTo(RECORDS);
+      assertThat(log.integrity().requiredEnd()).isEqualTo(RECORDS + 2);
+    } else {
+      assertThat(log.view().logEndOffset()).isEqualTo(RECORDS + 3);
+      assertThat(log.integrity().damage()).containsExactly(new OffsetRange(RECORDS, RECORDS + 2));
+    }
   }
 
   /** A fetch request skips the prefetch if its log is opened, or gets a role, just afterwards. */
@@ -710,7 +847,7 @@ class LogDamageTest extends LogFixture {
 
     log.setAsideFrom(5);
 
-    Path aside = Objects.requireNonNull(log.integrity().takeAsideDirectory());
+    Path aside = log.integrity().takeAsideDirectories().get(0);
     assertThat(
             disk.list(aside).stream()
                 .filter(file -> file.name().endsWith(".log"))
@@ -732,7 +869,19 @@ class LogDamageTest extends LogFixture {
   }
 
   private List<Path> segments() {
-    return disk.files().stream().filter(file -> file.toString().endsWith(".log")).toList();
+    return disk.filesBelow(DIRECTORY).stream()
+        .filter(file -> file.toString().endsWith(".log"))
+        .toList();
+  }
+
+  private long bytesSetAside() throws IOException {
+    long bytes = 0;
+    for (Path file : disk.files()) {
+      if (!file.startsWith(DIRECTORY) && file.toString().endsWith(".log")) {
+        bytes += disk.content(file).length;
+      }
+    }
+    return bytes;
   }
 
   private long damagedOffsets() {

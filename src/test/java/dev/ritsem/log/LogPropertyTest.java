@@ -448,7 +448,7 @@ class LogPropertyTest {
     }
 
     private void damageIndexes() throws IOException {
-      for (Path file : disk.files()) {
+      for (Path file : disk.filesBelow(DIRECTORY)) {
         String name = file.getFileName().toString();
         if ((name.endsWith(".index") || name.endsWith(".timeindex")) && random.nextInt(3) == 0) {
           int length = disk.content(file).length;
@@ -467,7 +467,7 @@ class LogPropertyTest {
     }
 
     private long firstSegment() {
-      return disk.files().stream()
+      return disk.filesBelow(DIRECTORY).stream()
           .map(file -> LogFileNames.offset(file.getFileName().toString(), LogFileNames.LOG))
           .filter(OptionalLong::isPresent)
           .mapToLong(OptionalLong::getAsLong)
@@ -476,7 +476,7 @@ class LogPropertyTest {
     }
 
     private Path newest(String suffix) {
-      return disk.files().stream()
+      return disk.filesBelow(DIRECTORY).stream()
           .filter(file -> file.getFileName().toString().matches("\\d{20}\\" + suffix))
           .max(Path::compareTo)
           .orElseThrow();

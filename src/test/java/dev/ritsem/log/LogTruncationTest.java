@@ -125,7 +125,7 @@ class LogTruncationTest extends LogFixture {
 
     assertThat(log.view().logEndOffset()).isEqualTo(2);
     assertThat(log.integrity().requiredEnd()).isEqualTo(requiredEnd);
-    assertThat(log.integrity().takeAsideDirectory()).isNotNull();
+    assertThat(log.integrity().takeAsideDirectories()).isNotEmpty();
   }
 
   @Test

@@ -46,7 +46,7 @@ enum OldBug {
       "LogStartMovesForAReason|ConsumersMissNothing|offset \\d+ is missing",
       new SourceEdit(
           "log.LogLoader",
-          "ManifestCheck.of(disk, directory, state.manifest(), found, expected(found))",
+          "ManifestCheck.of(disk, directory, state.manifest(), found, expected(found), setAside)",
           "found")),
 
   /**

@@ -1,5 +1,6 @@
 package dev.ritsem.replication.hosting;
 
+import dev.ritsem.log.Log;
 import dev.ritsem.log.RemoteLog;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.TopicIdPartition;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** A place that may have an intact copy of damaged records. */
 sealed interface RepairSource {
@@ -85,6 +87,20 @@ sealed interface RepairSource {
           release.run();
         }
       }
+    }
+  }
+
+  /** What a recovery has cut from the damaged log itself. */
+  record SetAside(Log log, Executor blockingIo) implements RepairSource {
+    @Override
+    public CompletableFuture<ByteBuffer> read(long offset) {
+      return CompletableFuture.supplyAsync(
+          () -> log.integrity().readSetAside(offset, READ_BYTES), blockingIo);
+    }
+
+    @Override
+    public String toString() {
+      return "the records that were set aside";
     }
   }
 

@@ -350,6 +350,7 @@ final class ReplicaDirectory implements LogHome {
       throw e;
     }
     log.integrity().journaled(decided.log());
+    adoptSetAside(log);
     if (log.integrity().isShort()) {
       logger.error(
           "{}: the log has lost offsets {}; this replica cannot lead or join the ISR"
@@ -489,11 +490,13 @@ final class ReplicaDirectory implements LogHome {
 
   @Override
   public CompletionStage<Void> checkpointTruncation(Log log) {
-    Path aside = log.integrity().takeAsideDirectory();
-    if (aside != null) {
-      directory.adoptStray(aside);
-    }
+    adoptSetAside(log);
     return truncations.write(log);
+  }
+
+  /** Lets the records that were set aside expire like other stray partitions. */
+  private void adoptSetAside(Log log) {
+    log.integrity().takeAsideDirectories().forEach(directory::adoptStray);
   }
 
   @Override

@@ -137,6 +137,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
     if (log.config().isTiered()) {
       sources.add(new RepairSource.Tier(log.view().remote()));
     }
+    sources.add(new RepairSource.SetAside(log, parts.blockingIo()));
     return copyNext();
   }
 

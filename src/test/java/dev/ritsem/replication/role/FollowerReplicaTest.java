@@ -113,7 +113,7 @@ class FollowerReplicaTest {
     truncate();
 
     assertThat(follower.view().logEndOffset()).isZero();
-    assertThat(follower.integrity().takeAsideDirectory()).isNotNull();
+    assertThat(follower.integrity().takeAsideDirectories()).isNotEmpty();
   }
 
   @Test
@@ -240,7 +240,7 @@ class FollowerReplicaTest {
     following.responded(diverging);
     truncate();
     assertThat(follower.view().logEndOffset()).isZero();
-    assertThat(follower.integrity().takeAsideDirectory()).isNotNull();
+    assertThat(follower.integrity().takeAsideDirectories()).isNotEmpty();
   }
 
   @Test

@@ -61,7 +61,7 @@ class PurgedLogReplicationTest {
     follower.follow(leader, ALL);
 
     assertThat(follower.keys()).containsExactly("kept");
-    assertThat(follower.log.integrity().takeAsideDirectory()).isNotNull();
+    assertThat(follower.log.integrity().takeAsideDirectories()).isNotEmpty();
     assertThat(follower.log.integrity().isSuspect()).isFalse();
   }
 
@@ -93,7 +93,7 @@ class PurgedLogReplicationTest {
     follower.follow(leader, ALL);
 
     assertThat(follower.keys()).containsExactly("kept");
-    assertThat(follower.log.integrity().takeAsideDirectory()).isNull();
+    assertThat(follower.log.integrity().takeAsideDirectories()).isEmpty();
   }
 
   @Test
@@ -134,7 +134,7 @@ class PurgedLogReplicationTest {
     partial.follow(complete, ALL);
 
     assertThat(partial.keys()).containsExactly("first", "kept");
-    assertThat(partial.log.integrity().takeAsideDirectory()).isNull();
+    assertThat(partial.log.integrity().takeAsideDirectories()).isEmpty();
   }
 
   /** The copy has the value from the second leader, whose tombstone the first one has purged. */

@@ -1,0 +1,136 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.BatchRun.Evidence;
+import dev.ritsem.record.RecordBatch;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Groups the batches that a {@link BatchSearch} finds into runs, and notes the evidence for their
+ * offsets. A base offset is confirmed if the records before it add up to it, or if the next header
+ * continues it. It is contradicted if it leaves a gap where a batch is known to have ended.
+ */
+final class BatchRuns {
+  /** Choosing among the runs takes quadratic time. */
+  private static final int RUNS_MAX = 8_192;
+
+  /**
+   * Each batch of a compacted segment can be a run. They are joined once this many later ones are
+   * in order with them.
+   */
+  private static final int RUNS_BEFORE_JOINING = 8;
+
+  private final long segmentBase;
+  private final SegmentBounds bounds;
+  private final List<BatchRun> runs = new ArrayList<>();
+
+  /** The offset at which the next batch begins if the log has no gap there. */
+  private long expectedOffset;
+
+  /** False if damage or a gap may hide offsets that {@link #expectedOffset} does not count. */
+  private boolean isCountExact = true;
+
+  /** How many of the last runs touch each other, in the order of their offsets. */
+  private int inOrder;
+
+  BatchRuns(long segmentBase, SegmentBounds bounds) {
+    this.segmentBase = segmentBase;
+    this.bounds = bounds;
+    this.expectedOffset = segmentBase;
+  }
+
+  /** In the order of their positions. */
+  List<BatchRun> list() {
+    return List.copyOf(runs);
+  }
+
+  boolean isFull() {
+    return runs.size() >= RUNS_MAX;
+  }
+
+  /** Lets the header at a position confirm the run before it; returns the offset it should have. */
+  long visit(RecordBatch header, int position) {
+    BatchRun last = runContinuedBy(header, position);
+    if (last != null && !last.isContradicted()) {
+      runs.set(runs.size() - 1, last.with(Evidence.CONFIRMED));
+      expectedOffset = last.nextOffset();
+      isCountExact = true;
+    }
+    return expectedOffset;
+  }
+
+  /** Adds a visited batch with a valid checksum. */
+  void add(RecordBatch batch, int position) {
+    Evidence evidence = evidenceFor(batch, position);
+    isCountExact = evidence == Evidence.CONFIRMED;
+    expectedOffset += batch.lastOffsetDelta() + 1L;
+    add(batch, position, evidence);
+  }
+
+  /** Adds a batch that may be part of a record's value, and not a batch of this log. */
+  void addEnclosed(RecordBatch batch, int position) {
+    add(batch, position, Evidence.CONTRADICTED);
+  }
+
+  /**
+   * Counts a visited batch whose checksum is wrong.
+   *
+   * @param isWhole whether its length is believed, so that it hides no other batch
+   */
+  void addDamaged(RecordBatch header, boolean isWhole) {
+    // The two fields agree unless one is damaged, or the batch is compacted.
+    boolean hasCount = header.recordsCount() == header.lastOffsetDelta() + 1L;
+    expectedOffset += hasCount ? header.recordsCount() : 0;
+    isCountExact &= hasCount && isWhole;
+  }
+
+  private Evidence evidenceFor(RecordBatch batch, int position) {
+    BatchRun last = runContinuedBy(batch, position);
+    long kept = bounds.keptOffset();
+    if (last != null) {
+      return last.evidence();
+    }
+    // In a closed segment, compaction may have removed that batch since.
+    boolean isActive = bounds.endOffset() == SegmentBounds.OPEN_END;
+    if (isActive && isCountExact && expectedOffset < kept && kept <= batch.baseOffset()) {
+      return Evidence.CONTRADICTED;
+    }
+    boolean endsAsKnown =
+        position + batch.sizeInBytes() == bounds.sizeInBytes()
+            && (batch.nextOffset() == kept || batch.nextOffset() == bounds.endOffset());
+    return batch.baseOffset() == expectedOffset || endsAsKnown ? Evidence.CONFIRMED : Evidence.NONE;
+  }
+
+  private @Nullable BatchRun runContinuedBy(RecordBatch header, int position) {
+    BatchRun last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+    return last != null
+            && last.endPosition() == position
+            && last.nextOffset() == header.baseOffset()
+        ? last
+        : null;
+  }
+
+  private void add(RecordBatch batch, int position, Evidence evidence) {
+    if (!bounds.allow(batch, segmentBase)) {
+      return;
+    }
+    BatchRun run = BatchRun.of(batch, position, evidence, bounds.epochs().dispute(batch));
+    BatchRun continued = runContinuedBy(batch, position);
+    if (continued != null && continued.lastEpoch() == run.firstEpoch()) {
+      runs.set(runs.size() - 1, continued.joinedWith(run));
+      return;
+    }
+    BatchRun last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+    boolean follows = last != null && last.touches(run) && last.mayPrecede(run);
+    inOrder = run.isContradicted() ? 0 : follows ? inOrder + 1 : 1;
+    runs.add(run);
+    // The first of them stays apart, because damage may border on it.
+    if (inOrder > RUNS_BEFORE_JOINING + 2) {
+      int second = runs.size() - inOrder + 1;
+      runs.set(
+          second, runs.get(second).joinedWith(runs.remove(second + 1)).with(Evidence.CONFIRMED));
+      inOrder--;
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.BadSectors;
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * Finds all batches with a valid checksum in a segment's file, also behind damaged bytes. Blocks.
+ *
+ * <p>A producer can put valid batches into a record's value. So batches within the stated length of
+ * a damaged one count only if something that a producer cannot arrange disproves that length.
+ */
+final class BatchSearch {
+  /** The limit of the checksums that are computed in vain, in sizes of the segment. */
+  private static final long SEARCHED_SIZES_MAX = 4;
+
+  private final DiskFile file;
+  private final SegmentBounds bounds;
+  private final int end;
+  private final BatchScanner batches;
+  private final BatchRuns runs;
+
+  /** Record values can be full of forged headers, each of which claims the rest of the segment. */
+  private long searchedBytes;
+
+  private BatchSearch(DiskFile file, long segmentBase, SegmentBounds bounds) throws IOException {
+    this.file = file;
+    this.bounds = bounds;
+    this.end = (int) Math.min(bounds.sizeInBytes(), file.size());
+    this.batches = new BatchScanner(file, 0, end, ScanBuffer.ofThisThread());
+    this.runs = new BatchRuns(segmentBase, bounds);
+  }
+
+  /** The runs that the bounds allow, in the order of their positions. */
+  static List<BatchRun> runsIn(DiskFile file, long segmentBase, SegmentBounds bounds)
+      throws IOException {
+    BatchSearch search = new BatchSearch(file, segmentBase, bounds);
+    for (int position = 0; position < search.end && !search.runs.isFull(); ) {
+      position = search.pass(position);
+    }
+    return search.runs.list();
+  }
+
+  /** Passes the batch or the damage at a position; returns where the next batch may begin. */
+  private int pass(int position) throws IOException {
+    if (!isBatchAt(position)) {
+      return passDamage(position);
+    }
+    runs.visit(batches.batch(), position);
+    runs.add(batches.batch(), position);
+    return batches.endPosition();
+  }
+
+  private int passDamage(int position) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);
+    BadSectors.read(file, bytes, position);
+    RecordBatch header = RecordBatch.at(bytes.clear(), 0);
+    long expectedOffset = runs.visit(header, position);
+    long statedEnd =
+        (long) position + RecordBatch.LOG_OVERHEAD_BYTES + bytes.getInt(RecordBatch.LENGTH_AT);
+    boolean hasLength =
+        statedEnd >= (long) position + RecordBatch.HEADER_BYTES
+            && ((header.magic() == RecordBatch.MAGIC_V2 && header.baseOffset() == expectedOffset)
+                || statedEnd == end
+                || (statedEnd < end && isBatchAt((int) statedEnd)));
+    int next =
+        hasLength
+            ? endOfDamaged(header, position, statedEnd, expectedOffset)
+            : nextBatch(position + 1, end);
+    runs.addDamaged(header, hasLength && next == statedEnd);
+    return next;
+  }
+
+  /** The stated end of a damaged batch, or the first batch before it if the length is wrong. */
+  private int endOfDamaged(RecordBatch header, int position, long statedEnd, long baseOffset)
+      throws IOException {
+    int limit = (int) Math.min(statedEnd, end);
+    int first = nextBatch(position + 1, limit);
+    if (first == limit || checksumOf(position, first) == header.storedCrc()) {
+      return first;
+    }
+    long kept = bounds.keptOffset();
+    // The file cannot be torn within this batch if it has later batches that were complete.
+    boolean isComplete = baseOffset < kept && !InterruptedWrite.mayEndAt(end);
+    for (int at = first; at < limit; at = nextBatch(batches.endPosition(), limit)) {
+      if (batches.endPosition() > statedEnd
+          || (statedEnd > end && isComplete && batches.batch().nextOffset() >= kept)) {
+        return first;
+      }
+    }
+    for (int at = nextBatch(first, limit);
+        at < limit && !runs.isFull();
+        at = nextBatch(batches.endPosition(), limit)) {
+      runs.addEnclosed(batches.batch(), at);
+    }
+    return limit;
+  }
+
+  /**
+   * Moves to the first batch that begins between two positions; returns the second if none does.
+   */
+  private int nextBatch(int from, int limit) throws IOException {
+    for (int at = from; at < limit && searchedBytes <= SEARCHED_SIZES_MAX * end; at++) {
+      if (isBatchAt(at)) {
+        return at;
+      }
+    }
+    return limit;
+  }
+
+  private boolean isBatchAt(int position) throws IOException {
+    if (!batches.movedTo(position).next()) {
+      return false;
+    }
+    boolean isValid = batches.hasValidChecksum();
+    searchedBytes += isValid ? 0 : batches.endPosition() - position;
+    return isValid;
+  }
+
+  /** The checksum that the batch at a position has if it ends at another. */
+  private long checksumOf(int position, int endPosition) throws IOException {
+    CRC32C checksum = new CRC32C();
+    ByteBuffer bytes = ByteBuffer.allocate(BatchScanner.HEADERS_BUFFER_BYTES);
+    for (int at = position + RecordBatch.ATTRIBUTES_AT; at < endPosition; at += bytes.limit()) {
+      BadSectors.read(file, bytes.clear().limit(Math.min(bytes.capacity(), endPosition - at)), at);
+      checksum.update(bytes.rewind());
+    }
+    return checksum.getValue();
+  }
+}

@@ -1,0 +1,128 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.model.OffsetRange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * The intact and the damaged parts of a segment. Checksums leave out base offsets and leader
+ * epochs, and a misdirected write puts valid batches in the wrong place. So the intact batches are
+ * the largest set of valid ones that can all be right, and the rest is damage. No single batch
+ * decides about those behind it.
+ */
+final class DamageMap {
+  private final long segmentBase;
+  private final SegmentBounds bounds;
+  private final List<BatchRun> found;
+  private final List<BatchRun> intact;
+
+  private DamageMap(long segmentBase, SegmentBounds bounds, List<BatchRun> found) {
+    this.segmentBase = segmentBase;
+    this.bounds = bounds;
+    this.found = found;
+    this.intact = believed(largestConsistent(found.stream().filter(this::isPossible).toList()));
+  }
+
+  /** Reads the whole file. Blocks. */
+  static DamageMap of(DiskFile file, long segmentBase, SegmentBounds bounds) throws IOException {
+    return new DamageMap(segmentBase, bounds, BatchSearch.runsIn(file, segmentBase, bounds));
+  }
+
+  /** In order. */
+  List<BatchRun> intact() {
+    return intact;
+  }
+
+  /** In order. Damage at the end of the file reaches up to the end offset of the bounds. */
+  List<Damage> damage() {
+    return between(intact);
+  }
+
+  /** The offset after the last intact batch. */
+  long nextOffset() {
+    return intact.isEmpty() ? segmentBase : intact.get(intact.size() - 1).nextOffset();
+  }
+
+  /** Whether a damaged range has a valid batch that may be flushed or committed. */
+  boolean mayHideKeptBatch(Damage damage) {
+    return found.stream()
+        .filter(run -> run.position() >= damage.position() && run.position() < damage.endPosition())
+        .anyMatch(
+            run ->
+                Math.max(run.baseOffset(), damage.offsets().from())
+                    < Math.min(run.nextOffset(), bounds.keptOffset()));
+  }
+
+  private boolean isPossible(BatchRun run) {
+    return !run.isContradicted() && (run.position() == 0 || run.baseOffset() > segmentBase);
+  }
+
+  private static List<BatchRun> largestConsistent(List<BatchRun> runs) {
+    long[] weights = new long[runs.size()];
+    int[] predecessors = new int[runs.size()];
+    int best = -1;
+    for (int i = 0; i < runs.size(); i++) {
+      int before = -1;
+      for (int j = 0; j < i; j++) {
+        if ((before < 0 || weights[j] > weights[before]) && runs.get(j).mayPrecede(runs.get(i))) {
+          before = j;
+        }
+      }
+      predecessors[i] = before;
+      weights[i] = weightOf(runs.get(i)) + (before < 0 ? 0 : weights[before]);
+      best = best < 0 || weights[i] > weights[best] ? i : best;
+    }
+    List<BatchRun> chosen = new ArrayList<>();
+    for (int i = best; i >= 0; i = predecessors[i]) {
+      chosen.add(runs.get(i));
+    }
+    Collections.reverse(chosen);
+    return chosen;
+  }
+
+  /** The number of batches counts first; the evidence decides between equal numbers. */
+  private static long weightOf(BatchRun run) {
+    return 4L * run.batches() + (run.isConfirmed() ? 2 : 0) + (run.epochDisputed() ? 0 : 1);
+  }
+
+  /** Leaves out the runs for which it is not enough that nothing contradicts them. */
+  private List<BatchRun> believed(List<BatchRun> consistent) {
+    List<BatchRun> runs = new ArrayList<>(consistent);
+    if (bounds.endOffset() == SegmentBounds.OPEN_END
+        && !runs.isEmpty()
+        && !mayEndLog(runs.get(runs.size() - 1))) {
+      runs.remove(runs.size() - 1);
+    }
+    if (!bounds.compacted() && !between(runs).isEmpty()) {
+      // Damage leaves room for a batch whose base offset is damaged too.
+      runs.removeIf(run -> !run.isConfirmed());
+    }
+    return List.copyOf(runs);
+  }
+
+  /** A wrong offset or epoch in the last batch would make this log win every election. */
+  private static boolean mayEndLog(BatchRun last) {
+    return last.isConfirmed() && (last.batches() > 1 || !last.epochDisputed());
+  }
+
+  private List<Damage> between(List<BatchRun> runs) {
+    List<Damage> damage = new ArrayList<>();
+    int position = 0;
+    long offset = segmentBase;
+    for (BatchRun run : runs) {
+      if (run.position() > position) {
+        damage.add(new Damage(new OffsetRange(offset, run.baseOffset()), position, run.position()));
+      }
+      position = run.endPosition();
+      offset = run.nextOffset();
+    }
+    if (position < bounds.sizeInBytes()) {
+      damage.add(
+          new Damage(new OffsetRange(offset, bounds.endOffset()), position, bounds.sizeInBytes()));
+    }
+    return damage;
+  }
+}

@@ -1,0 +1,31 @@
+package dev.ritsem.log;
+
+import dev.ritsem.record.RecordBatch;
+
+/**
+ * What is known about the batches of a segment, apart from the bytes of its file.
+ *
+ * @param sizeInBytes the size that the file should have
+ * @param endOffset no batch ends after it; {@link #OPEN_END} if the end is to be found
+ * @param keptOffset a batch ended at this offset, and all before it were flushed or committed
+ * @param compacted whether gaps between the offsets of batches are usual
+ */
+record SegmentBounds(
+    int sizeInBytes, long endOffset, long keptOffset, KnownEpochs epochs, boolean compacted) {
+  static final long OPEN_END = Long.MAX_VALUE;
+
+  /** The bounds of a segment that is known to have had all its batches. */
+  static SegmentBounds complete(
+      int sizeInBytes, long endOffset, KnownEpochs epochs, boolean compacted) {
+    return new SegmentBounds(sizeInBytes, endOffset, endOffset, epochs, compacted);
+  }
+
+  /** Whether a batch can be in the segment with this base offset. Its checksum is not read. */
+  boolean allow(RecordBatch batch, long segmentBase) {
+    return batch.baseOffset() >= segmentBase
+        && batch.lastOffset() >= batch.baseOffset()
+        && batch.lastOffset() - segmentBase <= Integer.MAX_VALUE
+        && batch.lastOffset() < endOffset
+        && epochs.allow(batch);
+  }
+}

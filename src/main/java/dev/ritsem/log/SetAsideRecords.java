@@ -1,0 +1,188 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.Removal;
+import dev.ritsem.model.Clock;
+import dev.ritsem.model.TopicIdPartition;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records that were taken out of a log and may be the last copy. They are kept beside the log,
+ * in directories of stray partitions, for {@code ritsem.stray.retention.ms}.
+ *
+ * <p>What a recovery has cut remains a source for repairs. What a truncation has removed does not,
+ * because the other replicas have contradicted it. Thread-safe; blocks.
+ */
+final class SetAsideRecords {
+  /** Marks the directory of a recovery, and tells an operator what it is. */
+  private static final String RECOVERY_NOTE = "cut-by-recovery.txt";
+
+  private final Disk disk;
+  private final Path logDirectory;
+  private final TopicIdPartition id;
+  private final Clock clock;
+
+  // Guarded by this.
+  private final List<Path> created = new ArrayList<>();
+  private @Nullable Path ofRecovery;
+  private @Nullable List<CutFile> cutFiles;
+
+  private record CutFile(Path path, List<BatchRun> runs) {}
+
+  /**
+   * @param directory the partition's
+   */
+  SetAsideRecords(Disk disk, Path directory, TopicIdPartition id, Clock clock) {
+    this.disk = disk;
+    this.logDirectory = Objects.requireNonNull(directory.getParent());
+    this.id = id;
+    this.clock = clock;
+  }
+
+  /** Creates an empty directory for records. */
+  synchronized Path newDirectory() throws IOException {
+    Path aside;
+    long time = clock.nowMs();
+    do {
+      aside = logDirectory.resolve(LogFileNames.strayDirectory(id, Long.toHexString(time++)));
+    } while (disk.exists(aside));
+    disk.createDirectories(aside);
+    disk.forceDirectory(logDirectory);
+    PartitionMetadataFile.ensure(disk, aside, id);
+    created.add(aside);
+    return aside;
+  }
+
+  /** The directories that were created since the last call. */
+  synchronized List<Path> takeNewDirectories() {
+    List<Path> taken = List.copyOf(created);
+    created.clear();
+    return taken;
+  }
+
+  // The recovery.
+
+  /** Takes a segment's file out of the log. One without bytes is deleted. */
+  void addSegment(Path file, long baseOffset) throws IOException {
+    try (DiskFile records = disk.openForReading(file)) {
+      if (records.size() > 0) {
+        Removal.setAside(disk, file, newCutFile(baseOffset));
+        return;
+      }
+    }
+    Removal.delete(disk, file);
+  }
+
+  /** Takes the bytes behind a segment's size out of its file. */
+  void addTail(Segment segment, long firstOffset) throws IOException {
+    if (segment.fileBytes() > segment.sizeInBytes()) {
+      Removal.setAsideFrom(
+          disk, segment.file().path(), segment.sizeInBytes(), newCutFile(firstOffset));
+    }
+  }
+
+  /** The directory with what the recovery has cut; null if it has cut nothing. */
+  synchronized @Nullable Path ofRecovery() {
+    return ofRecovery;
+  }
+
+  /** The name has an offset that is at most that of the first batch, and that no other file has. */
+  private synchronized Path newCutFile(long firstOffset) throws IOException {
+    Path directory = ofRecovery;
+    if (directory == null) {
+      directory = newDirectory();
+      AtomicFile.replaceDurably(
+          disk,
+          directory.resolve(RECOVERY_NOTE),
+          "Ritsem cut these bytes from %s when it opened the log. Repairs can still use them.\n"
+              .formatted(id.topicPartition()));
+      ofRecovery = directory;
+    }
+    Path file = LogFileNames.file(directory, firstOffset, LogFileNames.LOG);
+    for (int copy = 1; disk.exists(file); copy++) {
+      file = LogFileNames.file(directory, firstOffset, "." + copy + LogFileNames.LOG);
+    }
+    return file;
+  }
+
+  // Repairs.
+
+  /**
+   * Reads intact batches that a recovery has cut, from the one with an offset on. They may belong
+   * to an abandoned history, so the caller checks their leader epochs.
+   *
+   * @param maxBytes the first batch may exceed it
+   * @return no bytes if no file has the offset
+   */
+  synchronized ByteBuffer read(long offset, int maxBytes) throws IOException {
+    if (cutFiles == null) {
+      cutFiles = findCutFiles();
+    }
+    for (CutFile file : cutFiles) {
+      for (BatchRun run : file.runs()) {
+        if (run.baseOffset() <= offset && offset < run.nextOffset() && disk.exists(file.path())) {
+          return read(file.path(), run, offset, maxBytes);
+        }
+      }
+    }
+    return ByteBuffer.allocate(0);
+  }
+
+  private ByteBuffer read(Path path, BatchRun run, long offset, int maxBytes) throws IOException {
+    try (DiskFile file = disk.openForReading(path)) {
+      BatchScanner batches = SegmentLookup.scanner(file, run.position(), run.endPosition());
+      int start = run.position();
+      int end = start;
+      while (batches.next() && (end == start || batches.endPosition() - start <= maxBytes)) {
+        end = batches.endPosition();
+        start = batches.batch().nextOffset() <= offset ? end : start;
+      }
+      ByteBuffer bytes = ByteBuffer.allocate(end - start);
+      file.read(bytes, start);
+      return bytes.flip();
+    }
+  }
+
+  /** The newest recovery comes first. */
+  private List<CutFile> findCutFiles() throws IOException {
+    String name = LogFileNames.strayDirectory(id, "");
+    String topicId = name.substring(name.lastIndexOf('.'), name.lastIndexOf('-'));
+    List<CutFile> found = new ArrayList<>();
+    for (Disk.Entry entry : disk.list(logDirectory)) {
+      if (entry.name().contains("-" + id.partition() + topicId)
+          && disk.exists(entry.path().resolve(RECOVERY_NOTE))) {
+        for (Disk.Entry file : disk.list(entry.path())) {
+          if (file.name().endsWith(LogFileNames.LOG)) {
+            found.add(new CutFile(file.path(), intactRuns(file)));
+          }
+        }
+      }
+    }
+    found.sort(Comparator.comparing(CutFile::path).reversed());
+    return found;
+  }
+
+  private List<BatchRun> intactRuns(Disk.Entry entry) throws IOException {
+    long firstOffset = Long.parseLong(entry.name().substring(0, entry.name().indexOf('.')));
+    SegmentBounds bounds =
+        new SegmentBounds(
+            Math.toIntExact(entry.sizeInBytes()),
+            SegmentBounds.OPEN_END,
+            firstOffset,
+            KnownEpochs.NONE,
+            /* compacted= */ false);
+    try (DiskFile file = disk.openForReading(entry.path())) {
+      return DamageMap.of(file, firstOffset, bounds).intact();
+    }
+  }
+}

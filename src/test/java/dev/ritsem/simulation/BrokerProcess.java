@@ -8,6 +8,7 @@ import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.image.ImageArrivals;
 import dev.ritsem.metadata.quorum.QuorumMessage;
+import dev.ritsem.metadata.quorum.QuorumNode;
 import dev.ritsem.metadata.quorum.QuorumSetup;
 import dev.ritsem.metadata.quorum.Voter;
 import dev.ritsem.replication.Replicas;
@@ -68,6 +69,14 @@ final class BrokerProcess {
                 cluster.ids(),
                 cluster.random()));
     this.control = new ControlPlane(this, outdated);
+    QuorumNode.start(system)
+        .opened()
+        .whenComplete(
+            (opened, failure) -> {
+              if (failure != null) {
+                exit(failure);
+              }
+            });
     new ImageArrivals(control.images())
         .reached(1)
         .thenRun(() -> machine.afterMs(0, this::startBroker));
@@ -127,6 +136,7 @@ final class BrokerProcess {
             () -> {
               if (machine.life() == life) {
                 cluster.kill(machine.id());
+                LogDirectoryRemedies.afterFailedStart(cluster, machine.id(), failure);
                 cluster.scheduler().afterMs(RESTART_MS, () -> cluster.start(machine.id()));
               }
             });

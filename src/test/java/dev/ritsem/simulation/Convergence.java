@@ -1,11 +1,13 @@
 package dev.ritsem.simulation;
 
 import dev.ritsem.log.LogView;
+import dev.ritsem.metadata.quorum.VoterFiles;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,21 @@ final class Convergence {
       return "the tier has objects of a deleted topic";
     }
     return cluster.observer().clientPartitions().isEmpty() ? "there is no topic" : null;
+  }
+
+  /** The first voter that does not count, or lacks an entry; null if there is none. */
+  @Nullable VoterFiles brokenVoter() {
+    List<VoterFiles> voters =
+        cluster.brokers().stream()
+            .map(id -> VoterFiles.read(id, cluster.machine(id).disk(), BrokerProcess.METADATA))
+            .toList();
+    return voters.stream()
+        .filter(
+            voter ->
+                !voters.stream()
+                    .allMatch(other -> voter.isMemberFor(other) && voter.hasLogOf(other)))
+        .findFirst()
+        .orElse(null);
   }
 
   private @Nullable String obstacle(ObservedPartition partition) {

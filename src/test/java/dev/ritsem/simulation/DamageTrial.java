@@ -10,15 +10,18 @@ import java.util.stream.Stream;
  * A fault that was tried on a copy of a machine's disk, and has not happened yet.
  *
  * @param after the copy
+ * @param target the file or directory at which the fault aims
  * @param changed the files that differ between the disk and the copy, or exist on only one
  */
-record DamageTrial(Fault fault, Machine victim, SimulatedDisk after, List<Path> changed) {
-  static DamageTrial of(Fault fault, Machine victim, SimulatedDisk after) {
+record DamageTrial(
+    Fault fault, Machine victim, SimulatedDisk after, Path target, List<Path> changed) {
+  static DamageTrial of(Fault fault, Machine victim, SimulatedDisk after, Path target) {
     SimulatedDisk before = victim.disk();
     return new DamageTrial(
         fault,
         victim,
         after,
+        target,
         Stream.concat(before.files().stream(), after.files().stream())
             .distinct()
             .filter(
@@ -47,6 +50,6 @@ record DamageTrial(Fault fault, Machine victim, SimulatedDisk after, List<Path> 
   boolean unlinks(Path file) {
     return hitsRunningBroker()
         && !fault.changesContent()
-        && (changes(file) || fault == Fault.RESTORED_BACKUP);
+        && (changes(file) || file.startsWith(target));
   }
 }

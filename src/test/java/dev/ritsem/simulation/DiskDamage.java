@@ -20,26 +20,35 @@ final class DiskDamage {
   private static final Path ROOT = Path.of("/");
   private static final int ATTEMPTS_MAX = 3;
   private static final int ONE_IN_NEWEST = 3;
-  private static final List<Integer> SEGMENT_PERCENTS = List.of(20, 50, 90);
+  private static final List<Favorite> FAVORITES =
+      List.of(
+          new Favorite(SegmentScanner::isSegment, 90),
+          new Favorite(SegmentScanner::isSegment, 90),
+          new Favorite(SegmentScanner::isSegment, 50),
+          new Favorite(SegmentScanner::isSegment, 50),
+          new Favorite(SegmentScanner::isSegment, 10),
+          new Favorite(file -> file.startsWith(BrokerProcess.JOURNAL), 40),
+          new Favorite(file -> file.startsWith(BrokerProcess.METADATA), 60));
 
   private final Cluster cluster;
   private final Random random;
   private final FaultBudget budget;
   private final Map<BrokerId, SimulatedDisk> backups = new TreeMap<>();
 
-  /** The share of the faults that hit a segment, rather than a file of any kind. */
-  private final int segmentPercent;
-
+  private final Favorite favorite;
   private int injected;
 
+  /** The files at which a share of one seed's faults aim. The rest hit a file of any kind. */
+  private record Favorite(Predicate<Path> files, int percent) {}
+
   /** A change of a disk, which is the same for the disk and for a copy of it. */
-  private record Change(String description, Consumer<SimulatedDisk> action) {}
+  private record Change(Path target, String description, Consumer<SimulatedDisk> action) {}
 
   DiskDamage(Cluster cluster, FaultBudget budget) {
     this.cluster = cluster;
     this.random = cluster.random();
     this.budget = budget;
-    this.segmentPercent = any(SEGMENT_PERCENTS);
+    this.favorite = any(FAVORITES);
   }
 
   int injected() {
@@ -77,7 +86,7 @@ final class DiskDamage {
     }
     SimulatedDisk trial = disk(victim).copy();
     change.action().accept(trial);
-    DamageTrial damage = DamageTrial.of(fault, cluster.machine(victim), trial);
+    DamageTrial damage = DamageTrial.of(fault, cluster.machine(victim), trial, change.target());
     if (damage.changed().isEmpty() || !budget.takeDamage(damage)) {
       return false;
     }
@@ -99,10 +108,10 @@ final class DiskDamage {
    * Files whose paths differ only in numbers are of one kind, so that rare kinds get their turn.
    */
   private Predicate<Path> anyKind(BrokerId broker) {
-    boolean segments = random.nextInt(100) < segmentPercent;
+    boolean favored = random.nextInt(100) < favorite.percent();
     List<String> kinds =
         disk(broker).files().stream()
-            .filter(file -> !segments || SegmentScanner.isSegment(file))
+            .filter(file -> !favored || favorite.files().test(file))
             .map(DiskDamage::kindOf)
             .distinct()
             .toList();
@@ -118,8 +127,8 @@ final class DiskDamage {
   private @Nullable Change draw(Fault fault, BrokerId victim, Path file) {
     return switch (fault) {
       case LOST_FILE -> loseFiles(victim, file);
-      case LOST_DIRECTORY -> lose(List.of(anyDirectoryAbove(file)));
-      case WIPED_DISK -> lose(cluster.scenario().logDirectories());
+      case LOST_DIRECTORY -> lose(anyDirectoryAbove(file));
+      case WIPED_DISK -> lose(ROOT);
       case RESTORED_BACKUP ->
           restore(victim, random.nextInt(3) > 0 ? ROOT : anyDirectoryAbove(file));
       default -> changeContent(fault, victim, file);
@@ -133,7 +142,7 @@ final class DiskDamage {
         random.nextBoolean()
             ? List.of(file)
             : disk(victim).files().stream().filter(one -> one.toString().startsWith(stem)).toList();
-    return new Change(lost.toString(), disk -> lost.forEach(disk::lose));
+    return new Change(file, lost.toString(), disk -> lost.forEach(disk::lose));
   }
 
   private Path anyDirectoryAbove(Path file) {
@@ -142,8 +151,8 @@ final class DiskDamage {
     return ROOT.resolve(file.subpath(0, depth));
   }
 
-  private static Change lose(List<Path> directories) {
-    return new Change(directories.toString(), disk -> directories.forEach(disk::loseDirectory));
+  private static Change lose(Path directory) {
+    return new Change(directory, directory.toString(), disk -> disk.loseDirectory(directory));
   }
 
   /** Sometimes the voter's files are on a disk of their own. */
@@ -157,6 +166,7 @@ final class DiskDamage {
       backup.restore(disk(victim), BrokerProcess.METADATA);
     }
     return new Change(
+        directory,
         directory + (withVoter ? "" : ", except for the voter's files"),
         disk -> disk.restore(backup, directory));
   }
@@ -179,7 +189,8 @@ final class DiskDamage {
                     : new byte[0],
                 () -> SegmentScanner.content(disk, anyOtherFile(disk, file))),
             random);
-    return new Change(file + ", " + result.description(), one -> one.put(file, result.bytes()));
+    return new Change(
+        file, file + ", " + result.description(), one -> one.put(file, result.bytes()));
   }
 
   /** Often one with the same format, whose bytes look valid. */

@@ -34,7 +34,10 @@ enum Exclusion {
    * detects, and consumers may receive them.
    */
   PAGE_CACHE("Memory errors are not detected"),
-  /** meta.properties is spared, and a log directory is replaced only while its broker is down. */
+  /**
+   * A whole log directory is replaced only while its broker is down, and the operator helps a
+   * broker that cannot identify one.
+   */
   LOG_DIRECTORY("A node does not repair the identity of a log directory"),
   /** A voter returns to an old copy of its state only if the other voters can tell. */
   UNWITNESSED_BACKUP("A restored voter needs a witness"),

@@ -7,7 +7,6 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.StoredBatch;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -71,23 +70,19 @@ final class FaultBudget {
       return false;
     }
     observer.checkDisks();
+    Forgeries forgeries = damage.victim().forgeries();
+    if (damage.fault().forgesContent()) {
+      forgeries.add(damage);
+    }
     if (!observer.partitions().stream().allMatch(partition -> allows(partition, damage))) {
+      if (damage.fault().forgesContent()) {
+        forgeries.removeLast();
+      }
       return false;
     }
     anyDamage = true;
     voters.take(damage);
     observer.partitions().forEach(partition -> take(partition, damage));
-    if (damage.fault().forgesContent()) {
-      Path file = damage.changed().get(0);
-      damage
-          .victim()
-          .forgeries()
-          .add(
-              file,
-              SegmentScanner.content(damage.before(), file),
-              SegmentScanner.content(damage.after(), file));
-      observer.partitions().forEach(one -> one.scanner(damage.victim().id()).forget());
-    }
     return true;
   }
 

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * finds every batch with a valid checksum, also behind damaged bytes.
  */
 final class SegmentScanner {
-  private static final Pattern SEGMENT = Pattern.compile("\\d{20}(\\..+)?\\.log(\\.swap)?");
-
   private final CommittedLog log;
   private final List<Path> directories;
   private final Forgeries forgeries;
@@ -68,7 +65,8 @@ final class SegmentScanner {
   }
 
   static boolean isSegment(Path file) {
-    return SEGMENT.matcher(file.getFileName().toString()).matches()
+    String name = file.toString();
+    return (name.endsWith(".log") || name.endsWith(".log.swap"))
         && !file.startsWith(BrokerProcess.JOURNAL);
   }
 
@@ -115,7 +113,7 @@ final class SegmentScanner {
     return Math.max(lastBase, scan(disk).intact().length());
   }
 
-  /** All batches must be looked at again: the log was truncated, or some were forged. */
+  /** The committed log was truncated, so all batches must be compared with it again. */
   void forget() {
     cache.clear();
   }

@@ -34,6 +34,9 @@ final class Simulation {
   private static final long FAULTS_MS = 12_000;
   private static final long FINISHED_MS = 40_000;
 
+  /** A running voter verifies its files once a minute. */
+  private static final long VOTERS_REPAIRED_MS = 70_000;
+
   /** The interval at which all disks are compared with the committed logs. */
   private static final long CHECK_MS = 150;
 
@@ -146,6 +149,7 @@ final class Simulation {
     }
     faults.start();
     operator.start();
+    LogDirectoryRemedies.watch(cluster);
     runUntil(FAULTS_MS, log, () -> false);
     faults.repair();
     operator.stop();
@@ -155,6 +159,9 @@ final class Simulation {
       throw new AssertionError(
           "the cluster did not recover: %s; unfinished clients: %s"
               .formatted(convergence.obstacle(), workload.unfinished()));
+    }
+    if (!runUntil(VOTERS_REPAIRED_MS, log, () -> convergence.brokenVoter() == null)) {
+      throw new AssertionError("the quorum did not recover: " + convergence.brokenVoter());
     }
     return new Summary(
         events,

@@ -13,19 +13,18 @@ final class SparedFiles {
   }
 
   boolean excludes(DamageTrial damage) {
-    return (Exclusion.LOG_DIRECTORY.applies() && changesIdentity(damage))
+    return (Exclusion.LOG_DIRECTORY.applies() && replacesLogDirectoryInUse(damage))
         || (Exclusion.GAPS_WITHOUT_MANIFEST.applies() && mayHideGaps(damage))
         || (Exclusion.DERIVED_FILES.applies() && isUnchecked(damage, SparedFiles::isDerived))
         || (Exclusion.REPLICA_JOURNAL.applies() && breaksJournal(damage))
         || (Exclusion.OPEN_FILES.applies() && losesOpenFiles(damage));
   }
 
-  private boolean changesIdentity(DamageTrial damage) {
-    return cluster.scenario().logDirectories().stream()
-        .anyMatch(
-            directory ->
-                damage.changes(directory.resolve("meta.properties"))
-                    && (damage.hitsRunningBroker() || isOfFiles(damage)));
+  private boolean replacesLogDirectoryInUse(DamageTrial damage) {
+    return !isOfFiles(damage)
+        && cluster.scenario().logDirectories().stream()
+            .map(directory -> directory.resolve(LogDirectoryRemedies.META_PROPERTIES))
+            .anyMatch(damage::unlinks);
   }
 
   /** Without its manifest a compacted log cannot tell missing segments from Apache Kafka's gaps. */
@@ -40,6 +39,7 @@ final class SparedFiles {
 
   private static boolean isDerived(Path file) {
     return !SegmentScanner.isSegment(file)
+        && !file.endsWith(LogDirectoryRemedies.META_PROPERTIES)
         && !file.startsWith(BrokerProcess.JOURNAL)
         && !file.startsWith(BrokerProcess.METADATA);
   }

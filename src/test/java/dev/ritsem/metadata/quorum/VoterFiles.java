@@ -2,6 +2,7 @@ package dev.ritsem.metadata.quorum;
 
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoterId;
+import dev.ritsem.metadata.quorum.VoterSegment.Found;
 import dev.ritsem.metadata.quorum.VoterSegment.Name;
 import dev.ritsem.metadata.quorum.VoterStateFile.VoterState;
 import dev.ritsem.model.BrokerId;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -21,6 +23,9 @@ public final class VoterFiles {
   private final BrokerId id;
   private final @Nullable VoterState state;
   private final NavigableMap<LogEnd, QuorumEntry> entries = new TreeMap<>();
+
+  /** The indexes of the entries that are not set aside. */
+  private final BitSet inLog = new BitSet();
 
   private VoterFiles(BrokerId id, @Nullable VoterState state) {
     this.id = id;
@@ -35,8 +40,13 @@ public final class VoterFiles {
       for (Path file : copy.filesBelow(directory)) {
         Name name = nameOf(file);
         if (name != null) {
-          VoterSegment.intactEntries(name, ByteBuffer.wrap(copy.content(file)))
-              .forEach(found -> files.entries.put(LogEnd.of(found.entry()), found.entry()));
+          for (Found found :
+              VoterSegment.intactEntries(name, ByteBuffer.wrap(copy.content(file)))) {
+            files.entries.put(LogEnd.of(found.entry()), found.entry());
+            if (isSegment(file)) {
+              files.inLog.set((int) found.entry().index());
+            }
+          }
         }
       }
       return files;
@@ -90,6 +100,11 @@ public final class VoterFiles {
     return voters.stream().anyMatch(voter -> voter.entries.ceilingKey(flushed()) != null);
   }
 
+  /** Whether the log has every entry up to the last one that another voter has confirmed. */
+  public boolean hasLogOf(VoterFiles other) {
+    return inLog.nextClearBit(1) > other.flushed().index();
+  }
+
   /** Whether this incarnation counts in the newest voter set that another voter has. */
   public boolean isMemberFor(VoterFiles other) {
     return state != null
@@ -109,6 +124,12 @@ public final class VoterFiles {
     long lastIndex =
         entries.keySet().stream().mapToLong(LogEnd::index).reduce(flushed().index(), Math::max);
     return stored.hasForgotten(new VoterId(id, state.incarnation()), lastIndex);
+  }
+
+  @Override
+  public String toString() {
+    return "voter %s has the first %d entries, and the state %s"
+        .formatted(id, inLog.nextClearBit(1) - 1, state);
   }
 
   private LogEnd flushed() {

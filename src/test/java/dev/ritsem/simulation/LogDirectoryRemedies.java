@@ -1,0 +1,81 @@
+package dev.ritsem.simulation;
+
+import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.log.directory.LogDirectory;
+import dev.ritsem.metadata.broker.BrokersImage;
+import dev.ritsem.metadata.topic.PartitionRegistration;
+import dev.ritsem.model.BrokerId;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * What the operator does when a broker cannot tell whether it has the right log directories. See
+ * {@link Exclusion#LOG_DIRECTORY}.
+ */
+final class LogDirectoryRemedies {
+  static final String META_PROPERTIES = "meta.properties";
+
+  private static final int LOOK_MS = 2_000;
+
+  private LogDirectoryRemedies() {}
+
+  /** Corrects meta.properties, if the broker has refused to start because of it. */
+  static void afterFailedStart(Cluster cluster, BrokerId broker, Throwable failure) {
+    if (!Exclusion.LOG_DIRECTORY.applies()
+        || !String.valueOf(failure.getMessage()).contains(META_PROPERTIES)) {
+      return;
+    }
+    SimulatedDisk disk = cluster.machine(broker).disk();
+    String owner = "version=1\ncluster.id=%s\nnode.id=%s\n".formatted(Cluster.CLUSTER_ID, broker);
+    for (Path directory : cluster.scenario().logDirectories()) {
+      Path file = directory.resolve(META_PROPERTIES);
+      String text =
+          disk.exists(file)
+              ? new String(SegmentScanner.content(disk, file), StandardCharsets.ISO_8859_1)
+              : "";
+      if (!text.matches(owner + "(directory.id=[-\\w]{22}\n)?")
+          && !disk.filesBelow(directory).isEmpty()) {
+        cluster.trace().fault("the operator corrects %s of broker %s".formatted(file, broker));
+        disk.put(file, owner.getBytes(StandardCharsets.ISO_8859_1));
+      }
+    }
+  }
+
+  /** From now on confirms that an empty directory is new, whenever a partition waits for that. */
+  static void watch(Cluster cluster) {
+    if (Exclusion.LOG_DIRECTORY.applies()) {
+      cluster.brokers().forEach(broker -> confirmNewDirectories(cluster, broker));
+      cluster.scheduler().afterMs(LOOK_MS, () -> watch(cluster));
+    }
+  }
+
+  private static void confirmNewDirectories(Cluster cluster, BrokerId broker) {
+    SimulatedDisk disk = cluster.machine(broker).disk();
+    List<Path> marks =
+        cluster.scenario().logDirectories().stream()
+            .map(directory -> directory.resolve(LogDirectory.ADDED))
+            .filter(disk::exists)
+            .toList();
+    if (!marks.isEmpty() && cluster.isRunning(broker) && isAwaited(cluster, broker)) {
+      cluster.trace().fault("the operator deletes %s of broker %s".formatted(marks, broker));
+      marks.forEach(disk::lose);
+      cluster.stop(broker, () -> cluster.start(broker));
+    }
+  }
+
+  /** Whether the broker's replica is offline, and the last one in sync. */
+  private static boolean isAwaited(Cluster cluster, BrokerId broker) {
+    ClusterObserver observer = cluster.observer();
+    BrokersImage brokers = BrokersImage.of(observer.image());
+    for (ObservedPartition partition : observer.partitions()) {
+      PartitionRegistration registration = observer.registration(partition);
+      if (registration.isr().equals(List.of(broker))
+          && brokers.mayLead(broker)
+          && !registration.isOnline(broker, brokers)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

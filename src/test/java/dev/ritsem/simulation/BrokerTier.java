@@ -4,6 +4,7 @@ import dev.ritsem.metrics.MetricTable;
 import dev.ritsem.metrics.MetricsSource;
 import dev.ritsem.model.Sources;
 import dev.ritsem.routing.BrokerClient;
+import dev.ritsem.simulation.ClusterScenario.Replication;
 import dev.ritsem.tier.TieredStorage;
 import dev.ritsem.tier.TieredStorageOnExecutors;
 import dev.ritsem.tier.metadata.MetadataTopicSettings;
@@ -33,8 +34,8 @@ final class BrokerTier {
                 blocking),
             new MetadataTopicSettings(
                 1,
-                ClusterScenario.REPLICATION_FACTOR,
-                ClusterScenario.MIN_IN_SYNC,
+                Replication.DURABLE.factor(),
+                Replication.DURABLE.minInSync(),
                 -1,
                 METADATA_WRITE_LIMIT_MS));
     TieredStorage storage =

@@ -71,6 +71,9 @@ final class ClusterObserver {
     this.scenario = scenario;
     this.scheduler = scheduler;
     this.machines = machines;
+    if (!scenario.sparesDisks()) {
+      invariants.forEach(Invariant::disksMayLoseData);
+    }
   }
 
   /** The entries that the controller has committed. */
@@ -147,7 +150,7 @@ final class ClusterObserver {
           new TopicIdPartition(topic.id(), topic.name(), number),
           id ->
               new ObservedPartition(
-                  new CommittedLog(id, cleanupOf(topic)),
+                  new CommittedLog(id, cleanupOf(topic), scenario.horizons()),
                   machines,
                   scenario.logDirectories(),
                   tier.finished()));

@@ -14,6 +14,7 @@ import dev.ritsem.metadata.controller.ControllerSettings;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.simulation.invariant.CommittedLog.Cleanup;
+import dev.ritsem.simulation.invariant.CommittedLog.Horizons;
 import dev.ritsem.tier.config.TierSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * The parameters of a cluster simulation, chosen by the seed.
  *
  * @param brokers all of which are voters
- * @param partitions of the one topic; each has three replicas
+ * @param partitions of the one topic
+ * @param replication of that topic, when it is created
  * @param flushBeforeAck whether records are flushed before they are acknowledged
  * @param restMs for how long the clients rest between their bursts; 0 if they never do
  * @param groups whether clients commit offsets
@@ -42,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 record ClusterScenario(
     int brokers,
     int partitions,
+    Replication replication,
     boolean flushBeforeAck,
     int segmentBytes,
     Cleanup cleanup,
@@ -55,14 +58,29 @@ record ClusterScenario(
     Set<Operator.Operation> operations,
     Settings settings) {
   static final String TOPIC = "topic";
-  static final int REPLICATION_FACTOR = 3;
-  static final int MIN_IN_SYNC = 2;
+
+  /** The replication factor and min.insync.replicas of a topic. */
+  record Replication(int factor, int minInSync) {
+    static final int FACTOR_MAX = 3;
+
+    /** That of internal topics, and of two thirds of the clients' topics. */
+    static final Replication DURABLE = new Replication(FACTOR_MAX, 2);
+
+    static Replication draw(Random random) {
+      int factor = 1 + random.nextInt(FACTOR_MAX);
+      return random.nextInt(3) > 0
+          ? DURABLE
+          : new Replication(factor, 1 + random.nextInt(Math.min(factor, 2)));
+    }
+  }
+
   static final ClusterTimings TIMINGS = ClusterTimings.of(ClusterTimings.Profile.FAST);
 
   /** Narrows down a failure: the names of the only faults and operations that seeds may use. */
   private static final String ONLY = System.getProperty("ritsem.simulation.only", "");
 
   private static final int BURST_MS = 700;
+  private static final int CLOCK_OFFSET_MS_MAX = 60_000;
 
   /** What the producers write in a few seconds. */
   private static final int LOCAL_BYTES_WITH_OBJECT_DAMAGE = 20_000;
@@ -90,6 +108,7 @@ record ClusterScenario(
     return new ClusterScenario(
         random.nextInt(4) == 0 ? 5 : 3,
         1 + random.nextInt(2),
+        Replication.draw(random),
         flushBeforeAck,
         1_500 + random.nextInt(8_000),
         cleanup,
@@ -120,7 +139,7 @@ record ClusterScenario(
 
   private static Cleanup cleanup(Random random) {
     return new Cleanup(
-        random.nextInt(4) == 0,
+        random.nextInt(3) == 0,
         random.nextInt(6) == 0 ? 5_000 + random.nextInt(30_000) : -1,
         random.nextInt(6) == 0 ? 2_000 + random.nextInt(6_000) : -1);
   }
@@ -140,6 +159,15 @@ record ClusterScenario(
     values.put(LogSettings.SCRUB_INTERVAL_MS, String.valueOf(2_000 + random.nextInt(8_000)));
     values.put(FrontEnd.CATALOGUE.find("ritsem.http.address").orElseThrow(), "");
     values.put(ControllerSettings.SNAPSHOT_EVERY_EVENTS, random.nextInt(4) == 0 ? "15" : "1000");
+    if (random.nextInt(4) > 0) {
+      values.put(
+          LogSettings.CLEANER_DELETE_RETENTION_MS, String.valueOf(random.nextInt(100, 3_000)));
+    }
+    if (random.nextInt(4) == 0) {
+      values.put(
+          LogSettings.PRODUCER_ID_EXPIRATION_MS, String.valueOf(random.nextInt(2_000, 6_000)));
+    }
+    values.put(LogSettings.PRODUCER_ID_EXPIRATION_CHECK_INTERVAL_MS, "700");
     values.put(CleanerSettings.BACKOFF_MS, "500");
     values.put(CleanerSettings.DEDUPE_BUFFER_SIZE, "20000");
     values.put(CleanerSettings.IO_BUFFER_SIZE, "4096");
@@ -160,6 +188,7 @@ record ClusterScenario(
     return new ClusterScenario(
         brokers,
         partitions,
+        replication,
         flushBeforeAck,
         segmentBytes,
         cleanup,
@@ -178,6 +207,7 @@ record ClusterScenario(
     return new ClusterScenario(
         brokers,
         partitions,
+        replication,
         flushBeforeAck,
         segmentBytes,
         cleanup,
@@ -201,6 +231,7 @@ record ClusterScenario(
     return new ClusterScenario(
         brokers,
         partitions,
+        replication,
         flushBeforeAck,
         segmentBytes,
         new Cleanup(false, -1, -1),
@@ -231,14 +262,14 @@ record ClusterScenario(
   /** As a coordinator would create it, but with one partition and small segments. */
   private NewTopic internalTopic(CoordinatorTopicSettings kind) {
     CoordinatorTopic topic = kind.topic(settings, brokers);
-    Map<String, @Nullable String> configs = commonConfigs();
+    Map<String, @Nullable String> configs = commonConfigs(Replication.DURABLE);
     configs.putAll(topic.configs());
-    return new NewTopic(topic.name(), 1, REPLICATION_FACTOR, configs);
+    return new NewTopic(topic.name(), 1, Replication.DURABLE.factor(), configs);
   }
 
-  private Map<String, @Nullable String> commonConfigs() {
+  private Map<String, @Nullable String> commonConfigs(Replication ofTopic) {
     Map<String, @Nullable String> configs = new TreeMap<>();
-    configs.put("min.insync.replicas", String.valueOf(MIN_IN_SYNC));
+    configs.put("min.insync.replicas", String.valueOf(ofTopic.minInSync()));
     configs.put("internal.segment.bytes", String.valueOf(segmentBytes));
     configs.put("index.interval.bytes", "400");
     configs.put("min.cleanable.dirty.ratio", "0.2");
@@ -251,7 +282,7 @@ record ClusterScenario(
             || cleanup.retentionBytes() >= 0
             || cleanup.retentionMs() >= 0
             || operations.contains(Operator.Operation.DELETE_RECORDS);
-    Map<String, @Nullable String> configs = commonConfigs();
+    Map<String, @Nullable String> configs = commonConfigs(replication);
     configs.put(
         "cleanup.policy", !cleanup.compacts() ? "delete" : deletes ? "compact,delete" : "compact");
     configs.put("retention.bytes", String.valueOf(cleanup.retentionBytes()));
@@ -263,7 +294,7 @@ record ClusterScenario(
       configs.put("remote.storage.enable", "true");
       configs.put("local.retention.bytes", String.valueOf(localRetentionBytes()));
     }
-    return new NewTopic(TOPIC, partitions, REPLICATION_FACTOR, configs);
+    return new NewTopic(TOPIC, partitions, replication.factor(), configs);
   }
 
   /** Objects may only be damaged while their records are also local. */
@@ -275,7 +306,37 @@ record ClusterScenario(
 
   /** How far clocks may be off: less than records are kept, or they would expire at once. */
   int clockOffsetMsMax() {
-    return cleanup.retentionMs() >= 0 ? 200 : 60_000;
+    long shortestMs =
+        Math.min(
+            settings.get(LogSettings.CLEANER_DELETE_RETENTION_MS),
+            settings.get(LogSettings.PRODUCER_ID_EXPIRATION_MS));
+    return cleanup.retentionMs() >= 0 || shortestMs < CLOCK_OFFSET_MS_MAX
+        ? 200
+        : CLOCK_OFFSET_MS_MAX;
+  }
+
+  /** Less than the settings say: one clock stamps a batch, and others set and reach its horizon. */
+  Horizons horizons() {
+    long skewMs = 2L * clockOffsetMsMax();
+    return new Horizons(
+        settings.get(LogSettings.CLEANER_DELETE_RETENTION_MS) - skewMs,
+        settings.get(LogSettings.PRODUCER_ID_EXPIRATION_MS) - skewMs);
+  }
+
+  /** Whether no disk or object loses or changes anything, and no election is unclean. */
+  boolean sparesDisks() {
+    return faults.stream()
+            .noneMatch(
+                fault ->
+                    fault.isDamage()
+                        || fault == Fault.TIER_FAILURE
+                        || fault == Fault.DAMAGED_OBJECT
+                        || (fault == Fault.POWER_LOSS && !flushBeforeAck))
+        && !operations.contains(Operator.Operation.ACCEPT_LOSS);
+  }
+
+  int minInSyncOf(ObservedPartition partition) {
+    return (partition.isInternal() ? Replication.DURABLE : replication).minInSync();
   }
 
   boolean clientsRestAt(long ms) {
@@ -284,11 +345,13 @@ record ClusterScenario(
 
   @Override
   public String toString() {
-    return "%d brokers with %s, %d partitions, %s, flush before ack %s, clients rest for %d ms, transactions %s, groups %s, %s, %s"
+    return "%d brokers with %s, %d partitions with %s, %s, %s, flush before ack %s, clients rest for %d ms, transactions %s, groups %s, %s, %s"
         .formatted(
             brokers,
             logDirectories,
             partitions,
+            replication,
+            horizons(),
             topic().configs(),
             flushBeforeAck,
             restMs,

@@ -119,6 +119,9 @@ final class Convergence {
     if (view.logStartOffset() < partition.deletedBefore()) {
       return "the log starts at offset " + view.logStartOffset();
     }
+    if (!partition.log().hasOpenTransaction() && view.lastStableOffset() < view.highWatermark()) {
+      return "a transaction without a marker begins at offset " + view.lastStableOffset();
+    }
     ScannedReplica files = partition.files(broker);
     return !files.uncommitted().isEmpty()
         ? "a batch is not a committed one"

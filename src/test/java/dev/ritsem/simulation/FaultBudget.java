@@ -113,7 +113,7 @@ final class FaultBudget {
 
   /** Whether another disk gets each record that a broker appends to a file without a name. */
   private boolean isReplicatedFromNowOn(ObservedPartition partition, BrokerId victim) {
-    return ClusterScenario.MIN_IN_SYNC > 1 && !isUnlinkedElsewhere(partition, victim);
+    return minInSync(partition) > 1 && !isUnlinkedElsewhere(partition, victim);
   }
 
   private boolean isUnlinkedElsewhere(ObservedPartition partition, BrokerId victim) {
@@ -230,8 +230,7 @@ final class FaultBudget {
     PartitionRegistration registration = observer.registration(partition);
     Predicate<BrokerId> keepsEnd =
         broker -> !broker.equals(victim) && survivors(partition, broker).knowsEnd();
-    return registration.isr().stream().filter(keepsEnd.negate()).count()
-            < ClusterScenario.MIN_IN_SYNC
+    return registration.isr().stream().filter(keepsEnd.negate()).count() < minInSync(partition)
         && Stream.of(
                 registration.isr(),
                 registration.eligibleLeaders(),
@@ -239,6 +238,10 @@ final class FaultBudget {
             .flatMap(List::stream)
             .filter(holders(partition)::contains)
             .anyMatch(keepsEnd);
+  }
+
+  private int minInSync(ObservedPartition partition) {
+    return Math.min(cluster.scenario().minInSyncOf(partition), holders(partition).size());
   }
 
   private CrashSurvivors survivors(ObservedPartition partition, BrokerId broker) {

@@ -1,5 +1,6 @@
 package dev.ritsem.simulation;
 
+import dev.ritsem.simulation.ClusterScenario.Replication;
 import dev.ritsem.simulation.Operator.Operation;
 import dev.ritsem.simulation.invariant.CommittedLog.Cleanup;
 import java.util.EnumSet;
@@ -25,6 +26,9 @@ enum Focus {
   OLD_IMAGES(
       EnumSet.of(Fault.OLD_IMAGE, Fault.OUTAGE, Fault.POWER_LOSS),
       EnumSet.of(Operation.RECREATE_TOPIC)),
+  /** A backup of a compacted log is older than the tombstones and markers that remain. */
+  MISSED_DELETIONS(EnumSet.of(Fault.RESTORED_BACKUP), EnumSet.of(Operation.ELECT_PREFERRED)),
+
   /** See {@link AcceptedLoss}. The quorum needs five brokers to outlast two replicas. */
   UNCLEAN_ELECTION(Set.of(), EnumSet.of(Operation.ACCEPT_LOSS));
 
@@ -43,12 +47,13 @@ enum Focus {
     return new ClusterScenario(
         this == UNCLEAN_ELECTION ? 5 : 3,
         1,
+        Replication.DURABLE,
         drawn.flushBeforeAck(),
         drawn.segmentBytes(),
-        new Cleanup(this == OUTAGE_DAMAGE, -1, -1),
+        new Cleanup(this == OUTAGE_DAMAGE || this == MISSED_DELETIONS, -1, -1),
         this == TIERED_DAMAGE || (this == UNCLEAN_ELECTION && random.nextInt(8) > 0),
         restMs(random),
-        /* transactions= */ false,
+        this == MISSED_DELETIONS && random.nextBoolean(),
         this == GROUP_DAMAGE,
         drawn.keyIndex(),
         drawn.logDirectories(),
@@ -61,7 +66,7 @@ enum Focus {
   private int restMs(Random random) {
     return switch (this) {
       case IDLE_DAMAGE -> 2_000 + random.nextInt(2_000);
-      case UNCLEAN_ELECTION -> 300;
+      case UNCLEAN_ELECTION, MISSED_DELETIONS -> 300;
       default -> 1_000;
     };
   }

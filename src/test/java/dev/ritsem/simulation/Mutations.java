@@ -189,7 +189,7 @@ final class Mutations {
     NewTopic created(NewTopic topic) {
       Map<String, @Nullable String> configs = new TreeMap<>(topic.configs());
       configs.put("retention.bytes", "1");
-      return new NewTopic(topic.name(), 1, ClusterScenario.REPLICATION_FACTOR, configs);
+      return new NewTopic(topic.name(), 1, topic.replicationFactor(), configs);
     }
   }
 
@@ -200,6 +200,7 @@ final class Mutations {
       return new ClusterScenario(
           drawn.brokers(),
           drawn.partitions(),
+          drawn.replication(),
           /* flushBeforeAck= */ true,
           drawn.segmentBytes(),
           drawn.cleanup(),

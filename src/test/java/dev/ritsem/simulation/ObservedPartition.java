@@ -7,6 +7,7 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.model.SystemTopics;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.simulation.invariant.CommittedLog;
+import dev.ritsem.simulation.invariant.KeyValueState;
 import dev.ritsem.simulation.invariant.ReplicaSight;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.StoredBatch;
@@ -243,6 +244,6 @@ final class ObservedPartition {
     if (files.garbage().stream().anyMatch(garbage -> garbage.afterOffset() >= logStartOffset)) {
       return "it has unreadable bytes";
     }
-    return null;
+    return KeyValueState.difference(log, files.intact(), logStartOffset);
   }
 }

@@ -21,6 +21,7 @@ import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.simulation.BrokerService.AtOffset;
+import dev.ritsem.simulation.ClusterScenario.Replication;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ final class Operator {
   enum Operation {
     ELECT_PREFERRED(50),
     REASSIGN(40),
+    CHANGE_REPLICATION_FACTOR(20),
     DELETE_RECORDS(30),
     SEARCH_BY_TIME(30),
     /** Has all brokers verify their replicas and the tier. */
@@ -121,12 +123,16 @@ final class Operator {
 
   private void act(Operation operation, ObservedPartition partition) {
     if (partition.isInternal()
-        && (operation == Operation.DELETE_RECORDS || operation == Operation.RECREATE_TOPIC)) {
+        && (operation == Operation.DELETE_RECORDS
+            || operation == Operation.RECREATE_TOPIC
+            || operation == Operation.CHANGE_REPLICATION_FACTOR)) {
       return;
     }
     switch (operation) {
       case ELECT_PREFERRED -> ask(new ElectLeaders(ElectionType.PREFERRED, null), () -> {});
-      case REASSIGN -> reassign(partition, cluster.brokers());
+      case REASSIGN -> reassign(partition, cluster.brokers(), factorOf(partition));
+      case CHANGE_REPLICATION_FACTOR ->
+          reassign(partition, cluster.brokers(), 1 + random.nextInt(Replication.FACTOR_MAX));
       case RECONFIGURE -> reconfigure();
       case SEARCH_BY_TIME -> searchByTime(partition);
       case VERIFY -> verify();
@@ -138,11 +144,15 @@ final class Operator {
     }
   }
 
-  /** Other replicas, as many as before, or the same in another order. */
-  private void reassign(ObservedPartition partition, List<BrokerId> candidates) {
+  private int factorOf(ObservedPartition partition) {
+    return cluster.observer().registration(partition).targetReplicas().size();
+  }
+
+  /** Other replicas, or the same in another order. */
+  private void reassign(ObservedPartition partition, List<BrokerId> candidates, int factor) {
     List<BrokerId> brokers = new ArrayList<>(candidates);
     Collections.shuffle(brokers, random);
-    List<BrokerId> target = brokers.subList(0, ClusterScenario.REPLICATION_FACTOR);
+    List<BrokerId> target = brokers.subList(0, factor);
     if (!budget.takeReassignment(partition, target)) {
       return;
     }
@@ -163,8 +173,8 @@ final class Operator {
   private void replace(BrokerId leaving) {
     List<BrokerId> others =
         cluster.brokers().stream().filter(broker -> !broker.equals(leaving)).toList();
-    if (others.size() >= ClusterScenario.REPLICATION_FACTOR) {
-      partitionsOn(leaving).forEach(partition -> reassign(partition, others));
+    if (others.size() >= Replication.FACTOR_MAX) {
+      partitionsOn(leaving).forEach(partition -> reassign(partition, others, factorOf(partition)));
       leaveOnceDrained(leaving);
     }
   }

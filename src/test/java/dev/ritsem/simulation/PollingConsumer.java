@@ -3,11 +3,15 @@ package dev.ritsem.simulation;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.simulation.BrokerService.AtOffset;
 import dev.ritsem.simulation.BrokerService.Fetched;
+import dev.ritsem.simulation.invariant.CommittedLog;
+import dev.ritsem.simulation.invariant.KeyValueState;
 import dev.ritsem.simulation.invariant.StoredBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a partition from its beginning, and sometimes reads all of it again. */
 final class PollingConsumer {
@@ -18,6 +22,9 @@ final class PollingConsumer {
   private final Client client;
   private final ClusterObserver observer;
   private long offset;
+
+  /** The offsets of the records that it has got since it last began to read. */
+  private final BitSet received = new BitSet();
 
   /** The newest leader epoch in a response; an older leader may not have all records. */
   private int readEpoch = -1;
@@ -45,10 +52,16 @@ final class PollingConsumer {
     return rewinds ? 0 : offset;
   }
 
+  /** How the map that it has built from a compacted log is wrong; null if it is right. */
+  @Nullable String wrongState(CommittedLog log) {
+    return KeyValueState.difference(log, received, log.deletableBefore());
+  }
+
   private void poll() {
     if (rewinds || (!settled && !client.rests() && client.random().nextInt(ONE_IN_REWINDS) == 0)) {
       rewinds = false;
       offset = 0;
+      received.clear();
     }
     long from = offset;
     boolean readCommitted = client.random().nextBoolean();
@@ -96,6 +109,8 @@ final class PollingConsumer {
               readEpoch,
               Math.max(fetched.leaderEpoch(), batches.get(batches.size() - 1).leaderEpoch()));
       offset = batches.get(batches.size() - 1).nextOffset();
+      batches.forEach(
+          batch -> batch.records().forEach(record -> received.set((int) record.offset())));
       client.afterMs(settled ? 0 : client.random().nextInt(POLL_MS), this::poll);
     }
   }

@@ -9,12 +9,24 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** A batch of an idempotent producer, which may send it several times. */
+/**
+ * A batch of an idempotent producer, which may send it several times. Most records share a few
+ * keys, so that compaction has something to remove. The others write a key once, and half of these
+ * keys are later deleted for good, so that a missed tombstone stays visible.
+ */
 final class ProducedBatch {
-  /** Most records share these few keys, so that compaction has something to remove. */
+
   private static final int SHARED_KEYS = 40;
 
   private static final int ONE_IN_UNIQUE = 6;
+  private static final int ONE_IN_SHARED_TOMBSTONES = 7;
+  private static final int ONE_IN_COMPRESSED = 4;
+
+  /** In records; about a second. */
+  private static final int DELETED_AFTER = 21 * ONE_IN_UNIQUE;
+
+  /** Sequences begin anew with each transaction, so its records are numbered from its epoch. */
+  private static final int RECORDS_PER_EPOCH = 5;
 
   private final int number;
   private final int sequence;
@@ -28,7 +40,7 @@ final class ProducedBatch {
     this(producerId, (short) 0, false, number, sequence, records, nowMs);
   }
 
-  /** A batch of a transaction. Its records have keys of their own. */
+  /** A batch of a transaction, which repeats keys of earlier ones and of other producers. */
   static ProducedBatch transactional(
       long producerId, short producerEpoch, int sequence, int records, long nowMs) {
     return new ProducedBatch(producerId, producerEpoch, true, 0, sequence, records, nowMs);
@@ -45,19 +57,43 @@ final class ProducedBatch {
     this.number = number;
     this.sequence = sequence;
     try (BatchBuilder builder =
-        new BatchBuilder(Compression.NONE)
+        new BatchBuilder(compression(producerEpoch + sequence))
             .producer(producerId, producerEpoch, sequence)
             .transactional(transactional)) {
       for (int i = 0; i < records; i++) {
         String value = producerId + "/" + producerEpoch + "-" + (sequence + i);
-        String key =
-            transactional || (sequence + i) % ONE_IN_UNIQUE == 0
-                ? value
-                : "k" + (sequence + i) % SHARED_KEYS;
-        builder.append(nowMs, bytesOf(key), bytesOf(value), List.of());
+        int index = producerEpoch * RECORDS_PER_EPOCH + sequence + i;
+        builder.append(
+            nowMs,
+            bytesOf(key(producerId, index)),
+            isTombstone(index) ? null : bytesOf(value),
+            List.of());
       }
       this.bytes = builder.build();
     }
+  }
+
+  private static Compression compression(int index) {
+    Compression[] codecs = Compression.values();
+    return index % ONE_IN_COMPRESSED == 0
+        ? codecs[index / ONE_IN_COMPRESSED % codecs.length]
+        : Compression.NONE;
+  }
+
+  private static String key(long producerId, int index) {
+    if (deletesUniqueKey(index)) {
+      return producerId + "/" + (index - 1 - DELETED_AFTER);
+    }
+    return index % ONE_IN_UNIQUE == 0 ? producerId + "/" + index : "k" + index % SHARED_KEYS;
+  }
+
+  private static boolean isTombstone(int index) {
+    return deletesUniqueKey(index)
+        || (index % ONE_IN_UNIQUE != 0 && index % ONE_IN_SHARED_TOMBSTONES == 0);
+  }
+
+  private static boolean deletesUniqueKey(int index) {
+    return index % (2 * ONE_IN_UNIQUE) == 1;
   }
 
   private static ByteBuffer bytesOf(String text) {

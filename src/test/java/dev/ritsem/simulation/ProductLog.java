@@ -5,12 +5,16 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
+import dev.ritsem.simulation.invariant.Invariant;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ConcurrentModificationException;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +35,9 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
   private final Cluster cluster;
   private final Map<Logger, @Nullable Level> levelsBefore = new HashMap<>();
   private @Nullable Throwable bug;
+
+  /** The warnings that the invariants have not seen yet. Logback would swallow their violations. */
+  private final Deque<Consumer<Invariant>> warnings = new ArrayDeque<>();
 
   ProductLog(Cluster cluster) {
     this.cluster = cluster;
@@ -60,6 +67,9 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
       bug = bug == null && (isBug(cause) || isOfVoter(event, cause)) ? cause : bug;
     }
     cluster.trace().note(line.toString());
+    if (event.getLevel().isGreaterOrEqual(Level.WARN)) {
+      warnings.add(invariant -> invariant.warned(machine.id(), event.getFormattedMessage()));
+    }
   }
 
   private static boolean isBug(Throwable failure) {
@@ -73,8 +83,11 @@ final class ProductLog extends AppenderBase<ILoggingEvent> implements AutoClosea
         && !(rootCause instanceof IOException);
   }
 
-  /** Fails if a broker has logged a bug. */
+  /** Fails if a broker has logged a bug, or a warning that violates an invariant. */
   void check() {
+    while (!warnings.isEmpty()) {
+      cluster.observer().report(warnings.remove());
+    }
     if (bug != null) {
       throw new AssertionError("a broker has logged " + bug, bug);
     }

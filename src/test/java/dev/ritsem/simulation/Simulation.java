@@ -9,6 +9,7 @@ import dev.ritsem.simulation.invariant.DeletedRecordsStayDeleted;
 import dev.ritsem.simulation.invariant.InSyncReplicasAgree;
 import dev.ritsem.simulation.invariant.Invariant;
 import dev.ritsem.simulation.invariant.LogStartMovesForAReason;
+import dev.ritsem.simulation.invariant.NoFalseAlarms;
 import dev.ritsem.simulation.invariant.NobodyServesThePast;
 import dev.ritsem.simulation.invariant.OldRecordsAreVerified;
 import dev.ritsem.simulation.invariant.OneIntactCopyRemains;
@@ -86,6 +87,7 @@ final class Simulation {
         new NobodyServesThePast(SILENT_AFTER_MS),
         new InSyncReplicasAgree(),
         new CleanMarksAreTrue(),
+        new NoFalseAlarms(),
         new SequencesAreWhole(),
         new RefusedBatchesMayComeAgain());
   }

@@ -40,12 +40,25 @@ final class Workload {
     this.cluster = cluster;
   }
 
-  /** Starts the clients of new partitions. */
+  /**
+   * Starts the clients of new partitions. In the end, has consumers with a wrong map read again.
+   */
   void update() {
     cluster
         .observer()
         .clientPartitions()
         .forEach(partition -> byPartition.computeIfAbsent(partition.id(), this::start));
+    if (ending) {
+      cluster.observer().clientPartitions().forEach(partition -> readAgainIfWrong(partition.log()));
+    }
+  }
+
+  /** As with Kafka, a consumer may get a value whose tombstone expires before it gets there. */
+  private void readAgainIfWrong(CommittedLog log) {
+    PollingConsumer consumer = Objects.requireNonNull(byPartition.get(log.partition())).consumer();
+    if (consumer.offset() >= log.endOffset() && consumer.wrongState(log) != null) {
+      consumer.settle();
+    }
   }
 
   private Clients start(TopicIdPartition partition) {
@@ -138,6 +151,8 @@ final class Workload {
       return "a transaction has no marker";
     }
     long read = clients.consumer().offset();
-    return read < log.endOffset() ? "the consumer is at offset " + read : null;
+    return read < log.endOffset()
+        ? "the consumer is at offset " + read
+        : clients.consumer().wrongState(log);
   }
 }

@@ -282,7 +282,7 @@ public final class LogSettings {
               "Maximum time by which a record's timestamp may be ahead of the broker's clock.")
           .addTo(DECLARED);
 
-  static final Setting<Long> CLEANER_DELETE_RETENTION_MS =
+  public static final Setting<Long> CLEANER_DELETE_RETENTION_MS =
       Setting.ofLong("log.cleaner.delete.retention.ms", 86_400_000L)
           .dynamic()
           .atLeast(0L)

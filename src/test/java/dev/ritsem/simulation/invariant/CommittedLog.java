@@ -29,8 +29,17 @@ public final class CommittedLog {
    */
   public record Cleanup(boolean compacts, long retentionBytes, long retentionMs) {}
 
+  /**
+   * How old a batch must be, by its timestamp, before a broker may forget something about it.
+   *
+   * @param deleteRetentionMs for its tombstones or its marker
+   * @param producerExpirationMs for its producer
+   */
+  public record Horizons(long deleteRetentionMs, long producerExpirationMs) {}
+
   private final TopicIdPartition partition;
   private final Cleanup cleanup;
+  private final Horizons horizons;
   private final List<StoredBatch> batches = new ArrayList<>();
 
   /** The batch of each offset. */
@@ -54,11 +63,19 @@ public final class CommittedLog {
   private int expired;
 
   private long retainedBytes;
+
+  /** How many batches are so old that compaction may have removed their tombstones and markers. */
+  private int purgeable;
+
+  /** The time of the clock that is furthest ahead. */
+  private long latestMs;
+
   private long deletionRequestedBefore;
 
-  public CommittedLog(TopicIdPartition partition, Cleanup cleanup) {
+  public CommittedLog(TopicIdPartition partition, Cleanup cleanup, Horizons horizons) {
     this.partition = partition;
     this.cleanup = cleanup;
+    this.horizons = horizons;
   }
 
   public TopicIdPartition partition() {
@@ -165,9 +182,28 @@ public final class CommittedLog {
 
   /** Applies the retention settings, with the time of the clock that is furthest ahead. */
   public void expire(long nowMs) {
+    latestMs = nowMs;
+    while (cleanup.compacts()
+        && purgeable < batches.size()
+        && nowMs - batches.get(purgeable).timestampMs() >= horizons.deleteRetentionMs()) {
+      releaseDeletions(batches.get(purgeable++));
+    }
     while (expired < batches.size() && hasExpired(batches.get(expired), nowMs)) {
       retainedBytes -= batches.get(expired++).sizeInBytes();
     }
+  }
+
+  /** Whether the logs still need them is a matter of their {@link KeyValueState}. */
+  private void releaseDeletions(StoredBatch batch) {
+    batch.records().stream()
+        .filter(record -> record.tombstone() || batch.isMarker())
+        .forEach(record -> newest.clear((int) record.offset()));
+  }
+
+  /** Whether a leader may have forgotten the producer whose last batch this is. */
+  public boolean mayForgetProducerOf(StoredBatch batch) {
+    return batch.nextOffset() <= deletableBefore()
+        || latestMs - batch.timestampMs() >= horizons.producerExpirationMs();
   }
 
   private boolean hasExpired(StoredBatch oldest, long nowMs) {

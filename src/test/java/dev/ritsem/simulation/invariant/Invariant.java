@@ -28,6 +28,12 @@ public interface Invariant {
   /** An entry of a writer's own epoch is committed. */
   default void writerCommitted(BrokerId writer, int life, int epoch) {}
 
+  /** At the start of a run with disk faults or an unclean election. */
+  default void disksMayLoseData() {}
+
+  /** A broker has logged a warning or an error. */
+  default void warned(BrokerId broker, String message) {}
+
   /** A replica begins to lead, and has the lease for it. */
   default void leads(CommittedLog log, ReplicaSight replica, int leaderEpoch, long endOffset) {}
 

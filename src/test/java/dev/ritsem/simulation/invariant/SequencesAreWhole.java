@@ -9,8 +9,8 @@ import java.util.Map;
  * The committed sequence numbers of a producer have no gaps and no duplicates, and a producer's
  * records are in one partition, not also in that of a new topic with the same name.
  *
- * <p>As in Kafka, a log forgets a producer whose records are all deleted, and then accepts any
- * sequence number from it.
+ * <p>As in Kafka, a log forgets a producer whose records are all deleted or whose id has expired,
+ * and then accepts any sequence number from it.
  */
 public final class SequencesAreWhole implements Invariant {
   private final Map<Long, Last> byProducer = new HashMap<>();
@@ -47,7 +47,7 @@ public final class SequencesAreWhole implements Invariant {
         last == null || last.batch().isMarker()
             ? 0
             : last.batch().baseSequence() + last.batch().records().size();
-    boolean forgotten = last != null && last.batch().nextOffset() <= log.deletableBefore();
+    boolean forgotten = last != null && log.mayForgetProducerOf(last.batch());
     if (batch.baseSequence() != expected && !forgotten) {
       throw new Violation(
           SequencesAreWhole.class,

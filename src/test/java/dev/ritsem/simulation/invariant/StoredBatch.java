@@ -40,7 +40,7 @@ public record StoredBatch(
   }
 
   /** A record, which compaction may remove from its batch. */
-  public record StoredRecord(long offset, String key, String value) {}
+  public record StoredRecord(long offset, String key, String value, boolean tombstone) {}
 
   /** The batch at a position; null if the bytes there are not a batch with a valid checksum. */
   public static @Nullable StoredBatch at(ByteBuffer bytes, int position) {
@@ -54,7 +54,9 @@ public record StoredBatch(
   public static StoredBatch of(RecordBatch batch) {
     List<StoredRecord> records = new ArrayList<>();
     for (LogRecord record : RecordIterator.toList(batch)) {
-      records.add(new StoredRecord(record.offset(), text(record.key()), text(record.value())));
+      records.add(
+          new StoredRecord(
+              record.offset(), text(record.key()), text(record.value()), record.value() == null));
     }
     return new StoredBatch(
         batch.baseOffset(),

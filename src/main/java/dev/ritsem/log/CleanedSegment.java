@@ -2,7 +2,6 @@ package dev.ritsem.log;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A compacted segment for the log's writer, which replaces the segments that it was made of ({@link
@@ -12,16 +11,15 @@ final class CleanedSegment {
   private final int interruptions;
   private final List<Segment> sources;
   private final Segment segment;
-  private final @Nullable PurgeMark purgeMark;
+  private final long purgedBefore;
   private final AtomicBoolean gone = new AtomicBoolean();
   private volatile boolean inPlace;
 
-  CleanedSegment(
-      int interruptions, List<Segment> sources, Segment segment, @Nullable PurgeMark purgeMark) {
+  CleanedSegment(int interruptions, List<Segment> sources, Segment segment, long purgedBefore) {
     this.interruptions = interruptions;
     this.sources = sources;
     this.segment = segment;
-    this.purgeMark = purgeMark;
+    this.purgedBefore = purgedBefore;
   }
 
   /** The log's count of interruptions when the compaction began. */
@@ -37,9 +35,9 @@ final class CleanedSegment {
     return segment;
   }
 
-  /** The log's next mark, which is prepared on the disk; null if nothing was purged. */
-  @Nullable PurgeMark purgeMark() {
-    return purgeMark;
+  /** See {@link SegmentCopy#purgedBefore}. */
+  long purgedBefore() {
+    return purgedBefore;
   }
 
   /** True for one caller only, which then owns the segment. */

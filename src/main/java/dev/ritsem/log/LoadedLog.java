@@ -24,4 +24,5 @@ record LoadedLog(
     long closedUpTo,
     TransactionIndexChecksums transactionChecksums,
     long replayFrom,
-    SetAsideRecords setAside) {}
+    SetAsideRecords setAside,
+    PurgeMarkFile purgeMarkFile) {}

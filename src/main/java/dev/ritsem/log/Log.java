@@ -160,9 +160,7 @@ public final class Log implements Checkpointed {
           config.hasKeyIndex()
               ? KeyRuns.open(disk, directory, loaded.logEndOffset(), loaded.epochs()::epochAt)
               : null;
-      LogPurges purges =
-          LogPurges.load(
-              new PurgeMarkFile(disk, directory, id), loaded, config.compacts(), clock.nowMs());
+      LogPurges purges = LogPurges.load(loaded, state.manifest(), config.compacts(), clock.nowMs());
       return new Log(disk, directory, id, config, clock, state, loaded, purges, keyRuns);
     } catch (IOException e) {
       throw new LogIoException("open the log in", directory, e);

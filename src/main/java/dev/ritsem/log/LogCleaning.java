@@ -72,7 +72,6 @@ public final class LogCleaning {
             log.published(),
             log.config(),
             ActiveProducers.of(producers),
-            purges,
             interruptions.get()),
         target,
         limits,
@@ -94,9 +93,9 @@ public final class LogCleaning {
       return false;
     }
     try {
-      PurgeMark purgeMark = cleaned.purgeMark();
-      if (purgeMark != null) {
-        purges.installPrepared(purgeMark);
+      if (cleaned.purgedBefore() > 0) {
+        long offset = Math.max(purges.mark().offset(), cleaned.purgedBefore());
+        purges.set(purges.mark().next(offset, cleaned.segment().sizeInBytes(), log.nowMs()));
       }
       chain.replace(sources, cleaned.segment(), log.config(), log.nowMs());
       for (Segment source : sources.subList(1, sources.size())) {
@@ -141,7 +140,7 @@ public final class LogCleaning {
   private void replaceMark(PurgeMark next) {
     interrupt();
     try {
-      purges.replace(next);
+      purges.setDurably(next);
     } catch (IOException e) {
       throw log.breakDown("the purge mark could not be written", e);
     }

@@ -41,7 +41,6 @@ public final class LogCompaction implements LogWork {
   private final PublishedView view;
   private final LogConfig config;
   private final ActiveProducers producers;
-  private final LogPurges purges;
   private final CleanableLog target;
   private final CleanerLimits limits;
   private final boolean deletionsExpire;
@@ -65,7 +64,6 @@ public final class LogCompaction implements LogWork {
       PublishedView view,
       LogConfig config,
       ActiveProducers producers,
-      LogPurges purges,
       int interruptions) {}
 
   LogCompaction(
@@ -79,7 +77,6 @@ public final class LogCompaction implements LogWork {
     this.view = source.view();
     this.config = source.config();
     this.producers = source.producers();
-    this.purges = source.purges();
     this.interruptions = source.interruptions();
     this.target = target;
     this.limits = limits;
@@ -228,25 +225,10 @@ public final class LogCompaction implements LogWork {
     bytesAfter += copying.target().sizeInBytes();
     CleanedSegment cleaned =
         new CleanedSegment(
-            interruptions, copying.sources(), copying.target(), preparePurgeMark(copying));
+            interruptions, copying.sources(), copying.target(), copying.purgedBefore());
     replacing = cleaned;
     copy = null;
     return new Commit(current -> current.cleaning().replace(cleaned), bytes);
-  }
-
-  /** Returns null if the copy has purged nothing. */
-  private @Nullable PurgeMark preparePurgeMark(SegmentCopy copied) throws IOException {
-    if (copied.purgedBefore() == 0) {
-      return null;
-    }
-    PurgeMark last = log.published().purgeMark();
-    PurgeMark next =
-        last.next(
-            Math.max(last.offset(), copied.purgedBefore()),
-            copied.target().sizeInBytes(),
-            log.nowMs());
-    purges.prepare(next);
-    return next;
   }
 
   /** What has taken its place is to stay there before anything builds on it. */

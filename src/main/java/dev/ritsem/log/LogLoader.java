@@ -107,7 +107,7 @@ final class LogLoader {
     forceTransactionsFrom(rebuiltFrom);
     transactionChecksums.noteUnknown(segments, rebuiltFrom);
     producers.expire(nowMs, config.producerIdExpirationMs());
-    return loaded(producers, replayFrom);
+    return loaded(producers, replayFrom, files);
   }
 
   /**
@@ -143,7 +143,8 @@ final class LogLoader {
     }
   }
 
-  private LoadedLog loaded(ProducerStates producers, long replayFrom) throws IOException {
+  private LoadedLog loaded(ProducerStates producers, long replayFrom, PartitionFiles files)
+      throws IOException {
     long logStartOffset = Math.max(state.logStartOffset(), firstReadable());
     // An epoch that begins at the log end has no records yet and is kept.
     epochs = epochs.truncatedTo(logEndOffset + 1);
@@ -173,7 +174,8 @@ final class LogLoader {
         closedUpTo(),
         transactionChecksums,
         replayFrom,
-        setAside);
+        setAside,
+        new PurgeMarkFile(disk, directory, files.namesEndingIn(PurgeMarkFile.SUFFIX)));
   }
 
   /**

@@ -21,16 +21,16 @@ final class LogPurges {
   }
 
   /**
-   * Reads the mark. If its file is lost or damaged, or Kafka has written the log, any offset
-   * without a record may have been purged.
+   * Reads the mark. If its file is lost, or the log has no manifest because Kafka has written to
+   * it, any offset without a record may have been purged.
    */
-  static LogPurges load(PurgeMarkFile file, LoadedLog log, boolean compacts, long nowMs)
+  static LogPurges load(LoadedLog log, LogManifest manifest, boolean compacts, long nowMs)
       throws IOException {
-    boolean exists = file.exists();
-    if (!exists && !compacts) {
+    PurgeMarkFile file = log.purgeMarkFile();
+    if (!file.exists() && !compacts) {
       return new LogPurges(file, PurgeMark.NONE);
     }
-    Optional<PurgeMark> stored = exists ? file.read() : Optional.empty();
+    Optional<PurgeMark> stored = manifest.flushedOffset() > 0 ? file.read() : Optional.empty();
     if (stored.isPresent()) {
       return new LogPurges(file, stored.get());
     }
@@ -82,20 +82,15 @@ final class LogPurges {
     return mark;
   }
 
-  /** Stores the mark that a compacted segment needs. For the compaction's thread; blocks. */
-  void prepare(PurgeMark next) throws IOException {
-    file.prepare(next);
-  }
-
-  /** Takes the prepared mark, just before its segment is swapped in. */
-  void installPrepared(PurgeMark next) throws IOException {
-    file.installPrepared();
+  /** Takes another mark, before the swap that it describes. */
+  void set(PurgeMark next) throws IOException {
+    file.write(next);
     mark = next;
   }
 
-  /** Takes another mark. Blocks. */
-  void replace(PurgeMark next) throws IOException {
-    file.writeDurably(next);
-    mark = next;
+  /** Takes another mark, before the appends that it describes. Blocks. */
+  void setDurably(PurgeMark next) throws IOException {
+    set(next);
+    file.force();
   }
 }

@@ -130,6 +130,11 @@ public final class PartitionFiles {
     return snapshots;
   }
 
+  /** The names of the files with a suffix, in order. */
+  List<String> namesEndingIn(String suffix) {
+    return byName.keySet().stream().filter(name -> name.endsWith(suffix)).sorted().toList();
+  }
+
   boolean has(long baseOffset, String suffix) {
     return find(baseOffset, suffix) != null;
   }

@@ -7,6 +7,7 @@ import dev.ritsem.log.CleanerLimits;
 import dev.ritsem.log.Compactions;
 import dev.ritsem.log.Log;
 import dev.ritsem.log.LogCompaction;
+import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.OpenState;
 import dev.ritsem.log.PurgeMark;
 import dev.ritsem.log.SimulatedDisk;
@@ -44,7 +45,6 @@ class PurgedLogReplicationTest {
 
   private static final TopicIdPartition ID = new TopicIdPartition(new TopicId(7, 7), "topic", 0);
   private static final Path DIRECTORY = Path.of("/data/topic-0");
-  private static final Path MARK = DIRECTORY.resolve("purge-mark");
   private static final LogConfig CONFIG =
       LogConfig.defaults().with(TopicSettings.CLEANUP_POLICY, List.of("compact"));
   private static final int ALL = 1_000;
@@ -155,19 +155,19 @@ class PurgedLogReplicationTest {
   }
 
   @Test
-  void aLostOrDamagedMarkIsDerivedFromTheRecords() throws IOException {
+  void aLostOrAmbiguousMarkIsDerivedFromTheRecords() {
     missTombstone();
     leader.purge();
     PurgeMark stored = leader.log.view().purgeMark();
 
-    leader.disk.lose(MARK);
+    leader.disk.files().stream()
+        .filter(file -> file.toString().endsWith(".purged"))
+        .forEach(leader.disk::lose);
     leader.restart();
     assertThat(leader.log.view().purgeMark().offset()).isEqualTo(stored.offset());
-    for (int position = 0; position < leader.disk.content(MARK).length; position++) {
-      leader.disk.corrupt(MARK, position);
-      leader.restart();
-      assertThat(leader.log.view().purgeMark().offset()).isEqualTo(stored.offset());
-    }
+    leader.disk.put(DIRECTORY.resolve("0-0.purged"), new byte[0]);
+    leader.restart();
+    assertThat(leader.log.view().purgeMark().offset()).isEqualTo(stored.offset());
 
     follower.follow(leader, ALL);
     assertThat(follower.keys()).containsExactly("kept");
@@ -178,12 +178,13 @@ class PurgedLogReplicationTest {
     missTombstone();
     List<SimulatedDisk> moments = new ArrayList<>();
     leader.log.flush();
+    LogManifest manifest = leader.log.integrity().manifest();
     leader.disk.beforeChange(() -> moments.add(leader.disk.copy()));
     leader.purge();
 
     for (SimulatedDisk disk : moments) {
-      Replica restarted = new Replica(disk);
-      Replica restored = new Replica(follower.disk.copy());
+      Replica restarted = new Replica(disk, OpenState.UNKNOWN.with(manifest, 0));
+      Replica restored = new Replica(follower.disk.copy(), OpenState.UNKNOWN);
       restored.follow(restarted, ALL);
       assertThat(restored.keys()).containsExactly("kept");
     }
@@ -231,12 +232,12 @@ class PurgedLogReplicationTest {
     private Log log;
 
     Replica() {
-      this(new SimulatedDisk());
+      this(new SimulatedDisk(), OpenState.UNKNOWN);
     }
 
-    Replica(SimulatedDisk disk) {
+    Replica(SimulatedDisk disk, OpenState state) {
       this.disk = disk;
-      this.log = Log.open(disk, DIRECTORY, ID, CONFIG, clock, OpenState.UNKNOWN);
+      this.log = Log.open(disk, DIRECTORY, ID, CONFIG, clock, state);
     }
 
     void restart() {
@@ -249,7 +250,8 @@ class PurgedLogReplicationTest {
               ID,
               CONFIG,
               clock,
-              new OpenState(false, log.recoveryPoint(), 0, log.highWatermark()));
+              new OpenState(false, log.recoveryPoint(), 0, log.highWatermark())
+                  .with(log.integrity().manifest(), 0));
     }
 
     void put(String key, @Nullable String value) {

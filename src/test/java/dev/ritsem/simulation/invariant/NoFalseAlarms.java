@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 public final class NoFalseAlarms implements Invariant {
 
   private static final Pattern ALARM =
-      Pattern.compile("are damaged|damaged records|lacks the committed|has lost|are lost|accept-data-loss");
+      Pattern.compile(
+          "are damaged|damaged records|lacks the committed|has lost|are lost|accept-data-loss");
 
   private boolean lossIsPossible;
 

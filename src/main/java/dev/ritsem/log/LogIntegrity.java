@@ -187,6 +187,17 @@ public final class LogIntegrity {
     return patches;
   }
 
+  /**
+   * Gives up the records that patches still lack, and aborts the transactions that were open there.
+   * Blocks.
+   *
+   * @param lost the first ones of {@link #patches}
+   * @return the patches to apply; the ranges that they leave out need another round
+   */
+  public List<SegmentPatch> discard(List<SegmentPatch> lost) {
+    return new DamageDiscard(disk, log).of(lost);
+  }
+
   void replayedAcross(long damagedSegment) {
     replayFrom = Math.min(replayFrom, damagedSegment);
   }

@@ -106,18 +106,25 @@ final class LogLoader {
             .upTo(logEndOffset, files.snapshots());
     forceTransactionsFrom(rebuiltFrom);
     transactionChecksums.noteUnknown(segments, rebuiltFrom);
+    for (String name : files.namesEndingIn(LogFileNames.REPLAY)) {
+      Removal.delete(disk, directory.resolve(name));
+    }
     producers.expire(nowMs, config.producerIdExpirationMs());
     return loaded(producers, replayFrom, files);
   }
 
   /**
    * Removes the snapshots and transaction indexes that were computed while a segment was damaged.
-   * It is repaired by now, or the replay must meet the damage again.
+   * It is repaired by now, or the replay must meet the damage again. The same goes for a segment
+   * that has got new abort markers.
    *
    * @return base of the first segment whose transactions have to be indexed again
    */
   private long forgetStateAcrossDamage(PartitionFiles files) throws IOException {
     long from = state.manifest().replayFrom();
+    for (String name : files.namesEndingIn(LogFileNames.REPLAY)) {
+      from = Math.min(from, LogFileNames.offset(name, LogFileNames.REPLAY).orElse(0));
+    }
     if (from == LogManifest.NO_REPLAY || segments.isEmpty()) {
       return Long.MAX_VALUE;
     }

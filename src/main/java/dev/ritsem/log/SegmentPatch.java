@@ -1,15 +1,20 @@
 package dev.ritsem.log;
 
+import dev.ritsem.log.UndecidedTransactions.Undecided;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.disk.Removal;
 import dev.ritsem.model.OffsetRange;
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -20,6 +25,7 @@ import java.util.zip.CRC32C;
  */
 public final class SegmentPatch {
   private static final String SUFFIX = ".patch" + LogFileNames.TEMPORARY;
+  private static final int NO_COORDINATOR_EPOCH = -1;
 
   private final Disk disk;
   private final Log log;
@@ -28,12 +34,23 @@ public final class SegmentPatch {
   private final Damage damage;
   private final Path file;
 
+  /** False for an intact batch that gives its place to an abort marker. */
+  private final boolean isOfDamage;
+
   /** The offset after the last collected batch. */
   private long endOffset;
 
   private long nextOffset;
   private int bytes;
   private boolean hasGaps;
+
+  /** Whether the batches were written for an accepted loss on another replica. */
+  private boolean hasSubstituteMarkers;
+
+  /** The first offset that {@link #skipRest} has given up. */
+  private long skippedFrom = Long.MAX_VALUE;
+
+  private boolean abortsTransactions;
 
   SegmentPatch(Disk disk, Log log, PublishedView view, Segment segment, Damage damage) {
     this.disk = disk;
@@ -42,8 +59,15 @@ public final class SegmentPatch {
     this.segment = segment;
     this.damage = damage;
     this.file = LogFileNames.file(log.directory(), damage.offsets().from(), SUFFIX);
-    this.endOffset = damage.offsets().from();
-    this.nextOffset = Math.max(endOffset, view.logStartOffset());
+    this.isOfDamage = segment.health().damage().contains(damage);
+    clear();
+  }
+
+  /** Forgets the collected batches. */
+  void clear() {
+    endOffset = damage.offsets().from();
+    nextOffset = Math.max(endOffset, log.logStartOffset());
+    bytes = 0;
   }
 
   /** The damaged offsets. */
@@ -56,6 +80,11 @@ public final class SegmentPatch {
     return nextOffset;
   }
 
+  /** The offsets that are still needed. */
+  OffsetRange missing() {
+    return new OffsetRange(Math.min(nextOffset, damage.offsets().to()), damage.offsets().to());
+  }
+
   public int sizeInBytes() {
     return bytes;
   }
@@ -66,14 +95,22 @@ public final class SegmentPatch {
 
   /**
    * Whether a complete patch can be applied. Replicas compact independently: with batches that were
-   * compacted further or less far than their neighbours, deleted values could return.
+   * compacted further or less far than their neighbours, deleted values could return. And a replica
+   * that has aborted transactions for an accepted loss may also have changed batches outside of
+   * this range.
    */
   public boolean fits() {
     int damagedBytes = damage.endPosition() - damage.position();
     // A larger patch shows that this log was compacted once, whatever the topic's policy is now.
     boolean isUncompacted =
         !log.config().compacts() && !hasGaps && (bytes < damagedBytes || !segment.isSizeKnown());
-    return bytes == damagedBytes || damage.offsets().size() == 0 || isUncompacted;
+    return (bytes == damagedBytes || damage.offsets().size() == 0 || isUncompacted)
+        && !hasSubstituteMarkers;
+  }
+
+  /** Whether the size of the batches does not rule out that their source was compacted less. */
+  boolean mayBeCompactedLess() {
+    return !isComplete() || bytes > damage.endPosition() - damage.position();
   }
 
   /**
@@ -96,6 +133,8 @@ public final class SegmentPatch {
       if (batch.baseOffset() >= damage.offsets().to()) {
         nextOffset = damage.offsets().to();
       } else {
+        hasSubstituteMarkers |=
+            batch.isControl() && batch.maxTimestamp() == RecordBatch.NO_TIMESTAMP;
         endOffset = batch.nextOffset();
         nextOffset = endOffset;
         at += batch.sizeInBytes();
@@ -118,9 +157,44 @@ public final class SegmentPatch {
 
   /**
    * Gives up the records that are still missing: readers pass over them as if they were compacted.
+   *
+   * @param aborted get abort markers at the last offsets. Unlike those of a coordinator, they have
+   *     no timestamp
    */
-  public void skipRest() {
-    nextOffset = damage.offsets().to();
+  void skipRest(List<Undecided> aborted) {
+    if (isComplete()) {
+      return;
+    }
+    skippedFrom = endOffset;
+    abortsTransactions = !aborted.isEmpty();
+    long offset = damage.offsets().to() - aborted.size();
+    if (endOffset < offset) {
+      write(emptyBatch(offset));
+    }
+    for (Undecided transaction : aborted) {
+      ByteBuffer marker =
+          BatchBuilder.endTransaction(
+              ControlRecordType.ABORT,
+              NO_COORDINATOR_EPOCH,
+              transaction.producerId(),
+              transaction.producerEpoch(),
+              RecordBatch.NO_TIMESTAMP);
+      RecordBatch.at(marker, marker.position()).assign(offset, epochs.epochAt(offset));
+      write(marker);
+      offset++;
+    }
+    endOffset = offset;
+    nextOffset = offset;
+  }
+
+  /** Reads the headers of the collected batches. */
+  void forEachBatch(Consumer<RecordBatch> reader) throws IOException {
+    try (DiskFile patch = disk.open(file)) {
+      BatchScanner batches = SegmentLookup.scanner(patch, 0, bytes);
+      while (batches.next()) {
+        reader.accept(batches.batch());
+      }
+    }
   }
 
   private void write(ByteBuffer batches) {
@@ -137,7 +211,7 @@ public final class SegmentPatch {
   public boolean isCurrent(Log current) {
     return current == log
         && log.published().segments().contains(segment)
-        && segment.health().damage().contains(damage);
+        && (!isOfDamage || segment.health().damage().contains(damage));
   }
 
   /**
@@ -149,8 +223,13 @@ public final class SegmentPatch {
     Path records = segment.file().path();
     try {
       KeyIndex keys = log.keyIndex();
-      if (keys != null && endOffset < damage.offsets().to()) {
-        keys.truncateTo(endOffset);
+      long lostFrom = Math.min(skippedFrom, endOffset);
+      if (keys != null && lostFrom < damage.offsets().to()) {
+        keys.truncateTo(lostFrom);
+      }
+      if (abortsTransactions || hasSubstituteMarkers) {
+        disk.open(LogFileNames.file(log.directory(), segment.baseOffset(), LogFileNames.REPLAY))
+            .close();
       }
       Removal.delete(disk, segment.offsetIndex().file().path());
       Removal.delete(disk, segment.timeIndex().file().path());
@@ -162,8 +241,11 @@ public final class SegmentPatch {
       }
       Removal.delete(disk, file);
       disk.forceDirectory(log.directory());
-      if (damage.position() == 0 && damage.endPosition() == segment.sizeInBytes()) {
-        // The checksum may be that of damaged headers, which a compaction has copied.
+      if (skippedFrom < Long.MAX_VALUE
+          || hasSubstituteMarkers
+          || (damage.position() == 0 && damage.endPosition() == segment.sizeInBytes())) {
+        // The checksum is that of other batches, or of damaged headers that a compaction has
+        // copied.
         segment.setChecksum(Segment.UNKNOWN_CHECKSUM);
       }
     } catch (IOException e) {
@@ -194,7 +276,7 @@ public final class SegmentPatch {
       FileRanges.copy(old, 0, damage.position(), target, 0);
       long end = FileRanges.copy(patch, 0, bytes, target, damage.position());
       if (endOffset < damage.offsets().to()) {
-        ByteBuffer empty = emptyBatch();
+        ByteBuffer empty = emptyBatch(damage.offsets().to());
         int count = empty.remaining();
         target.write(empty, end);
         end += count;
@@ -209,7 +291,7 @@ public final class SegmentPatch {
    * A batch without records for the offsets that are still missing, as compaction leaves them: the
    * segment keeps its end.
    */
-  private ByteBuffer emptyBatch() {
+  private ByteBuffer emptyBatch(long upToOffset) {
     long offset = endOffset;
     ByteBuffer batch =
         ByteBuffer.allocate(RecordBatch.HEADER_BYTES)
@@ -218,7 +300,7 @@ public final class SegmentPatch {
                 RecordBatch.LENGTH_AT, RecordBatch.HEADER_BYTES - RecordBatch.LOG_OVERHEAD_BYTES)
             .putInt(RecordBatch.PARTITION_LEADER_EPOCH_AT, epochs.epochAt(offset))
             .put(RecordBatch.MAGIC_AT, RecordBatch.MAGIC_V2)
-            .putInt(RecordBatch.LAST_OFFSET_DELTA_AT, (int) (damage.offsets().to() - 1 - offset))
+            .putInt(RecordBatch.LAST_OFFSET_DELTA_AT, (int) (upToOffset - 1 - offset))
             .putLong(RecordBatch.BASE_TIMESTAMP_AT, RecordBatch.NO_TIMESTAMP)
             .putLong(RecordBatch.MAX_TIMESTAMP_AT, RecordBatch.NO_TIMESTAMP)
             .putLong(RecordBatch.PRODUCER_ID_AT, RecordBatch.NO_PRODUCER_ID)

@@ -99,7 +99,8 @@ class DamageToolsTest {
 
     assertThat(run("elect lost:0 --accept-data-loss").out())
         .isEqualTo(
-            "lost-0: accepted the loss: no available replica has an intact copy of offset 4.\n");
+            "lost-0: accepted the loss: no available replica has an intact copy of offset 4.\n"
+                + "Transactions that were open at damaged offsets are aborted, and keys whose tombstones were there may return.\n");
 
     Patience.awaitAsserted(
         () ->

@@ -171,8 +171,7 @@ class KeyIndexTest extends LogFixture {
     SegmentPatch patch =
         new SegmentPatch(disk, log, log.published(), segment, segment.health().damage().get(0));
 
-    patch.skipRest();
-    new LogRepair.Patch(List.of(patch)).run(log);
+    new LogRepair.Patch(log.integrity().discard(List.of(patch))).run(log);
     closeAndReopen();
 
     assertEqualsModel();

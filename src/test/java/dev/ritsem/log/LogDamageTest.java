@@ -789,8 +789,7 @@ class LogDamageTest extends LogFixture {
     readUntilError();
     SegmentPatch patch = log.integrity().patches().get(0);
 
-    patch.skipRest();
-    reopenAfter(() -> new LogRepair.Patch(List.of(patch)).run(log));
+    reopenAfter(() -> new LogRepair.Patch(log.integrity().discard(List.of(patch))).run(log));
 
     assertThat(log.integrity().isSuspect()).isFalse();
     assertThat(records(log.view().read(0, 200, true, RECORDS).records()).get(0).offset()).isOne();

@@ -55,7 +55,8 @@ public final class ElectCommand extends InsightCommand {
       description =
           "Give up acknowledged records. A leaderless partition elects the best available "
               + "replica, even if it is missing records. A partition with a leader skips damaged "
-              + "offsets that have no intact copy, lets followers set aside records that the "
+              + "offsets that have no intact copy, aborts the transactions that were open there, "
+              + "lets followers set aside records that the "
               + "leader is missing, and stops reporting a lost log tail.")
   private boolean lossAccepted;
 
@@ -134,6 +135,11 @@ public final class ElectCommand extends InsightCommand {
                         losses.isEmpty()
                             ? " of any damaged records that cannot be repaired"
                             : ": " + String.join("; ", losses)));
+    if (!result.accepted().isEmpty()) {
+      out()
+          .println(
+              "Transactions that were open at damaged offsets are aborted, and keys whose tombstones were there may return.");
+    }
     result.refused().forEach((partition, error) -> out().printf("%s: %s%n", partition, error));
     out().flush();
   }

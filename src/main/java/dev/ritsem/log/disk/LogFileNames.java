@@ -17,6 +17,9 @@ public final class LogFileNames {
   /** Suffix of a file of the key index, which only Ritsem has. */
   public static final String KEY_RUN = ".keys";
 
+  /** Suffix of an empty file that demands a replay of the transactions from its offset on. */
+  public static final String REPLAY = ".replay";
+
   /** Suffix of a deleted file that remains for a while. */
   public static final String DELETED = ".deleted";
 

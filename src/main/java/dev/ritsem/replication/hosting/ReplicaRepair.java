@@ -55,6 +55,8 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
 
   private record Copied(Progress progress) implements Command {}
 
+  private record Discarded(List<SegmentPatch> patches) implements Command {}
+
   private record LeaderRead(long fromOffset, ByteBuffer batches) implements Command {}
 
   private record ReadTimedOut(CompletableFuture<ByteBuffer> read) implements Command {}
@@ -114,6 +116,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Copied.class, this::onCopied)
+        .onMessage(Discarded.class, discarded -> apply(discarded.patches()))
         .onMessage(LeaderRead.class, this::onLeaderRead)
         .onMessage(ReadTimedOut.class, this::onReadTimedOut)
         .onMessage(Ended.class, this::onEnded)
@@ -204,28 +207,41 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
             one.sizeInBytes());
         usable.add(one);
         restored.add(one.offsets());
-      } else if (intactLeader() == null && isLossAccepted(one.offsets())) {
-        logger.warn(
-            "{}: discarding the damaged offsets {} because an operator accepted the data" + " loss",
-            replica.id().topicPartition(),
-            new OffsetRange(one.nextOffset(), Math.max(one.nextOffset(), one.offsets().to())));
-        one.skipRest();
-        usable.add(one);
       } else {
         contradicted |= one.isComplete();
       }
     }
     if (!usable.isEmpty()) {
-      return finish(
-          new LogRepair.Patch(usable),
-          patches.stream().filter(one -> !usable.contains(one)).toList());
+      return apply(usable);
+    }
+    List<SegmentPatch> lost =
+        patches.stream().takeWhile(one -> isLossAccepted(one.offsets())).toList();
+    if (!lost.isEmpty()) {
+      getContext()
+          .pipeToSelf(
+              CompletableFuture.supplyAsync(
+                  () -> log.integrity().discard(lost), parts.blockingIo()),
+              (ready, fault) -> fault == null ? new Discarded(ready) : new Ended(false, fault));
+      return this;
     }
     return contradicted ? readLeader(log.tiering().verifiedUpTo()) : finish(null, patches);
   }
 
+  private Behavior<Command> apply(List<SegmentPatch> usable) {
+    return finish(
+        usable.isEmpty() ? null : new LogRepair.Patch(usable),
+        patches.stream().filter(one -> !usable.contains(one)).toList());
+  }
+
+  /**
+   * Only the leader discards records. The followers copy the result, so that all logs are equal.
+   */
   private boolean isLossAccepted(OffsetRange offsets) {
     PartitionRegistration partition = registration();
-    LogReport report = partition == null ? null : partition.recovery().reportOf(parts.self());
+    LogReport report =
+        partition == null || !partition.isLedBy(parts.self())
+            ? null
+            : partition.recovery().reportOf(parts.self());
     return report != null
         && report.lossAccepted()
         && report.damaged().stream()
@@ -258,7 +274,7 @@ final class ReplicaRepair extends AbstractBehavior<ReplicaRepair.Command> {
     }
     if (offset >= readUpTo) {
       logger.warn(
-          "{}: the other replicas are compacted differently; copying the whole log from broker {}",
+          "{}: the records of the other replicas do not fit into this log; copying the whole log from broker {}",
           replica.id().topicPartition(),
           leader);
       patches.forEach(one -> restored.add(one.offsets()));

@@ -1,0 +1,140 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.CorruptFileException;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.producer.ProducerListing;
+import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerStates;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the transactions that are open where the damaged ranges of a log begin. Blocks. */
+final class UndecidedTransactions {
+
+  /**
+   * An open transaction.
+   *
+   * @param lastBatch null if it is deleted, offloaded to tiered storage, or part of a patch
+   */
+  record Undecided(long producerId, short producerEpoch, @Nullable LastBatch lastBatch) {}
+
+  /** Where the newest batch of a transaction is. */
+  record LastBatch(Segment segment, Damage range) {}
+
+  private final Disk disk;
+  private final Log log;
+  private final PublishedView view;
+  private final Map<Long, Undecided> byProducer = new TreeMap<>();
+
+  /** The batches below this offset are accounted for; -1 before the first range. */
+  private long readUpTo = -1;
+
+  UndecidedTransactions(Disk disk, Log log) {
+    this.disk = disk;
+    this.log = log;
+    this.view = log.published();
+  }
+
+  /**
+   * The transactions that are open after the batches of a patch, those without a last batch first.
+   * Patches come in the order of their offsets, and an incomplete one must end these transactions.
+   */
+  List<Undecided> after(SegmentPatch patch) throws IOException {
+    long upTo = patch.offsets().from();
+    if (readUpTo < 0) {
+      readUpTo = beginAtSnapshot(upTo);
+    }
+    for (int i = view.floor(readUpTo); i <= view.floor(upTo); i++) {
+      read(view.segments().get(i), upTo);
+    }
+    patch.forEachBatch(batch -> add(batch, null));
+    List<Undecided> open =
+        byProducer.values().stream()
+            .sorted(Comparator.comparing(one -> one.lastBatch() != null))
+            .toList();
+    if (!patch.isComplete()) {
+      byProducer.clear();
+    }
+    readUpTo = patch.offsets().to();
+    return open;
+  }
+
+  /** Returns the offset from which on the records must be read. */
+  private long beginAtSnapshot(long upTo) throws IOException {
+    for (long offset :
+        PartitionFiles.snapshots(disk, log.directory()).headSet(upTo, true).descendingSet()) {
+      ProducerStates producers = readSnapshot(offset);
+      if (producers != null) {
+        long from = offset;
+        for (ProducerListing producer : producers.listing()) {
+          if (producer.transactionFirstOffset() >= 0) {
+            from = Math.min(from, producer.transactionFirstOffset());
+            open(producer.producerId(), producer.producerEpoch(), null);
+          }
+        }
+        return from;
+      }
+    }
+    return 0;
+  }
+
+  private @Nullable ProducerStates readSnapshot(long offset) throws IOException {
+    Path file = LogFileNames.file(log.directory(), offset, LogFileNames.PRODUCER_SNAPSHOT);
+    ProducerStates producers = new ProducerStates(log.id().topicPartition());
+    try {
+      ProducerSnapshotFile.read(disk, file).forEach(producers::restore);
+      return producers;
+    } catch (NoSuchFileException | CorruptFileException unusable) {
+      return null;
+    }
+  }
+
+  private void read(Segment segment, long upTo) throws IOException {
+    long replaceableFrom = Math.max(view.logStartOffset(), view.copiedUpTo());
+    DiskFile file = segment.file().acquire();
+    try {
+      BatchScanner batches =
+          segment.scanner(file, 0, segment.sizeInBytes(), ScanBuffer.ofThisThread());
+      while (batches.next() && batches.batch().baseOffset() < upTo) {
+        RecordBatch batch = verified(segment, batches);
+        if (batch.baseOffset() >= readUpTo) {
+          OffsetRange offsets = new OffsetRange(batch.baseOffset(), batch.nextOffset());
+          Damage range = new Damage(offsets, batches.position(), batches.endPosition());
+          add(batch, offsets.from() >= replaceableFrom ? new LastBatch(segment, range) : null);
+        }
+      }
+    } finally {
+      segment.file().release();
+    }
+  }
+
+  private static RecordBatch verified(Segment segment, BatchScanner batches) throws IOException {
+    if (!batches.hasValidChecksum()) {
+      segment.health().suspect();
+      throw new CorruptFileException(segment.file().path(), "a batch has a wrong checksum");
+    }
+    return batches.batch();
+  }
+
+  private void add(RecordBatch batch, @Nullable LastBatch place) {
+    if (batch.isControl()) {
+      byProducer.remove(batch.producerId());
+    } else if (batch.isTransactional()) {
+      open(batch.producerId(), batch.producerEpoch(), place);
+    }
+  }
+
+  private void open(long producerId, short producerEpoch, @Nullable LastBatch place) {
+    byProducer.put(producerId, new Undecided(producerId, producerEpoch, place));
+  }
+}

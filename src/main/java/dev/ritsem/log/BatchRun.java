@@ -74,7 +74,7 @@ record BatchRun(
   /** Whether both runs can be right. Bytes between them had at least one offset. */
   boolean mayPrecede(BatchRun later) {
     return nextOffset + (touches(later) ? 0 : 1) <= later.baseOffset
-        && (lastEpoch <= later.firstEpoch || later.firstEpoch == LeaderEpochs.UNKNOWN_EPOCH);
+        && lastEpoch <= later.firstEpoch;
   }
 
   boolean isConfirmed() {

@@ -3,7 +3,9 @@ package dev.ritsem.log;
 import dev.ritsem.log.BatchRun.Evidence;
 import dev.ritsem.record.RecordBatch;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +26,16 @@ final class BatchRuns {
   private final long segmentBase;
   private final SegmentBounds bounds;
   private final List<BatchRun> runs = new ArrayList<>();
+  private final List<BatchRun> enclosed = new ArrayList<>();
 
   /** The offset at which the next batch begins if the log has no gap there. */
   private long expectedOffset;
 
-  /** False if damage or a gap may hide offsets that {@link #expectedOffset} does not count. */
-  private boolean isCountExact = true;
+  /** Whether damage may hide records that {@link #expectedOffset} does not count. */
+  private boolean mayLackRecords;
+
+  /** Whether a batch may have followed a real gap, which that offset does not count either. */
+  private boolean mayLackGap;
 
   /** How many of the last runs touch each other, in the order of their offsets. */
   private int inOrder;
@@ -42,11 +48,13 @@ final class BatchRuns {
 
   /** In the order of their positions. */
   List<BatchRun> list() {
-    return List.copyOf(runs);
+    return Stream.concat(runs.stream(), enclosed.stream())
+        .sorted(Comparator.comparingInt(BatchRun::position))
+        .toList();
   }
 
   boolean isFull() {
-    return runs.size() >= RUNS_MAX;
+    return runs.size() + enclosed.size() >= RUNS_MAX;
   }
 
   /** Lets the header at a position confirm the run before it; returns the offset it should have. */
@@ -55,7 +63,8 @@ final class BatchRuns {
     if (last != null && !last.isContradicted()) {
       runs.set(runs.size() - 1, last.with(Evidence.CONFIRMED));
       expectedOffset = last.nextOffset();
-      isCountExact = true;
+      mayLackRecords = false;
+      mayLackGap = false;
     }
     return expectedOffset;
   }
@@ -63,26 +72,35 @@ final class BatchRuns {
   /** Adds a visited batch with a valid checksum. */
   void add(RecordBatch batch, int position) {
     Evidence evidence = evidenceFor(batch, position);
-    isCountExact = evidence == Evidence.CONFIRMED;
+    mayLackGap |= evidence == Evidence.NONE;
     expectedOffset += batch.lastOffsetDelta() + 1L;
     add(batch, position, evidence);
   }
 
-  /** Adds a batch that may be part of a record's value, and not a batch of this log. */
-  void addEnclosed(RecordBatch batch, int position) {
-    add(batch, position, Evidence.CONTRADICTED);
+  /**
+   * Notes a batch that may be part of a record's value, if it could also be a committed batch.
+   *
+   * @return whether it could
+   */
+  boolean addEnclosed(RecordBatch batch, int position) {
+    boolean mayBeKept =
+        bounds.allow(batch, segmentBase) && batch.baseOffset() < bounds.keptOffset();
+    if (mayBeKept) {
+      enclosed.add(BatchRun.of(batch, position, Evidence.CONTRADICTED, false));
+    }
+    return mayBeKept;
   }
 
   /**
    * Counts a visited batch whose checksum is wrong.
    *
-   * @param isWhole whether its length is believed, so that it hides no other batch
+   * @param isWhole whether it is known to end where the next batch may begin
    */
   void addDamaged(RecordBatch header, boolean isWhole) {
     // The two fields agree unless one is damaged, or the batch is compacted.
     boolean hasCount = header.recordsCount() == header.lastOffsetDelta() + 1L;
     expectedOffset += hasCount ? header.recordsCount() : 0;
-    isCountExact &= hasCount && isWhole;
+    mayLackRecords |= !hasCount || !isWhole;
   }
 
   private Evidence evidenceFor(RecordBatch batch, int position) {
@@ -93,13 +111,18 @@ final class BatchRuns {
     }
     // In a closed segment, compaction may have removed that batch since.
     boolean isActive = bounds.endOffset() == SegmentBounds.OPEN_END;
-    if (isActive && isCountExact && expectedOffset < kept && kept <= batch.baseOffset()) {
+    if (isActive
+        && !mayLackRecords
+        && !mayLackGap
+        && expectedOffset < kept
+        && kept <= batch.baseOffset()) {
       return Evidence.CONTRADICTED;
     }
     boolean endsAsKnown =
         position + batch.sizeInBytes() == bounds.sizeInBytes()
             && (batch.nextOffset() == kept || batch.nextOffset() == bounds.endOffset());
-    return batch.baseOffset() == expectedOffset || endsAsKnown ? Evidence.CONFIRMED : Evidence.NONE;
+    boolean isCounted = !mayLackRecords && batch.baseOffset() == expectedOffset;
+    return isCounted || endsAsKnown ? Evidence.CONFIRMED : Evidence.NONE;
   }
 
   private @Nullable BatchRun runContinuedBy(RecordBatch header, int position) {

@@ -71,7 +71,9 @@ final class BatchSearch {
         hasLength
             ? endOfDamaged(header, position, statedEnd, expectedOffset)
             : nextBatch(position + 1, end);
-    runs.addDamaged(header, hasLength && next == statedEnd);
+    runs.addDamaged(
+        header,
+        (hasLength && next == statedEnd) || checksumOf(position, next) == header.storedCrc());
     return next;
   }
 
@@ -92,10 +94,9 @@ final class BatchSearch {
         return first;
       }
     }
-    for (int at = nextBatch(first, limit);
-        at < limit && !runs.isFull();
-        at = nextBatch(batches.endPosition(), limit)) {
-      runs.addEnclosed(batches.batch(), at);
+    int at = nextBatch(first, limit);
+    while (at < limit && !runs.addEnclosed(batches.batch(), at)) {
+      at = nextBatch(batches.endPosition(), limit);
     }
     return limit;
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The intact and the damaged parts of a segment. Checksums leave out base offsets and leader
@@ -97,10 +98,27 @@ final class DamageMap {
       runs.remove(runs.size() - 1);
     }
     if (!bounds.compacted() && !between(runs).isEmpty()) {
-      // Damage leaves room for a batch whose base offset is damaged too.
+      // Damage leaves room for batches whose base offset or position is wrong.
       runs.removeIf(run -> !run.isConfirmed());
+      return IntStream.range(0, runs.size())
+          .filter(index -> !liesBetweenGapAndDamage(runs, index))
+          .mapToObj(runs::get)
+          .toList();
     }
     return List.copyOf(runs);
+  }
+
+  /** Whether offsets without bytes are missing on one side of a run, and damage is on the other. */
+  private boolean liesBetweenGapAndDamage(List<BatchRun> runs, int index) {
+    BatchRun run = runs.get(index);
+    BatchRun before = index == 0 ? null : runs.get(index - 1);
+    BatchRun after = index == runs.size() - 1 ? null : runs.get(index + 1);
+    boolean followsDamage = run.position() > (before == null ? 0 : before.endPosition());
+    boolean precedesDamage =
+        run.endPosition() < (after == null ? bounds.sizeInBytes() : after.position());
+    boolean followsGap = run.baseOffset() > (before == null ? segmentBase : before.nextOffset());
+    boolean precedesGap = after != null && run.nextOffset() < after.baseOffset();
+    return followsDamage != precedesDamage && (followsDamage ? precedesGap : followsGap);
   }
 
   /** A wrong offset or epoch in the last batch would make this log win every election. */

@@ -25,8 +25,7 @@ record KnownEpochs(LeaderEpochs epochs, long certainUpTo, LeaderEpochs checkpoin
     int epoch = batch.partitionLeaderEpoch();
     return batch.baseOffset() < certainUpTo
         ? epochs.agreeWith(batch)
-        : epoch == LeaderEpochs.UNKNOWN_EPOCH
-            || (epoch >= epochs.epochAt(certainUpTo - 1) && epoch <= max);
+        : epoch >= epochs.epochAt(certainUpTo - 1) && epoch <= max;
   }
 
   /** Whether the epoch of a batch is not certain, and the checkpoint file has another one. */

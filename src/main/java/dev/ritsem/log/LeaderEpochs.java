@@ -143,12 +143,10 @@ final class LeaderEpochs {
     return new OffsetAndEpoch(endOffset, floor < 0 ? epoch : entries.get(floor).epoch());
   }
 
-  /** Whether a batch has the epoch in force at its offset, as far as either is known. */
+  /** Whether a batch has the epoch in force at its offset, if that is known. */
   boolean agreeWith(RecordBatch batch) {
     int epoch = epochAt(batch.baseOffset());
-    return epoch == UNKNOWN_EPOCH
-        || batch.partitionLeaderEpoch() == UNKNOWN_EPOCH
-        || batch.partitionLeaderEpoch() == epoch;
+    return epoch == UNKNOWN_EPOCH || batch.partitionLeaderEpoch() == epoch;
   }
 
   /** These epochs below an offset, and the other ones from there on. */

@@ -93,7 +93,8 @@ final class SegmentRecovery {
         }
         kept.add(withKnownEnd(damage));
       }
-      if (map.damage().isEmpty() && lacksKeptEnd(map.nextOffset())) {
+      boolean endsIntact = map.damage().stream().noneMatch(damage -> damage.endPosition() == bytes);
+      if (endsIntact && lacksKeptEnd(map.nextOffset())) {
         size += ManifestCheck.UNKNOWN_BYTES;
         kept.add(new Damage(new OffsetRange(map.nextOffset(), endOffset), bytes, size));
       }

@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class ExhaustiveRecoveryTest {
   private static final Path SEGMENT = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
+
+  /** Scaled down like the batches. */
+  private static final int SECTOR_BYTES = 8;
 
   enum Stop {
     /** The default: nothing was flushed, and the high watermark is in its checkpoint. */
@@ -81,7 +85,7 @@ class ExhaustiveRecoveryTest {
 
   /** 100,000 combinations for each way to stop. */
   @Test
-  @Tag("pre-merge")
+  @Tag("nightly")
   void manyRandomCombinationsOfDamage() {
     randomCombinations(100, 1_000);
   }
@@ -94,13 +98,16 @@ class ExhaustiveRecoveryTest {
           Random random = Seeds.random(Seeds.scramble(seed));
           for (Stop stop : Stop.values()) {
             List<StoppedLog> logs = StoppedLog.all(stop);
-            for (int i = 0; i < perSeed; i++) {
+            for (int i = 0; i < perSeed; ) {
               StoppedLog stopped = logs.get(i % logs.size());
               byte[] damaged = stopped.bytes;
               for (int faults = 1 + random.nextInt(4); faults > 0; faults--) {
                 damaged = damage(damaged, stopped, random);
               }
-              stopped.recover(damaged);
+              if (!stopped.hasExchangedBatch(damaged)) {
+                stopped.recover(damaged);
+                i++;
+              }
             }
           }
         });
@@ -117,8 +124,10 @@ class ExhaustiveRecoveryTest {
       case 4 -> Arrays.fill(bytes, at, at + count, (byte) 0);
       case 5 -> System.arraycopy(garbage(count, random), 0, bytes, at, count);
       case 6 -> {
-        // A misdirected write.
-        int from = random.nextInt(bytes.length - count + 1);
+        // A misdirected write moves bytes by whole sectors.
+        int first = at % SECTOR_BYTES;
+        int places = (bytes.length - count - first) / SECTOR_BYTES + 1;
+        int from = first + SECTOR_BYTES * random.nextInt(places);
         System.arraycopy(before, from, bytes, at, count);
       }
       case 7 -> bytes = Arrays.copyOf(bytes, at + 1);
@@ -187,6 +196,24 @@ class ExhaustiveRecoveryTest {
 
     private Log open(SimulatedDisk on, OpenState with) {
       return Log.open(on, DIRECTORY, ID, LogConfig.defaults(), clock, with);
+    }
+
+    /**
+     * Whether a misdirected write has put another valid batch under the offset of a batch. That is
+     * an intact log with other records, which only a comparison with other replicas can reveal.
+     */
+    boolean hasExchangedBatch(byte[] damaged) {
+      ByteBuffer buffer = ByteBuffer.wrap(damaged);
+      return IntStream.range(0, 3)
+          .filter(i -> RecordBatch.fits(buffer, positions.get(i)))
+          .anyMatch(
+              i -> {
+                RecordBatch batch = RecordBatch.at(buffer, positions.get(i));
+                return batch.baseOffset() == offsets.get(i)
+                    && batch.hasValidCrc()
+                    && batch.storedCrc()
+                        != RecordBatch.at(ByteBuffer.wrap(bytes), positions.get(i)).storedCrc();
+              });
     }
 
     /** Opens the log with these bytes in its segment; returns the number of batches it serves. */

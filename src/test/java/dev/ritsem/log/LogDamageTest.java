@@ -378,6 +378,49 @@ class LogDamageTest extends LogFixture {
     assertThat(disk.content(segment)).isEqualTo(intact);
   }
 
+  @Test
+  void aDamagedLengthThatEndsAtALaterBatchHidesOnlyThoseBefore() throws IOException {
+    Path segment = segments().get(0);
+    ByteBuffer bytes = ByteBuffer.wrap(disk.content(segment));
+    int size = RecordBatch.at(bytes, 0).sizeInBytes();
+    bytes.putInt(RecordBatch.LENGTH_AT, 3 * size - RecordBatch.LOG_OVERHEAD_BYTES);
+    disk.put(segment, bytes.put(RecordBatch.HEADER_BYTES + 3, (byte) 77).array());
+
+    run(log.integrity().verification(/* suspectOnly= */ false));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(0, 3));
+  }
+
+  @Test
+  void aCutSegmentThatIsAlsoDamagedLacksItsEnd() throws IOException {
+    Path segment = segments().get(0);
+    long end = log.published().endOffsetOf(0);
+    byte[] bytes = disk.content(segment);
+    int lastSize = fromTwin(end - 1).remaining();
+    bytes[RecordBatch.HEADER_BYTES + 3] ^= 1;
+    disk.killProcess();
+    disk.put(segment, Arrays.copyOf(bytes, bytes.length - lastSize));
+
+    log = open(new OpenState(false, 0, 0, RECORDS));
+
+    assertThat(log.integrity().damage())
+        .containsExactly(new OffsetRange(0, 1), new OffsetRange(end - 1, end));
+  }
+
+  @Test
+  void misplacedBatchesAtTheStartOfASegmentLeaveNoGap() throws IOException {
+    Path segment = segments().get(0);
+    byte[] intact = disk.content(segment);
+    int size = RecordBatch.at(ByteBuffer.wrap(intact), 0).sizeInBytes();
+    byte[] damaged = intact.clone();
+    System.arraycopy(intact, size, damaged, 0, 5 * size + 30);
+    disk.put(segment, damaged);
+
+    assertThat(readUntilError()).isZero();
+    repair();
+    assertThat(disk.content(segment)).isEqualTo(intact);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void bytesBehindAClosedSegmentAreSetAside(boolean whileClosed) throws IOException {

@@ -57,7 +57,7 @@ final class BatchCleaner {
     this.deleteHorizonMs = Clock.later(nowMs, deleteRetentionMs);
   }
 
-  /** Adds the aborted transactions that overlap the next segment. */
+  /** Adds aborted transactions, before their first batch with records is processed. */
   void expect(List<AbortedTransaction> touching) {
     transactions.expect(touching);
   }

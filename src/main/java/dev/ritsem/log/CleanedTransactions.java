@@ -15,11 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks transactions while the batches of a log are read in order: which batches were aborted, and
- * which markers have no batch left. Aborted transactions come from the transaction index, as for
- * readers.
+ * which markers have no batch left. Aborted transactions come from a {@link MarkerScan}.
  */
 final class CleanedTransactions {
-  /** Aborted transactions that begin later; each at most once per segment that it overlaps. */
+  /** Aborted transactions that begin later. */
   private final PriorityQueue<AbortedTransaction> ahead =
       new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
 
@@ -49,7 +48,7 @@ final class CleanedTransactions {
     private static final Marker IDLE = new Marker(true, null);
   }
 
-  /** Adds the aborted transactions that overlap the next segment. */
+  /** Adds aborted transactions, before their first batch with records is processed. */
   void expect(List<AbortedTransaction> touching) {
     ahead.addAll(touching);
   }

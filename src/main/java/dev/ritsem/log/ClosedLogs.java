@@ -63,7 +63,7 @@ public final class ClosedLogs {
     Path file = directory.resolve(FILE);
     try {
       if (valid) {
-        for (ClosedLog log : read(file, AtomicFile.readText(disk, file))) {
+        for (ClosedLog log : read(file, AtomicFile.readDerivedText(disk, file))) {
           if (hasItsRecords(disk, directory, log)) {
             closed.logs.put(log.id().topicPartition(), log);
           } else {

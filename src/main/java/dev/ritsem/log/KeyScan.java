@@ -16,6 +16,7 @@ final class KeyScan {
   private final CleanableLog target;
   private final OffsetMap newest;
   private final ByteBuffer buffer;
+  private final MarkerScan markers;
   private final CleanedTransactions transactions = new CleanedTransactions();
 
   /** The segment that is being read, or the next one. */
@@ -25,11 +26,12 @@ final class KeyScan {
   private boolean full;
   private boolean finished;
 
-  KeyScan(PublishedView view, CleanableLog target, OffsetMap newest, ByteBuffer buffer) {
+  KeyScan(PublishedView view, CleanableLog target, OffsetMap newest, SegmentCopy.Buffers buffers) {
     this.view = view;
     this.target = target;
     this.newest = newest;
-    this.buffer = buffer;
+    this.buffer = buffers.read();
+    this.markers = new MarkerScan(view, target.firstDirtyOffset(), buffers.readAhead());
     this.index = view.floor(target.firstDirtyOffset());
   }
 
@@ -45,46 +47,51 @@ final class KeyScan {
   long run(long bytesMax) throws IOException {
     long bytes = 0;
     while (bytes < bytesMax && !finished) {
-      RecordBatch batch = next();
-      if (batch == null) {
-        finished = true;
+      if (full
+          || index == view.segmentCount() - 1
+          || view.segments().get(index).baseOffset() >= target.upToOffset()) {
+        finish();
+      } else if (!markers.hasDecided(view.endOffsetOf(index))) {
+        bytes += markers.run(view.endOffsetOf(index), bytesMax - bytes);
       } else {
-        bytes += note(batch);
+        bytes += readBatch();
       }
     }
     return bytes;
   }
 
   void close() {
+    markers.close();
+    endSegment();
+  }
+
+  private void finish() {
+    if (!full) {
+      newest.advanceTo(target.upToOffset() - 1);
+    }
+    close();
+    finished = true;
+  }
+
+  private long readBatch() throws IOException {
+    if (reading == null) {
+      reading = SegmentReading.from(view, index, target.firstDirtyOffset(), buffer);
+      transactions.expect(markers.takeAborted());
+    }
+    RecordBatch batch = reading.next();
+    if (batch != null) {
+      return note(batch);
+    }
+    endSegment();
+    index++;
+    return 0;
+  }
+
+  private void endSegment() {
     if (reading != null) {
       reading.close();
       reading = null;
     }
-  }
-
-  private @Nullable RecordBatch next() throws IOException {
-    while (!full && index < view.segments().size()) {
-      Segment segment = view.segments().get(index);
-      if (segment.baseOffset() >= target.upToOffset()) {
-        newest.advanceTo(target.upToOffset() - 1);
-        break;
-      }
-      if (reading == null) {
-        reading = SegmentReading.from(segment, target.firstDirtyOffset(), buffer);
-        transactions.expect(
-            view.abortedTransactions(
-                Math.max(segment.baseOffset(), target.firstDirtyOffset()),
-                view.endOffsetOf(index)));
-      }
-      RecordBatch batch = reading.next();
-      if (batch != null) {
-        return batch;
-      }
-      close();
-      index++;
-    }
-    close();
-    return null;
   }
 
   /** Returns the bytes of the batch, or those of its records if they were decompressed. */

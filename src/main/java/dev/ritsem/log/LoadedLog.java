@@ -22,7 +22,7 @@ record LoadedLog(
     long logEndOffset,
     long recoveryPoint,
     long closedUpTo,
-    TransactionIndexChecksums transactionChecksums,
+    IndexChecksums indexChecksums,
     long replayFrom,
     SetAsideRecords setAside,
     PurgeMarkFile purgeMarkFile) {}

@@ -67,6 +67,7 @@ public final class Log implements Checkpointed {
   private final LogTruncation truncation;
   private final LeaderEpochFile epochs;
   private final LogIntegrity integrity;
+  private final DerivedFiles derivedFiles;
   private final @Nullable KeyIndex keyIndex;
 
   private volatile Path directory;
@@ -118,9 +119,10 @@ public final class Log implements Checkpointed {
             source.recentFiles(),
             loaded.segments(),
             loaded.activeFile(),
-            loaded.transactionChecksums());
+            loaded.indexChecksums());
     this.snapshots = new ProducerSnapshots(disk, directory);
     this.integrity = new LogIntegrity(this, disk, flusher, state, loaded);
+    this.derivedFiles = new DerivedFiles(this, disk);
     chain.reportHealthTo(integrity::changed);
     this.purges = purges;
     this.cleaning = new LogCleaning(this, disk, chain, producers, snapshots, flusher, purges);
@@ -213,6 +215,11 @@ public final class Log implements Checkpointed {
   /** Whether the log has what it must have. */
   public LogIntegrity integrity() {
     return integrity;
+  }
+
+  /** The indexes and producer snapshots. */
+  public DerivedFiles derivedFiles() {
+    return derivedFiles;
   }
 
   /** Null unless the topic has a key index. */
@@ -455,6 +462,7 @@ public final class Log implements Checkpointed {
     if (notWritten) {
       chain.closeActiveFile();
     }
+    chain.unloadUnusedIndexes();
     endAtIdleCheck = logEndOffset;
     unused = notRead && notWritten;
   }
@@ -578,6 +586,8 @@ public final class Log implements Checkpointed {
         chain.writeActiveIndexes();
         snapshots.write(logEndOffset, producers.all());
         flusher.close(directory, view, producers.isEmpty() ? null : snapshots.at(logEndOffset));
+      } else if (chain.writeIndexChecksums()) {
+        flusher.forceIndexChecksums(directory);
       }
     } catch (IOException e) {
       throw breakDown("it could not be closed cleanly", e);

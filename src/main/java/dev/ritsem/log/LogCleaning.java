@@ -147,6 +147,11 @@ public final class LogCleaning {
     log.publish();
   }
 
+  /** Makes the checksums of a new segment's indexes durable. Any thread; blocks. */
+  void forceIndexChecksums() throws IOException {
+    flusher.forceIndexChecksums(log.directory());
+  }
+
   /** Invalidates running compactions. */
   void interrupt() {
     interruptions.incrementAndGet();

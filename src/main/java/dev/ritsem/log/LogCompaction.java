@@ -50,6 +50,7 @@ public final class LogCompaction implements LogWork {
   private SegmentCopy.@Nullable Buffers buffers;
   private @Nullable OffsetMap newest;
   private @Nullable KeyScan scan;
+  private @Nullable MarkerScan markers;
   private @Nullable BatchCleaner cleaner;
   private final Deque<List<Segment>> groups = new ArrayDeque<>();
   private @Nullable SegmentCopy copy;
@@ -122,6 +123,7 @@ public final class LogCompaction implements LogWork {
     if (scan != null) {
       scan.close();
     }
+    closeMarkers();
     groups.clear();
     CleanedSegment waiting = replacing;
     if (waiting != null && waiting.take()) {
@@ -129,6 +131,12 @@ public final class LogCompaction implements LogWork {
     }
     replacing = null;
     dropCopy();
+  }
+
+  private void closeMarkers() {
+    if (markers != null) {
+      markers.close();
+    }
   }
 
   private Step overtaken() {
@@ -150,6 +158,7 @@ public final class LogCompaction implements LogWork {
     }
     if (copy == null) {
       if (groups.isEmpty()) {
+        closeMarkers();
         return End.DONE;
       }
       copy = beginCopy(groups.removeFirst());
@@ -164,12 +173,15 @@ public final class LogCompaction implements LogWork {
     disk.forceDirectory(log.directory());
     long keysMax = target.upToOffset() - target.firstDirtyOffset();
     OffsetMap map = OffsetMap.forKeys(keysMax, limits.offsetMapBytes(), limits.loadFactor());
-    SegmentCopy.Buffers both =
+    SegmentCopy.Buffers all =
         new SegmentCopy.Buffers(
-            ByteBuffer.allocate(limits.bufferBytes()), ByteBuffer.allocate(limits.bufferBytes()));
-    KeyScan begun = new KeyScan(view, target, map, both.read());
+            ByteBuffer.allocate(limits.bufferBytes()),
+            ByteBuffer.allocate(limits.bufferBytes()),
+            ByteBuffer.allocate(limits.bufferBytes()));
+    KeyScan begun = new KeyScan(view, target, map, all);
     newest = map;
-    buffers = both;
+    buffers = all;
+    markers = new MarkerScan(view, view.segments().get(0).baseOffset(), all.readAhead());
     scan = begun;
     return begun;
   }
@@ -197,8 +209,9 @@ public final class LogCompaction implements LogWork {
 
   private SegmentCopy beginCopy(List<Segment> sources) throws IOException {
     BatchCleaner with = cleaner;
-    SegmentCopy.Buffers both = buffers;
-    if (with == null || both == null) {
+    SegmentCopy.Buffers all = buffers;
+    MarkerScan ahead = markers;
+    if (with == null || all == null || ahead == null) {
       throw new IllegalStateException("the compaction has not been planned yet");
     }
     boolean transactions = false;
@@ -208,7 +221,7 @@ public final class LogCompaction implements LogWork {
     }
     Segment made =
         Segment.createCleaned(disk, log.directory(), sources.get(0).baseOffset(), transactions);
-    return SegmentCopy.begin(view, sources, with, both, config.indexIntervalBytes(), made);
+    return SegmentCopy.begin(view, sources, with, ahead, all, config.indexIntervalBytes(), made);
   }
 
   private Step copyOn(SegmentCopy copying) throws IOException {
@@ -237,6 +250,7 @@ public final class LogCompaction implements LogWork {
       return false;
     }
     replacing = null;
+    log.cleaning().forceIndexChecksums();
     disk.forceDirectory(log.directory());
     return true;
   }

@@ -142,6 +142,10 @@ final class LogFlusher {
         forceFilesOfRoll(directory, i, segment);
       }
       forceEpochs(directory);
+      // Without the checksums of the active segment, only that segment is read again.
+      if (segments.size() > 1) {
+        forceIndexChecksums(directory);
+      }
       if (snapshot != null) {
         AtomicFile.force(disk, snapshot);
       }
@@ -196,8 +200,13 @@ final class LogFlusher {
     if (index > 0 && segment.baseOffset() > closedUpTo()) {
       forceIfPresent(
           LogFileNames.file(directory, segment.baseOffset(), LogFileNames.PRODUCER_SNAPSHOT));
-      forceIfPresent(directory.resolve(TransactionIndexChecksums.FILE_NAME));
+      forceIndexChecksums(directory);
     }
+  }
+
+  /** Without them, the next start rebuilds all indexes. */
+  void forceIndexChecksums(Path directory) throws IOException {
+    forceIfPresent(directory.resolve(IndexChecksums.FILE_NAME));
   }
 
   private void forceEpochs(Path directory) throws IOException {

@@ -5,15 +5,12 @@ import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.model.OffsetRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Whether a log has what it must have. A log is <em>suspect</em> if it is short, which means that
@@ -25,7 +22,6 @@ import org.slf4j.LoggerFactory;
  * reads.
  */
 public final class LogIntegrity {
-  private static final Logger LOG = LoggerFactory.getLogger(LogIntegrity.class);
 
   private final Log log;
   private final Disk disk;
@@ -198,35 +194,8 @@ public final class LogIntegrity {
     return new DamageDiscard(disk, log).of(lost);
   }
 
-  void replayedAcross(long damagedSegment) {
+  synchronized void replayedAcross(long damagedSegment) {
     replayFrom = Math.min(replayFrom, damagedSegment);
-  }
-
-  // Indexes.
-
-  /** Whether a reader has found a damaged index, and now searches without it. */
-  public boolean hasDamagedIndexes() {
-    return closedSegments().stream().anyMatch(Segment::hasDamagedIndex);
-  }
-
-  /** Rebuilds the damaged indexes from the records. Any thread; blocks. */
-  public void rebuildDamagedIndexes() {
-    for (Segment segment : closedSegments()) {
-      if (segment.hasDamagedIndex()) {
-        try {
-          SegmentIndexer.rebuild(segment, log.config().indexIntervalBytes());
-        } catch (NoSuchFileException e) {
-          LOG.debug("{}: deleted before its indexes were rebuilt", segment);
-        } catch (IOException e) {
-          throw new LogIoException("rebuild the indexes of", segment.file().path(), e);
-        }
-      }
-    }
-  }
-
-  private List<Segment> closedSegments() {
-    List<Segment> segments = log.published().segments();
-    return segments.subList(0, segments.size() - 1);
   }
 
   // Records that are set aside.

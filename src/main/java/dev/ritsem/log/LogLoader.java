@@ -51,7 +51,7 @@ final class LogLoader {
   private LeaderEpochs written = LeaderEpochs.NONE;
   private long logEndOffset;
 
-  private final TransactionIndexChecksums transactionChecksums;
+  private final IndexChecksums indexChecksums;
 
   LogLoader(
       Disk disk,
@@ -69,7 +69,7 @@ final class LogLoader {
     this.nowMs = clock.nowMs();
     this.setAside = new SetAsideRecords(disk, directory, id, clock);
     disk.createDirectories(directory);
-    this.transactionChecksums = TransactionIndexChecksums.read(disk, directory);
+    this.indexChecksums = IndexChecksums.read(disk, directory);
   }
 
   LoadedLog load() throws IOException {
@@ -77,6 +77,7 @@ final class LogLoader {
     PartitionFiles files = PartitionFiles.sweep(disk, directory, setAside);
     loadEpochs();
     findSegments(files);
+    indexChecksums.applyTo(segments, state.manifest().flushedOffset());
     long rebuiltFrom = Math.min(recover(files), forgetStateAcrossDamage(files));
     if (logEndOffset < state.logStartOffset() && !segments.isEmpty()) {
       LOG.warn(
@@ -105,7 +106,7 @@ final class LogLoader {
             .trustingFrom(state.cleanShutdown() ? Long.MAX_VALUE : state.recoveryPoint())
             .upTo(logEndOffset, files.snapshots());
     forceTransactionsFrom(rebuiltFrom);
-    transactionChecksums.noteUnknown(segments, rebuiltFrom);
+    indexChecksums.writeAfterLoad(segments);
     for (String name : files.namesEndingIn(LogFileNames.REPLAY)) {
       Removal.delete(disk, directory.resolve(name));
     }
@@ -138,10 +139,7 @@ final class LogLoader {
     return baseOffset;
   }
 
-  /**
-   * A damaged offset or time index is detected, a missing transaction index is not. Some of its
-   * transactions may lie below the recovery point.
-   */
+  /** An outdated index must not return after a power loss, together with its old checksum. */
   private void forceTransactionsFrom(long baseOffset) throws IOException {
     for (Segment segment : segments) {
       if (segment.baseOffset() >= baseOffset && segment.transactionIndex().isPresent()) {
@@ -179,7 +177,7 @@ final class LogLoader {
         logEndOffset,
         Math.min(state.recoveryPoint(), logEndOffset),
         closedUpTo(),
-        transactionChecksums,
+        indexChecksums,
         replayFrom,
         setAside,
         new PurgeMarkFile(disk, directory, files.namesEndingIn(PurgeMarkFile.SUFFIX)));
@@ -278,7 +276,7 @@ final class LogLoader {
       checksumsFrom = Long.MAX_VALUE;
     }
     for (int i = 0; i < Math.min(recoverFrom, segments.size() - 1); i++) {
-      if (!files.hasIndexes(segments.get(i).baseOffset())) {
+      if (!files.hasIndexes(segments.get(i).baseOffset()) || segments.get(i).hasDamagedIndex()) {
         LOG.info("{}: rebuilding the indexes", segments.get(i));
         SegmentIndexer.rebuild(segments.get(i), config.indexIntervalBytes());
         segments.get(i).force(true);
@@ -299,7 +297,8 @@ final class LogLoader {
    */
   private long emptyDamagedTransactionIndexes(int count) throws IOException {
     int sound = 0;
-    while (sound < count && transactionChecksums.confirm(segments.get(sound))) {
+    while (sound < count
+        && segments.get(sound).transactionIndex().isSound(segments.get(sound).baseOffset())) {
       sound++;
     }
     if (sound == count) {

@@ -35,14 +35,15 @@ final class LogRetention {
     }
     expiredAwaitFlush =
         (allExpired || expiredAwaitFlush) && flusher.closedUpTo() < chain.active().baseOffset();
-    int expired = rules(nowMs).expiredSegments();
+    int expired = rules(nowMs).expiredSegments(log.derivedFiles()::distrust);
     if (expired > 0) {
       release(chain.list().get(expired).baseOffset());
       expired = Math.min(expired, log.published().floor(log.integrity().journaledLocalStart()));
     }
-    if (expired > 0) {
-      removeFirst(expired, nowMs);
+    if (expired == 0 || !log.derivedFiles().canBeFirst(chain.list().get(expired))) {
+      return 0;
     }
+    removeFirst(expired, nowMs);
     return expired;
   }
 

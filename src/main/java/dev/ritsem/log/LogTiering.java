@@ -5,15 +5,12 @@ import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.LogIoException;
-import dev.ritsem.log.producer.ProducerSnapshotFile;
-import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 
 /**
@@ -89,7 +86,8 @@ public final class LogTiering {
   }
 
   /**
-   * Reads a segment before it is copied. Damage is noted in the log, which has it repaired.
+   * Reads a segment before it is copied. Damage is noted in the log, which has it repaired. Damaged
+   * and foreign indexes are rebuilt.
    *
    * @throws LogIoException if the segment is damaged, or no longer part of the log
    */
@@ -107,8 +105,20 @@ public final class LogTiering {
             "damaged offsets %s; it will be uploaded after it is repaired"
                 .formatted(verifier.damage().stream().map(Damage::offsets).toList()));
       }
+      verifyDerivedFiles(view, index, closed);
     } catch (IOException e) {
       throw new LogIoException("verify", closed.records(), e);
+    }
+  }
+
+  private void verifyDerivedFiles(PublishedView view, int index, ClosedSegment closed)
+      throws IOException {
+    Segment segment = view.segments().get(index);
+    segment.verifyIndexes();
+    log.derivedFiles().rebuild(view, index);
+    if (segment.hasDamagedTransactionIndex() || !closed(view, index).equals(closed)) {
+      throw new CorruptFileException(
+          closed.records(), "it will be uploaded after its indexes are rebuilt");
     }
   }
 
@@ -164,21 +174,10 @@ public final class LogTiering {
 
   /** The producer snapshot at the beginning of a segment; logs of other programs may lack it. */
   private Path snapshotAt(PublishedView view, long offset) {
-    Path snapshot = LogFileNames.file(log.directory(), offset, LogFileNames.PRODUCER_SNAPSHOT);
     try {
-      NavigableSet<Long> snapshots = PartitionFiles.snapshots(disk, log.directory());
-      if (!snapshots.contains(offset)) {
-        ProducerStates producers = new ProducerStates(log.id().topicPartition());
-        List<Segment> before =
-            view.segments()
-                .subList(0, view.floor(Math.max(offset - 1, view.localLogStartOffset())) + 1);
-        new ProducerReplay(disk, log.directory(), producers, before, Long.MAX_VALUE)
-            .upTo(offset, snapshots);
-        ProducerSnapshotFile.write(disk, snapshot, producers.all());
-      }
-      return snapshot;
+      return log.derivedFiles().snapshotAt(view, offset);
     } catch (IOException e) {
-      throw new LogIoException("write", snapshot, e);
+      throw new LogIoException("rebuild a producer snapshot in", log.directory(), e);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.ritsem.log;
 
 import dev.ritsem.log.disk.LogIoException;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ public final class LogVerification implements LogWork {
   private @Nullable SegmentVerifier verifier;
   private final LongConsumer onRead;
   private volatile long nextOffset;
+  private final AtomicInteger damagedDerivedFiles = new AtomicInteger();
 
   LogVerification(Log log, boolean suspectOnly, long fromOffset, LongConsumer onRead) {
     this.nextOffset = fromOffset;
@@ -29,6 +31,11 @@ public final class LogVerification implements LogWork {
   /** Where another verification continues if this one was overtaken. Any thread. */
   public long nextOffset() {
     return nextOffset;
+  }
+
+  /** The number of damaged indexes and snapshots so far, which are rebuilt. Any thread. */
+  public int damagedDerivedFiles() {
+    return damagedDerivedFiles.get();
   }
 
   @Override
@@ -49,6 +56,7 @@ public final class LogVerification implements LogWork {
       verifier = current.isDone() || segment.health().isRemoved() ? null : current;
       if (current.isDone()) {
         view.verified(index, current);
+        damagedDerivedFiles.addAndGet(suspectOnly ? 0 : log.derivedFiles().verify(view, index));
         nextOffset = view.endOffsetOf(index);
       }
       return new More(bytes);

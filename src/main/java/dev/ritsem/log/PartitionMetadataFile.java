@@ -3,6 +3,7 @@ package dev.ritsem.log;
 import dev.ritsem.log.StoredTopicId.Checksum;
 import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CheckpointFile;
+import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
@@ -87,7 +88,7 @@ public final class PartitionMetadataFile {
   public static Optional<StoredTopicId> read(Disk disk, Path directory) throws IOException {
     Path file = directory.resolve(LogFileNames.PARTITION_METADATA);
     try {
-      String text = AtomicFile.readText(disk, file);
+      String text = AtomicFile.readDerivedText(disk, file);
       List<String> lines = text.lines().toList();
       if (lines.size() < 2 || !lines.get(1).startsWith(TOPIC_ID)) {
         throw new IllegalArgumentException("the second line does not begin with topic_id:");
@@ -103,7 +104,7 @@ public final class PartitionMetadataFile {
       return Optional.of(new StoredTopicId(TopicId.parse(id), checksum));
     } catch (NoSuchFileException e) {
       return Optional.empty();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | CorruptFileException e) {
       LOG.warn("{}: no readable topic id: {}", file, e.getMessage());
       return Optional.empty();
     }

@@ -49,6 +49,13 @@ final class ProducerReplay {
 
   private long firstDamaged = LogManifest.NO_REPLAY;
 
+  private AbortedSink index = (segment, aborted) -> segment.transactionIndex().append(aborted);
+
+  /** Takes an aborted transaction, with the segment of its marker. */
+  interface AbortedSink {
+    void add(Segment segment, AbortedTransaction aborted) throws IOException;
+  }
+
   /**
    * @param producers an empty state, to be filled
    */
@@ -63,6 +70,12 @@ final class ProducerReplay {
     this.producers = producers;
     this.segments = segments;
     this.indexTransactionsFrom = indexTransactionsFrom;
+  }
+
+  /** Leaves the transaction indexes as they are, and passes their entries on instead. */
+  ProducerReplay indexingInto(AbortedSink sink) {
+    index = sink;
+    return this;
   }
 
   /** The recovery has just verified the checksums of the batches from this offset on. */
@@ -98,7 +111,7 @@ final class ProducerReplay {
   private boolean restore(long offset) throws IOException {
     Path snapshot = snapshot(offset);
     try {
-      ProducerSnapshotFile.read(disk, snapshot).forEach(producers::restore);
+      ProducerSnapshotFile.read(disk, snapshot, offset).forEach(producers::restore);
       return true;
     } catch (NoSuchFileException | CorruptFileException e) {
       Removal.delete(disk, snapshot);
@@ -117,7 +130,9 @@ final class ProducerReplay {
         reach(segment.baseOffset());
         // An existing snapshot may be incomplete, and earlier segments may be deleted later.
         AtomicFile.replaceDurably(
-            disk, snapshot(segment.baseOffset()), ProducerSnapshotFile.encode(producers.all()));
+            disk,
+            snapshot(segment.baseOffset()),
+            ProducerSnapshotFile.encode(segment.baseOffset(), producers.all()));
       }
       if (segment.sizeInBytes() > 0) {
         replay(segment, from);
@@ -148,7 +163,7 @@ final class ProducerReplay {
               batch.isControl() ? EndTransactionMarker.in(batches.wholeBatch()) : null;
           AbortedTransaction aborted = producers.update(batch, marker);
           if (aborted != null && segment.baseOffset() >= indexTransactionsFrom) {
-            segment.transactionIndex().append(aborted);
+            index.add(segment, aborted);
           }
         }
       }

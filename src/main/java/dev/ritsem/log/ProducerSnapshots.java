@@ -25,7 +25,7 @@ final class ProducerSnapshots {
   }
 
   void write(long offset, Collection<ProducerState> producers) throws IOException {
-    ProducerSnapshotFile.write(disk, at(offset), producers);
+    ProducerSnapshotFile.write(disk, at(offset), offset, producers);
   }
 
   void remove(long offset) throws IOException {

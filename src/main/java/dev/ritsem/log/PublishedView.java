@@ -1,6 +1,7 @@
 package dev.ritsem.log;
 
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.log.index.AbortedTransaction;
@@ -241,12 +242,12 @@ record PublishedView(
     int size = limit - start;
     long upToOffset = end;
     if (size > maxBytes) {
-      int boundary = SegmentLookup.indexedBoundary(segment, file, start, start + (long) maxBytes);
-      if (boundary != SegmentLookup.NOT_FOUND) {
+      OffsetIndex.Entry boundary =
+          SegmentLookup.indexedBoundary(segment, file, start, start + (long) maxBytes);
+      if (boundary != null) {
         // A batch that the index knows begins within reach: cut before it.
-        OffsetIndex.Entries index = segment.offsetEntries();
-        size = index.position(boundary) - start;
-        upToOffset = Math.min(end, index.lastOffset(boundary));
+        size = boundary.position() - start;
+        upToOffset = Math.min(end, boundary.lastOffset());
       } else {
         size = sizeOfFirstBatches(file, start, limit, maxBytes, atLeastOneBatch);
       }
@@ -304,9 +305,8 @@ record PublishedView(
       return -1;
     }
     try {
-      OffsetIndex.Entries index = active().offsetEntries();
-      int floor = index.floor(offset);
-      return floor < 0 ? 0 : index.position(floor);
+      OffsetIndex.Entry floor = active().offsetIndex().floor(offset);
+      return floor == null ? 0 : floor.position();
     } catch (IOException e) {
       // The following read fails in the same way and reports it.
       return -1;
@@ -381,6 +381,11 @@ record PublishedView(
         if (transactions.collect(fromOffset, upToOffset, overlapping)) {
           break;
         }
+      } catch (CorruptFileException e) {
+        throw new WireException(
+            ErrorCode.KAFKA_STORAGE_ERROR,
+            "A transaction index of partition %s is being rebuilt on this broker"
+                .formatted(source.name()));
       } catch (IOException e) {
         throw new LogIoException("read", transactions.file().path(), e);
       }

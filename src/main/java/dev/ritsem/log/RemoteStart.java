@@ -59,7 +59,8 @@ public record RemoteStart(long logStartOffset, long startOffset, ByteBuffer stat
     ByteBuffer rest = state.duplicate();
     LeaderEpochs unused = read(rest);
     try {
-      List<ProducerState> unusedToo = ProducerSnapshotFile.read(rest.slice(), SNAPSHOT);
+      List<ProducerState> unusedToo =
+          ProducerSnapshotFile.read(rest.slice(), SNAPSHOT, startOffset);
       return rest.slice();
     } catch (CorruptFileException e) {
       throw damaged(String.valueOf(e.getMessage()));

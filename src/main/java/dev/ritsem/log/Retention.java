@@ -6,6 +6,7 @@ import dev.ritsem.model.OffsetRange;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * Determines how many of the oldest closed segments can be deleted: by age of the newest record, by
@@ -32,11 +33,28 @@ final class Retention {
     this.nowMs = nowMs;
   }
 
-  int expiredSegments() throws IOException {
-    int limit = deletes() ? Math.max(byTime(), bySize()) : 0;
+  /**
+   * The number of segments to delete.
+   *
+   * @param unconfirmed takes the segments that have expired according to a foreign index; they stay
+   *     until that is rebuilt
+   */
+  int expiredSegments(Consumer<Segment> unconfirmed) throws IOException {
+    int limit = deletes() ? Math.max(confirmed(byTime(), unconfirmed), bySize()) : 0;
     return Math.max(
         belowLogStart(),
         config.isTiered() && !config.isCopyDisabled() ? withVerifiedCopies(limit) : limit);
+  }
+
+  private int confirmed(int expired, Consumer<Segment> unconfirmed) {
+    int confirmed = expired;
+    for (int index = expired - 1; index >= 0; index--) {
+      if (view.segments().get(index).timeIndex().file().isForeign()) {
+        unconfirmed.accept(view.segments().get(index));
+        confirmed = index;
+      }
+    }
+    return confirmed;
   }
 
   /** An object may have been damaged since its upload; then the local segment is the last copy. */
@@ -156,7 +174,7 @@ final class Retention {
 
   private long indexedNewestMs(int index) throws IOException {
     OptionalLong indexed = new TimeLookup(view).largestIndexedTimestamp(index);
-    if (indexed.isEmpty()) {
+    if (indexed.isEmpty() || view.segments().get(index).health().isSuspect()) {
       return nowMs;
     }
     return indexed.getAsLong() != RecordBatch.NO_TIMESTAMP

@@ -1,6 +1,5 @@
 package dev.ritsem.log;
 
-import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
@@ -12,8 +11,8 @@ import dev.ritsem.log.index.TransactionIndex;
 import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * A part of a log: a .log file with its three indexes, named after its first offset. Only the log's
@@ -46,8 +45,6 @@ final class Segment {
   private long firstTimestamp = RecordBatch.NO_TIMESTAMP;
   private long createdMs;
   private boolean sizeKnown = true;
-
-  private volatile boolean indexDamaged;
 
   private final SegmentHealth health = new SegmentHealth();
 
@@ -213,43 +210,49 @@ final class Segment {
     return timeIndex;
   }
 
-  /** The offset index for a reader: without entries if it is missing or damaged. */
-  OffsetIndex.Entries offsetEntries() throws IOException {
-    if (indexDamaged) {
-      return offsetIndex.noEntries();
-    }
-    try {
-      return offsetIndex.entries();
-    } catch (NoSuchFileException | CorruptFileException e) {
-      indexIsDamaged();
-      return offsetIndex.noEntries();
-    }
+  /** The offset, time and transaction index. */
+  List<IndexFile> indexFiles() {
+    return List.of(offsetIndex.file(), timeIndex.file(), transactionIndex.file());
   }
 
-  /** Marks the index as damaged: readers do not use it until it is rebuilt. */
+  /** Sets who is told, on any thread, about suspicion, damage and indexes to rebuild. */
+  void reportTo(Runnable listener) {
+    health.reportTo(listener);
+    indexFiles().forEach(index -> index.reportDamageTo(listener));
+  }
+
+  /** An entry contradicts its batch: readers do not use the indexes until they are rebuilt. */
   void indexIsDamaged() {
-    indexDamaged = true;
+    offsetIndex.file().markDamaged("an entry does not match its batch");
+    timeIndex.file().markDamaged("an entry does not match its batch");
   }
 
-  /** Readers may use the indexes again: all batches are in them. */
+  /** Readers may use the offset and time index again: all batches are in them. */
   void indexesRebuilt() {
-    indexDamaged = false;
+    offsetIndex.file().endRebuild();
+    timeIndex.file().endRebuild();
   }
 
+  /** Whether the offset or the time index is damaged. */
   boolean hasDamagedIndex() {
-    return indexDamaged;
+    return offsetIndex.file().damage() != null || timeIndex.file().damage() != null;
   }
 
-  /** The time index for a reader: without entries if it is missing or damaged. */
-  TimeIndex.Entries timeEntries() throws IOException {
-    if (indexDamaged) {
-      return timeIndex.noEntries();
-    }
-    try {
-      return timeIndex.entries();
-    } catch (NoSuchFileException | CorruptFileException e) {
-      indexIsDamaged();
-      return timeIndex.noEntries();
+  boolean hasDamagedTransactionIndex() {
+    return transactionIndex.file().damage() != null;
+  }
+
+  /** See {@link IndexFile#isForeign}. */
+  boolean hasForeignIndexes() {
+    return indexFiles().stream().anyMatch(IndexFile::isForeign);
+  }
+
+  /** Reads the index files completely, and notes their damage. Blocks. */
+  void verifyIndexes() throws IOException {
+    offsetIndex.file().verify();
+    timeIndex.file().verify();
+    if (transactionIndex.isPresent()) {
+      transactionIndex.file().verify();
     }
   }
 
@@ -354,17 +357,10 @@ final class Segment {
 
   /**
    * Begins to rebuild the indexes: removes their entries; {@link #index} adds the batches again.
-   *
-   * @param inUse whether readers may have the indexes mapped
    */
-  void resetIndexes(boolean inUse) throws IOException {
-    for (IndexFile index : new IndexFile[] {offsetIndex.file(), timeIndex.file()}) {
-      if (inUse) {
-        index.replace(ByteBuffer.allocate(0));
-      } else {
-        index.clear();
-      }
-    }
+  void resetIndexes() throws IOException {
+    offsetIndex.file().beginRebuild();
+    timeIndex.file().beginRebuild();
     bytesSinceIndexEntry = 0;
     indexEntries = 0;
     maxTimestamp = RecordBatch.NO_TIMESTAMP;
@@ -410,17 +406,14 @@ final class Segment {
   /** Writes the indexes as a closed segment has them: the last time entry is the largest one. */
   void writeIndexes() throws IOException {
     indexMaxTimestamp();
-    offsetIndex.file().write();
-    timeIndex.file().write();
-    if (transactionIndex.isPresent()) {
-      transactionIndex.file().write();
+    for (IndexFile index : indexFiles()) {
+      index.write();
     }
   }
 
   /** Releases the memory of the indexes. */
   void unloadIndexes() {
-    offsetIndex.file().unload();
-    timeIndex.file().unload();
+    indexFiles().forEach(IndexFile::unload);
   }
 
   /** Makes records and, of a closed segment, indexes survive a crash of the machine. Blocks. */
@@ -490,8 +483,7 @@ final class Segment {
     if (disk.exists(file.path())) {
       file.rename(records);
     }
-    for (IndexFile index :
-        new IndexFile[] {offsetIndex.file(), timeIndex.file(), transactionIndex.file()}) {
+    for (IndexFile index : indexFiles()) {
       index.rename(LogFileNames.withSuffix(index.path(), LogFileNames.DELETED));
     }
   }
@@ -513,6 +505,7 @@ final class Segment {
     Segment again =
         existing(disk, directory, baseOffset, sizeInBytes, transactionIndex.isPresent());
     again.createdMs = createdMs;
+    IndexChecksums.Line.of(this).applyTo(again);
     return again;
   }
 
@@ -523,17 +516,6 @@ final class Segment {
       return Math.toIntExact(open.size());
     } finally {
       file.release();
-    }
-  }
-
-  /** Whether the index files are there and can be this segment's. */
-  boolean hasSoundIndexes(long endOffset) throws IOException {
-    try {
-      offsetIndex.check(sizeInBytes);
-      timeIndex.check(endOffset);
-      return true;
-    } catch (NoSuchFileException | CorruptFileException e) {
-      return false;
     }
   }
 

@@ -5,6 +5,7 @@ import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.disk.Removal;
+import dev.ritsem.log.index.IndexFile;
 import dev.ritsem.model.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ final class SegmentChain {
 
   private long closedBytes;
   private Runnable healthListener = () -> {};
-  private final TransactionIndexChecksums transactionChecksums;
+  private final IndexChecksums indexChecksums;
 
   SegmentChain(
       Disk disk,
@@ -38,13 +39,13 @@ final class SegmentChain {
       RecentFiles recentFiles,
       List<Segment> segments,
       DiskFile activeFile,
-      TransactionIndexChecksums transactionChecksums) {
+      IndexChecksums indexChecksums) {
     this.disk = disk;
     this.directory = directory;
     this.recentFiles = recentFiles;
     this.segments = List.copyOf(segments);
     this.activeFile = activeFile;
-    this.transactionChecksums = transactionChecksums;
+    this.indexChecksums = indexChecksums;
     this.closedBytes = countClosedBytes();
     segments.subList(0, segments.size() - 1).forEach(closed -> closed.health().seal());
   }
@@ -56,7 +57,7 @@ final class SegmentChain {
   }
 
   private void setSegments(List<Segment> changed) {
-    changed.forEach(segment -> segment.health().reportTo(healthListener));
+    changed.forEach(segment -> segment.reportTo(healthListener));
     segments = List.copyOf(changed);
   }
 
@@ -120,7 +121,21 @@ final class SegmentChain {
   /** Writes the active segment's indexes as a closed one has them. */
   void writeActiveIndexes() throws IOException {
     active().writeIndexes();
-    transactionChecksums.note(List.of(active()), segments);
+    writeIndexChecksums();
+  }
+
+  /** Returns whether the checksums of any index have changed since the last call. */
+  boolean writeIndexChecksums() throws IOException {
+    return indexChecksums.write(segments);
+  }
+
+  /**
+   * Releases the memory of the indexes of closed segments that were not used since the last call.
+   */
+  void unloadUnusedIndexes() {
+    for (Segment closed : segments.subList(0, segments.size() - 1)) {
+      closed.indexFiles().forEach(IndexFile::unloadIfUnused);
+    }
   }
 
   /** Closes the active segment and begins one at an offset. If it fails, all is as before. */
@@ -251,7 +266,7 @@ final class SegmentChain {
     cleaned.health().seal();
     setSegments(changed);
     closedBytes = countClosedBytes();
-    transactionChecksums.note(List.of(cleaned), segments);
+    writeIndexChecksums();
   }
 
   /** Removes the oldest segments; their files stay until {@link #markDeleted}. */

@@ -17,6 +17,7 @@ final class SegmentCopy {
   private final PublishedView view;
   private final List<Segment> sources;
   private final BatchCleaner cleaner;
+  private final MarkerScan markers;
   private final ByteBuffer readBuffer;
   private final ByteBuffer writeBuffer;
   private final int indexIntervalBytes;
@@ -32,6 +33,7 @@ final class SegmentCopy {
       PublishedView view,
       List<Segment> sources,
       BatchCleaner cleaner,
+      MarkerScan markers,
       Buffers buffers,
       int indexIntervalBytes,
       Segment target)
@@ -39,6 +41,7 @@ final class SegmentCopy {
     this.view = view;
     this.sources = sources;
     this.cleaner = cleaner;
+    this.markers = markers;
     this.readBuffer = buffers.read();
     this.writeBuffer = buffers.write().clear();
     this.indexIntervalBytes = indexIntervalBytes;
@@ -47,18 +50,19 @@ final class SegmentCopy {
     this.changed = sources.size() > 1;
   }
 
-  /** The read buffer. */
-  record Buffers(ByteBuffer read, ByteBuffer write) {}
+  /** The buffers of a compaction; one is for its {@link MarkerScan}. */
+  record Buffers(ByteBuffer read, ByteBuffer readAhead, ByteBuffer write) {}
 
   static SegmentCopy begin(
       PublishedView view,
       List<Segment> sources,
       BatchCleaner cleaner,
+      MarkerScan markers,
       Buffers buffers,
       int indexIntervalBytes,
       Segment target)
       throws IOException {
-    return new SegmentCopy(view, sources, cleaner, buffers, indexIntervalBytes, target);
+    return new SegmentCopy(view, sources, cleaner, markers, buffers, indexIntervalBytes, target);
   }
 
   Segment target() {
@@ -94,7 +98,7 @@ final class SegmentCopy {
     long bytes = 0;
     while (bytes < bytesMax && !isFinished()) {
       if (reading == null) {
-        beginSource();
+        bytes += beginSource(bytesMax - bytes);
       } else {
         RecordBatch batch = reading.next();
         if (batch == null) {
@@ -131,11 +135,16 @@ final class SegmentCopy {
     }
   }
 
-  private void beginSource() throws IOException {
-    Segment source = sources.get(index);
-    reading = SegmentReading.from(source, source.baseOffset(), readBuffer);
-    long end = view.endOffsetOf(view.floor(source.baseOffset()));
-    cleaner.expect(view.abortedTransactions(source.baseOffset(), end));
+  /** Opens the next source once its transactions are decided; returns the bytes read for that. */
+  private long beginSource(long bytesMax) throws IOException {
+    long baseOffset = sources.get(index).baseOffset();
+    int inView = view.floor(baseOffset);
+    long bytes = markers.run(view.endOffsetOf(inView), bytesMax);
+    if (markers.hasDecided(view.endOffsetOf(inView))) {
+      cleaner.expect(markers.takeAborted());
+      reading = SegmentReading.from(view, inView, baseOffset, readBuffer);
+    }
+    return bytes;
   }
 
   private void endSource() {

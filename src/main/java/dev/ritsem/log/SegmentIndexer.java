@@ -24,7 +24,7 @@ final class SegmentIndexer {
         (batches, expectedOffset) ->
             batches.batch().baseOffset() >= expectedOffset
                 && batches.batch().lastOffset() - segment.baseOffset() <= Integer.MAX_VALUE;
-    segment.resetIndexes(/* inUse= */ true);
+    segment.resetIndexes();
     if (index(segment, bytes, intervalBytes, inOrder).position() < bytes) {
       segment.health().suspect();
     }

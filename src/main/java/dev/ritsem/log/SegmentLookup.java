@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds positions in segment files: the index gives the neighbourhood, a few headers the exact
- * place. Indexes have no checksum, so no entry is trusted before the batch that it points to has
- * confirmed it. Any thread; each has one small buffer for headers.
+ * place. No entry is trusted before the batch that it points to has confirmed it. Any thread; each
+ * has one small buffer for headers.
  */
 final class SegmentLookup {
   static final int NOT_FOUND = -1;
@@ -32,18 +32,17 @@ final class SegmentLookup {
    * @return {@link #NOT_FOUND} if every batch before the limit ends before the offset
    */
   static int positionOf(Segment segment, DiskFile file, long offset, int limit) throws IOException {
-    OffsetIndex.Entries index = segment.offsetEntries();
-    int floor = index.floor(offset);
-    int next = floor + 1;
-    int start = floor < 0 ? 0 : index.position(floor);
-    if (next < index.count()
-        && index.position(next) - start > LOOKUP_BYTES - HEADER_BYTES
+    OffsetIndex.Entry floor = segment.offsetIndex().floor(offset);
+    OffsetIndex.Entry next = segment.offsetIndex().higher(offset);
+    int start = floor == null ? 0 : floor.position();
+    if (next != null
+        && next.position() - start > LOOKUP_BYTES - HEADER_BYTES
         && segment.health().damage().isEmpty()
-        && holds(file, index.position(next), offset, limit)) {
+        && holds(file, next.position(), offset, limit)) {
       // The batches are large, so the offset most likely lies in the one that has the next entry.
-      return index.position(next);
+      return next.position();
     }
-    if (floor < 0) {
+    if (floor == null) {
       return scan(segment, scanner(segment, file, 0, limit), offset);
     }
     ByteBuffer neighbourhood = HEADERS.get().clear().slice(0, LOOKUP_BYTES);
@@ -51,8 +50,7 @@ final class SegmentLookup {
     if (start < 0
         || start >= limit
         || !batches.next()
-        || (batches.position() == start
-            && batches.batch().lastOffset() != index.lastOffset(floor))) {
+        || (batches.position() == start && batches.batch().lastOffset() != floor.lastOffset())) {
       segment.indexIsDamaged();
       return scan(segment, scanner(segment, file, 0, limit), offset);
     }
@@ -65,23 +63,24 @@ final class SegmentLookup {
    * Where the last batch begins that is in the index and begins after a position, but not beyond
    * another.
    *
-   * @return its entry, or {@link #NOT_FOUND}
+   * @return null if there is none
    */
-  static int indexedBoundary(Segment segment, DiskFile file, int after, long upTo)
-      throws IOException {
-    OffsetIndex.Entries index = segment.offsetEntries();
-    int entry = index.firstAtOrAfter(upTo + 1) - 1;
-    if (entry < 0 || index.position(entry) <= after || index.position(entry) > upTo) {
-      return NOT_FOUND;
-    }
-    return confirms(segment, file, index, entry) ? entry : NOT_FOUND;
+  static OffsetIndex.@Nullable Entry indexedBoundary(
+      Segment segment, DiskFile file, int after, long upTo) throws IOException {
+    OffsetIndex.Entry entry = segment.offsetIndex().floorByPosition(upTo);
+    return entry != null
+            && entry.position() > after
+            && entry.position() <= upTo
+            && confirms(segment, file, entry)
+        ? entry
+        : null;
   }
 
   /** Whether an offset entry points to its batch; if not, the index is marked as damaged. */
-  static boolean confirms(Segment segment, DiskFile file, OffsetIndex.Entries index, int entry)
+  static boolean confirms(Segment segment, DiskFile file, OffsetIndex.Entry entry)
       throws IOException {
-    ByteBuffer header = index.position(entry) < 0 ? null : header(file, index.position(entry));
-    if (header == null || RecordBatch.at(header, 0).lastOffset() != index.lastOffset(entry)) {
+    ByteBuffer header = entry.position() < 0 ? null : header(file, entry.position());
+    if (header == null || RecordBatch.at(header, 0).lastOffset() != entry.lastOffset()) {
       segment.indexIsDamaged();
       return false;
     }
@@ -89,17 +88,16 @@ final class SegmentLookup {
   }
 
   /** Whether the batch that a time entry is about has the entry's timestamp. */
-  static boolean confirms(
-      Segment segment, DiskFile file, TimeIndex.Entries times, int entry, int limit)
+  static boolean confirms(Segment segment, DiskFile file, TimeIndex.Entry entry, int limit)
       throws IOException {
-    int position = positionOf(segment, file, times.offset(entry), limit);
+    int position = positionOf(segment, file, entry.offset(), limit);
     if (position == NOT_FOUND) {
       return false;
     }
     ByteBuffer header = header(file, position);
     return header != null
-        && RecordBatch.at(header, 0).lastOffset() == times.offset(entry)
-        && RecordBatch.at(header, 0).newestRecordTimestamp() == times.timestampMs(entry);
+        && RecordBatch.at(header, 0).lastOffset() == entry.offset()
+        && RecordBatch.at(header, 0).newestRecordTimestamp() == entry.timestampMs();
   }
 
   /** The size of the batch at a position. */

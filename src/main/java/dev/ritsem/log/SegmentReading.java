@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a closed segment batch by batch and verifies each checksum, so that compaction does not
- * copy damaged records with a valid checksum. Holds the file open.
+ * Reads a segment batch by batch and verifies each checksum, so that compaction does not copy
+ * damaged records with a valid checksum. Holds the file open.
  */
 final class SegmentReading implements AutoCloseable {
   private final Segment segment;
@@ -32,9 +32,11 @@ final class SegmentReading implements AutoCloseable {
    *
    * @param buffer to read into, until this is closed
    */
-  static SegmentReading from(Segment segment, long offset, ByteBuffer buffer) throws IOException {
+  static SegmentReading from(PublishedView view, int index, long offset, ByteBuffer buffer)
+      throws IOException {
+    Segment segment = view.segments().get(index);
     DiskFile file = segment.file().acquire();
-    int bytes = segment.sizeInBytes();
+    int bytes = view.bytesOf(index);
     try {
       int found =
           offset <= segment.baseOffset()
@@ -72,7 +74,7 @@ final class SegmentReading implements AutoCloseable {
 
   /** Whether the batch of the last call ends the segment. */
   boolean isAtEnd() {
-    return batches.endPosition() == segment.sizeInBytes();
+    return batches.isAtEnd();
   }
 
   @Override

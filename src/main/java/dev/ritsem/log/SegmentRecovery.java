@@ -58,7 +58,7 @@ final class SegmentRecovery {
   }
 
   private End index(int endPosition, SegmentIndexer.BatchCheck check) throws IOException {
-    segment.resetIndexes(/* inUse= */ false);
+    segment.resetIndexes();
     segment.transactionIndex().reset();
     return SegmentIndexer.index(segment, endPosition, config.indexIntervalBytes(), check);
   }

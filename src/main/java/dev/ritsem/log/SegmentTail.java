@@ -18,28 +18,26 @@ record SegmentTail(boolean sound, boolean timesEnd, long nextOffset) {
   static SegmentTail resume(Segment segment) throws IOException {
     int bytes = segment.sizeInBytes();
     long nextOffset = segment.baseOffset();
-    if (!segment.hasSoundIndexes(Long.MAX_VALUE)) {
+    OffsetIndex.Entry lastEntry = segment.offsetIndex().last();
+    TimeIndex.Entry lastTime = segment.timeIndex().last();
+    int start = lastEntry == null ? 0 : lastEntry.position();
+    if (segment.hasDamagedIndex() || (lastEntry != null && (start < 0 || start >= bytes))) {
       return new SegmentTail(false, false, nextOffset);
     }
-    OffsetIndex.Entries offsets = segment.offsetIndex().entries();
-    TimeIndex.Entries times = segment.timeIndex().entries();
-    int lastEntry = offsets.count() - 1;
-    int lastTime = times.count() - 1;
-    long maxTimestamp = lastTime < 0 ? RecordBatch.NO_TIMESTAMP : times.timestampMs(lastTime);
-    long itsOffset = lastTime < 0 ? -1 : times.offset(lastTime);
-    int start = lastEntry < 0 ? 0 : offsets.position(lastEntry);
+    long maxTimestamp = lastTime == null ? RecordBatch.NO_TIMESTAMP : lastTime.timestampMs();
+    long itsOffset = lastTime == null ? -1 : lastTime.offset();
     int end = start;
     DiskFile file = segment.file().acquire();
     try {
-      if (lastTime >= 0 && !SegmentLookup.confirms(segment, file, times, lastTime, bytes)) {
+      if (lastTime != null && !SegmentLookup.confirms(segment, file, lastTime, bytes)) {
         return new SegmentTail(false, false, nextOffset);
       }
       BatchScanner batches = SegmentLookup.scanner(file, start, bytes);
       while (batches.next()) {
         RecordBatch batch = batches.batch();
         if (batches.position() == start
-            && lastEntry >= 0
-            && batch.lastOffset() != offsets.lastOffset(lastEntry)) {
+            && lastEntry != null
+            && batch.lastOffset() != lastEntry.lastOffset()) {
           return new SegmentTail(false, false, nextOffset);
         }
         if (batch.newestRecordTimestamp() > maxTimestamp) {
@@ -50,13 +48,17 @@ record SegmentTail(boolean sound, boolean timesEnd, long nextOffset) {
         nextOffset = batch.nextOffset();
       }
       segment.resume(
-          firstTimestamp(file, bytes), maxTimestamp, itsOffset, bytes - start, offsets.count());
+          firstTimestamp(file, bytes),
+          maxTimestamp,
+          itsOffset,
+          bytes - start,
+          segment.offsetIndex().count());
     } finally {
       segment.file().release();
     }
     boolean timesAreIndexed =
-        lastTime >= 0 || lastEntry < 0 || maxTimestamp == RecordBatch.NO_TIMESTAMP;
-    boolean timesEnd = lastTime < 0 || maxTimestamp == times.timestampMs(lastTime);
+        lastTime != null || lastEntry == null || maxTimestamp == RecordBatch.NO_TIMESTAMP;
+    boolean timesEnd = lastTime == null || maxTimestamp == lastTime.timestampMs();
     return new SegmentTail(end == bytes && timesAreIndexed, timesEnd, nextOffset);
   }
 

@@ -10,6 +10,7 @@ import dev.ritsem.record.RecordIterator;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds records by their timestamps: the time index leads to a place before which nothing can
@@ -113,13 +114,14 @@ final class TimeLookup {
     Segment segment = view.segments().get(index);
     DiskFile file = view.open(index);
     try {
-      TimeIndex.Entries times = segment.timeEntries();
-      int last = times.count() - 1;
-      if (last < 0 && !segment.hasDamagedIndex()) {
-        return OptionalLong.of(RecordBatch.NO_TIMESTAMP);
+      TimeIndex.Entry last = segment.timeIndex().last();
+      if (last == null) {
+        return segment.hasDamagedIndex()
+            ? OptionalLong.empty()
+            : OptionalLong.of(RecordBatch.NO_TIMESTAMP);
       }
-      return isConfirmed(index, file, times, last) && !hasLostEntries(index, file, times)
-          ? OptionalLong.of(times.timestampMs(last))
+      return isConfirmed(index, file, last) && !hasLostEntries(index, file, last)
+          ? OptionalLong.of(last.timestampMs())
           : OptionalLong.empty();
     } finally {
       segment.file().release();
@@ -127,11 +129,10 @@ final class TimeLookup {
   }
 
   /** The last entry of a closed segment is the largest one. */
-  private boolean hasLostEntries(int index, DiskFile file, TimeIndex.Entries times)
+  private boolean hasLostEntries(int index, DiskFile file, TimeIndex.Entry last)
       throws IOException {
     Segment segment = view.segments().get(index);
-    if (largestFrom(index, file, lastIndexedOffset(segment))
-        > times.timestampMs(times.count() - 1)) {
+    if (largestFrom(index, file, lastIndexedOffset(segment)) > last.timestampMs()) {
       segment.indexIsDamaged();
       return true;
     }
@@ -144,24 +145,22 @@ final class TimeLookup {
       // What delete-records has hidden may have had the largest one.
       return largestFrom(index, file, view.logStartOffset());
     }
-    TimeIndex.Entries times = segment.timeEntries();
-    int last = inView(index, times, times.count() - 1);
-    if (!isConfirmed(index, file, times, last)) {
+    TimeIndex.Entry last =
+        isClosed(index) ? segment.timeIndex().last() : lastTimeBelow(index, Long.MAX_VALUE);
+    if (last == null || !isConfirmed(index, file, last)) {
       return largestFrom(index, file, segment.baseOffset());
     }
     if (!isClosed(index)) {
-      return Math.max(times.timestampMs(last), largestFrom(index, file, times.offset(last)));
+      return Math.max(last.timestampMs(), largestFrom(index, file, last.offset()));
     }
-    return hasLostEntries(index, file, times)
+    return hasLostEntries(index, file, last)
         ? largestFrom(index, file, segment.baseOffset())
-        : times.timestampMs(last);
+        : last.timestampMs();
   }
 
   private static long lastIndexedOffset(Segment segment) throws IOException {
-    OffsetIndex.Entries offsets = segment.offsetEntries();
-    return offsets.count() == 0
-        ? segment.baseOffset()
-        : Math.max(segment.baseOffset(), offsets.lastOffset(offsets.count() - 1));
+    OffsetIndex.Entry last = segment.offsetIndex().last();
+    return last == null ? segment.baseOffset() : Math.max(segment.baseOffset(), last.lastOffset());
   }
 
   private long largestFrom(int index, DiskFile file, long offset) throws IOException {
@@ -213,10 +212,9 @@ final class TimeLookup {
       return Optional.empty();
     }
     Segment segment = view.segments().get(index);
-    TimeIndex.Entries times = segment.timeEntries();
-    int below = inView(index, times, times.lastBelow(timestampMs));
+    TimeIndex.Entry below = lastTimeBelow(index, timestampMs);
     long indexed =
-        isConfirmed(index, file, times, below) ? times.offset(below) : segment.baseOffset();
+        below != null && isConfirmed(index, file, below) ? below.offset() : segment.baseOffset();
     int limit = view.bytesOf(index);
     int start =
         SegmentLookup.positionOf(segment, file, Math.max(indexed, view.logStartOffset()), limit);
@@ -235,23 +233,15 @@ final class TimeLookup {
     return Optional.empty();
   }
 
-  /** The entry, or the last one before it: the active segment's index may be ahead of the view. */
-  private int inView(int index, TimeIndex.Entries times, int entry) {
-    int found = entry;
-    while (!isClosed(index) && found >= 0 && times.offset(found) >= view.logEndOffset()) {
-      found--;
-    }
-    return found;
+  /** The active segment's index may be ahead of the view. */
+  private TimeIndex.@Nullable Entry lastTimeBelow(int index, long timestampMs) throws IOException {
+    return view.segments().get(index).timeIndex().lastBelow(timestampMs, view.endOffsetOf(index));
   }
 
-  /** Whether there is such an entry, and the batch that it is about has its timestamp. */
-  private boolean isConfirmed(int index, DiskFile file, TimeIndex.Entries times, int entry)
-      throws IOException {
-    if (entry < 0) {
-      return false;
-    }
+  /** Whether the batch that an entry is about has its timestamp. */
+  private boolean isConfirmed(int index, DiskFile file, TimeIndex.Entry entry) throws IOException {
     Segment segment = view.segments().get(index);
-    if (SegmentLookup.confirms(segment, file, times, entry, view.bytesOf(index))) {
+    if (SegmentLookup.confirms(segment, file, entry, view.bytesOf(index))) {
       return true;
     }
     if (isClosed(index)) {

@@ -92,7 +92,7 @@ final class UndecidedTransactions {
     Path file = LogFileNames.file(log.directory(), offset, LogFileNames.PRODUCER_SNAPSHOT);
     ProducerStates producers = new ProducerStates(log.id().topicPartition());
     try {
-      ProducerSnapshotFile.read(disk, file).forEach(producers::restore);
+      ProducerSnapshotFile.read(disk, file, offset).forEach(producers::restore);
       return producers;
     } catch (NoSuchFileException | CorruptFileException unusable) {
       return null;

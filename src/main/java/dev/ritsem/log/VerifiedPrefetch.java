@@ -98,10 +98,9 @@ final class VerifiedPrefetch {
     foundBatch = found != SegmentLookup.NOT_FOUND;
     int start = 0;
     long firstOffset = segment.baseOffset();
-    OffsetIndex.Entries entries = segment.offsetEntries();
-    int floor = entries.floor(offset);
-    if (floor >= 0 && SegmentLookup.confirms(segment, file, entries, floor)) {
-      start = entries.position(floor);
+    OffsetIndex.Entry floor = segment.offsetIndex().floor(offset);
+    if (floor != null && SegmentLookup.confirms(segment, file, floor)) {
+      start = floor.position();
     }
     if (foundBatch && found - start > LEAD_IN_BYTES_MAX) {
       start = found;

@@ -23,7 +23,7 @@ final class LogTasks {
     TRUNCATION,
     /** Makes everything durable that was in the log when it began. */
     FLUSH,
-    /** Rebuilds damaged indexes, which reads a segment. */
+    /** Rebuilds damaged indexes and producer snapshots, which reads a segment. */
     INDEX_REBUILD,
     /** Closes the log and repairs its files. */
     REPAIR,
@@ -128,7 +128,7 @@ final class LogTasks {
         log.flush();
         metrics.flushed(clock.nanoTime() - begunNanos);
       }
-      case INDEX_REBUILD -> log.integrity().rebuildDamagedIndexes();
+      case INDEX_REBUILD -> log.derivedFiles().rebuild();
       case REPAIR -> {
         return home.repair(log, Objects.requireNonNull(repair));
       }

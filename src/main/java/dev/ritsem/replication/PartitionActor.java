@@ -347,6 +347,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     if (role.role() instanceof FollowerReplica follower) {
       follower.truncated();
     }
+    rebuildDerivedFiles();
   }
 
   private Behavior<PartitionCommand> onRoleTimeReached() {
@@ -375,9 +376,7 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
           open.closeIdleFiles();
           role.maintainKeyIndex();
           partition.waiters().fireNews();
-          if (open.integrity().hasDamagedIndexes()) {
-            tasks.doSoon(Task.INDEX_REBUILD, open);
-          }
+          rebuildDerivedFiles();
         }
         case PRODUCER_EXPIRATION -> {
           open.expireProducers();
@@ -457,7 +456,22 @@ public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
     if (log != null) {
       manifests.sendSoon(log);
     }
+    rebuildDerivedFiles();
     return this;
+  }
+
+  private void rebuildDerivedFiles() {
+    Log open = log;
+    try {
+      if (open != null && open.derivedFiles().prepareRebuild()) {
+        tasks.doSoon(Task.INDEX_REBUILD, open);
+        if (open.flushDue()) {
+          tasks.doSoon(Task.FLUSH, open);
+        }
+      }
+    } catch (RuntimeException | Error fault) {
+      fail("rebuilding an index failed", fault);
+    }
   }
 
   private Behavior<PartitionCommand> onRepair(PartitionCommand.Repair request) {

@@ -15,13 +15,10 @@ import dev.ritsem.record.ControlRecordType;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.testing.ManualClock;
 import dev.ritsem.testing.Seeds;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -211,41 +208,6 @@ class DamagedFilesTest {
             .filter(file -> !file.toString().endsWith("meta.properties"))
             .sorted()
             .toList();
-    Path file = files.get(random.nextInt(files.size()));
-    byte[] bytes = content(disk, file);
-    int at = bytes.length == 0 ? 0 : random.nextInt(bytes.length);
-    int kind = random.nextInt(5);
-    switch (kind) {
-      case 0 -> flip(bytes, at, random);
-      case 1 -> bytes = Arrays.copyOf(bytes, at);
-      case 2 ->
-          Arrays.fill(bytes, at, Math.min(bytes.length, at + 1 + random.nextInt(40)), (byte) 0);
-      case 3 -> {
-        byte[] noise = new byte[random.nextInt(80)];
-        random.nextBytes(noise);
-        bytes = Arrays.copyOf(bytes, bytes.length + noise.length);
-        System.arraycopy(noise, 0, bytes, bytes.length - noise.length, noise.length);
-      }
-      default -> {
-        disk.delete(file);
-        return file + " was deleted";
-      }
-    }
-    disk.put(file, bytes);
-    return "%s was damaged at %d in the way %d".formatted(file, at, kind);
-  }
-
-  private static byte[] content(SimulatedDisk disk, Path file) {
-    try {
-      return disk.content(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static void flip(byte[] bytes, int at, Random random) {
-    if (bytes.length > 0) {
-      bytes[at] ^= (byte) (1 << random.nextInt(8));
-    }
+    return new AnyFileDamage(disk, random).toOneOf(files);
   }
 }

@@ -157,7 +157,7 @@ class LogDamageTest extends LogFixture {
     restart(
         () -> {
           disk.lose(LogFileNames.file(DIRECTORY, RECORDS, LogFileNames.TRANSACTION_INDEX));
-          disk.put(DIRECTORY.resolve(TransactionIndexChecksums.FILE_NAME), new byte[3]);
+          disk.put(DIRECTORY.resolve(IndexChecksums.FILE_NAME), new byte[3]);
         });
 
     assertThat(log.view().abortedTransactions(RECORDS, RECORDS + 2)).hasSize(1);
@@ -605,7 +605,7 @@ class LogDamageTest extends LogFixture {
   void aDamagedSegmentExpiresByTheTimeOfItsLastWrite() throws IOException {
     disk.corrupt(segments().get(0), disk.content(segments().get(0)).length - 3);
     assertThat(readUntilError()).isLessThan(RECORDS);
-    log.integrity().rebuildDamagedIndexes();
+    log.derivedFiles().rebuild();
     clock.advanceMs(config.deletionMs());
 
     log.applyRetention();

@@ -104,9 +104,9 @@ class LogRetentionTest extends LogFixture {
     log.published().segments().get(0).indexIsDamaged();
 
     assertThat(log.applyRetention()).isZero();
-    assertThat(log.integrity().hasDamagedIndexes()).isTrue();
-    log.integrity().rebuildDamagedIndexes();
-    assertThat(log.integrity().hasDamagedIndexes()).isFalse();
+    assertThat(log.derivedFiles().prepareRebuild()).isTrue();
+    log.derivedFiles().rebuild();
+    assertThat(log.derivedFiles().prepareRebuild()).isFalse();
     assertThat(values(0)).startsWith(all.get(0));
     assertThat(log.applyRetention()).isPositive();
   }

@@ -220,13 +220,15 @@ class LogTieringTest extends LogFixture {
         .contains(
             closed.records(), closed.offsetIndex(), closed.timeIndex(), closed.producerSnapshot());
     assertThat(closed.transactionIndex()).isNull();
-    assertThat(ProducerSnapshotFile.read(disk, closed.producerSnapshot())).hasSize(1);
+    assertThat(ProducerSnapshotFile.read(disk, closed.producerSnapshot(), closed.endOffset()))
+        .hasSize(1);
     // Logs of other programs may lack the snapshot. Later producers are not part of it.
     log.appendAsLeader(TestBatches.idempotent(PRODUCER + 1, 0, 0, clock.nowMs(), 1), 3);
     disk.lose(closed.producerSnapshot());
     assertThat(log.tiering().closedSegments(0).get(0).producerSnapshot())
         .isEqualTo(closed.producerSnapshot());
-    assertThat(ProducerSnapshotFile.read(disk, closed.producerSnapshot())).hasSize(1);
+    assertThat(ProducerSnapshotFile.read(disk, closed.producerSnapshot(), closed.endOffset()))
+        .hasSize(1);
   }
 
   @Test

@@ -72,7 +72,7 @@ class ProducerReplayTest extends LogFixture {
     log.roll();
     appendKeyed(1);
     log.close();
-    disk.put(DIRECTORY.resolve(TransactionIndexChecksums.FILE_NAME), new byte[0]);
+    disk.put(DIRECTORY.resolve(IndexChecksums.FILE_NAME), new byte[0]);
 
     log = open(new OpenState(true, log.recoveryPoint(), 0, 0));
 
@@ -106,7 +106,7 @@ class ProducerReplayTest extends LogFixture {
 
     assertThat(log.tiering().closedSegments(0)).hasSize(2);
 
-    assertThat(ProducerSnapshotFile.read(disk, snapshot))
+    assertThat(ProducerSnapshotFile.read(disk, snapshot, THIRD_BASE))
         .noneMatch(ProducerState::hasOpenTransaction);
   }
 

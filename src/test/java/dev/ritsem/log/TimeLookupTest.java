@@ -19,7 +19,7 @@ class TimeLookupTest extends LogFixture {
     log.roll();
 
     assertThat(lookup().largestIndexedTimestamp(0)).hasValue(RecordBatch.NO_TIMESTAMP);
-    assertThat(log.integrity().hasDamagedIndexes()).isFalse();
+    assertThat(log.derivedFiles().prepareRebuild()).isFalse();
   }
 
   @Test

@@ -68,7 +68,7 @@ final class OffsetCheckpoint {
     }
     Map<TopicPartition, Long> copy = inOrder(changed);
     try {
-      AtomicFile.replaceDurably(disk, file, CheckpointFile.ofOffsets(copy));
+      AtomicFile.replaceDurably(disk, file, CheckpointFile.ofOffsets(file, copy));
     } catch (IOException e) {
       throw new LogIoException("write", file, e);
     }

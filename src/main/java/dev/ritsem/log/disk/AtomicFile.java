@@ -3,6 +3,7 @@ package dev.ritsem.log.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
@@ -61,14 +62,39 @@ public final class AtomicFile {
   /** The whole content, big-endian, from position 0. */
   public static ByteBuffer read(Disk disk, Path file) throws IOException {
     try (DiskFile source = disk.openForReading(file)) {
-      ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(source.size()));
-      source.read(content, 0);
-      return content.flip();
+      return readAll(source);
     }
   }
 
   public static String readText(Disk disk, Path file) throws IOException {
     return StandardCharsets.UTF_8.decode(read(disk, file)).toString();
+  }
+
+  /**
+   * Reads a file that can be rebuilt, or that a node can do without.
+   *
+   * @throws NoSuchFileException if there is none
+   * @throws CorruptFileException if the disk cannot read its content
+   */
+  public static ByteBuffer readDerived(Disk disk, Path file) throws IOException {
+    try (DiskFile source = disk.openForReading(file)) {
+      try {
+        return readAll(source);
+      } catch (IOException e) {
+        throw CorruptFileException.unlessPassing(file, e);
+      }
+    }
+  }
+
+  /** Like {@link #readDerived}, for text. */
+  public static String readDerivedText(Disk disk, Path file) throws IOException {
+    return StandardCharsets.UTF_8.decode(readDerived(disk, file)).toString();
+  }
+
+  private static ByteBuffer readAll(DiskFile source) throws IOException {
+    ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(source.size()));
+    source.read(content, 0);
+    return content.flip();
   }
 
   private AtomicFile() {}

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
@@ -25,50 +24,75 @@ import java.util.zip.CRC32C;
  * </pre>
  *
  * <p>Offsets per partition end with a checksum of the lines before it, because a wrong digit could
- * hide records. The checksum has the form of an offset of a topic that cannot exist, so Kafka can
- * read the file and ignores that line. Files without a checksum were written by Kafka.
+ * hide records. It also covers the file's name, so that a misdirected write cannot turn high
+ * watermarks into log start offsets. The checksum has the form of an offset of a topic that cannot
+ * exist, so Kafka can read the file and ignores that line. Files without a checksum were written by
+ * Kafka.
  */
 public final class CheckpointFile {
   private static final String VERSION = "0";
   private static final String CHECKSUM = "#crc32c";
 
-  /** The text of offsets per partition: topic, partition, offset. */
-  public static String ofOffsets(Map<TopicPartition, Long> offsets) {
+  /** The text of a file with offsets per partition: topic, partition, offset. */
+  public static String ofOffsets(Path file, Map<TopicPartition, Long> offsets) {
     List<String> lines = new ArrayList<>(offsets.size());
     offsets.forEach(
         (partition, offset) ->
             lines.add(partition.topic() + " " + partition.partition() + " " + offset));
-    lines.add(CHECKSUM + " 0 " + checksum(lines));
-    return text(lines);
+    return checkedText(file, lines);
   }
 
   /**
    * Reads offsets per partition.
    *
-   * @throws CorruptFileException if the text is not one that {@link #ofOffsets} makes
+   * @throws CorruptFileException if the text is not one that {@link #ofOffsets} or Kafka makes
    */
   public static Map<TopicPartition, Long> readOffsets(Disk disk, Path file) throws IOException {
     Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-    String text = AtomicFile.readText(disk, file);
+    String text = AtomicFile.readDerivedText(disk, file);
     if (text.isEmpty()) {
       // Kafka makes the file before it has offsets.
       return offsets;
     }
-    List<String> checked = new ArrayList<>();
-    for (String[] parts : lines(file, text, 3)) {
-      long offset = number(file, parts[2]);
-      if (!parts[0].equals(CHECKSUM)) {
-        offsets.put(new TopicPartition(parts[0], smallNumber(file, parts[1])), offset);
-        checked.add(String.join(" ", parts));
-      } else if (offset != checksum(checked)) {
-        throw new CorruptFileException(file, "checksum mismatch");
-      }
+    List<String> lines = lines(file, text);
+    // No topic name has the first character of the checksum, and only Kafka writes no checksum.
+    boolean isKafkas = text.indexOf(CHECKSUM.charAt(0)) < 0;
+    for (String[] parts : split(file, isKafkas ? lines : withoutChecksum(file, lines), 3)) {
+      offsets.put(
+          new TopicPartition(parts[0], smallNumber(file, parts[1])), number(file, parts[2]));
     }
     return offsets;
   }
 
-  private static long checksum(List<String> lines) {
-    return checksum(ByteBuffer.wrap(String.join("\n", lines).getBytes(StandardCharsets.UTF_8)));
+  /** The text of a file with these lines and their checksum. */
+  public static String checkedText(Path file, List<String> lines) {
+    List<String> checked = new ArrayList<>(lines);
+    checked.add(checksumLine(file, lines));
+    return text(checked);
+  }
+
+  /**
+   * Reads the fields of each line before the checksum.
+   *
+   * @throws CorruptFileException if the text is not one that {@link #checkedText} makes
+   */
+  public static List<String[]> readChecked(Disk disk, Path file, int partsPerLine)
+      throws IOException {
+    List<String> lines = lines(file, AtomicFile.readDerivedText(disk, file));
+    return split(file, withoutChecksum(file, lines), partsPerLine);
+  }
+
+  private static List<String> withoutChecksum(Path file, List<String> lines) throws IOException {
+    List<String> checked = lines.subList(0, Math.max(0, lines.size() - 1));
+    if (lines.isEmpty() || !lines.get(checked.size()).equals(checksumLine(file, checked))) {
+      throw new CorruptFileException(file, "checksum mismatch");
+    }
+    return checked;
+  }
+
+  private static String checksumLine(Path file, List<String> lines) {
+    String content = file.getFileName() + "\n" + String.join("\n", lines);
+    return CHECKSUM + " 0 " + checksum(ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** CRC-32C of the bytes from position to limit. */
@@ -76,26 +100,6 @@ public final class CheckpointFile {
     CRC32C checksum = new CRC32C();
     checksum.update(content.duplicate());
     return checksum.getValue();
-  }
-
-  /** The text of checksums per segment: base offset, CRC-32C. */
-  public static String ofChecksums(Map<Long, Long> checksums) {
-    List<String> lines = new ArrayList<>(checksums.size());
-    checksums.forEach((baseOffset, checksum) -> lines.add(baseOffset + " " + checksum));
-    return text(lines);
-  }
-
-  /**
-   * Reads checksums per segment.
-   *
-   * @throws CorruptFileException if the text is not one that {@link #ofChecksums} makes
-   */
-  public static Map<Long, Long> readChecksums(Disk disk, Path file) throws IOException {
-    Map<Long, Long> checksums = new TreeMap<>();
-    for (String[] parts : readLines(disk, file, 2)) {
-      checksums.put(number(file, parts[0]), number(file, parts[1]));
-    }
-    return checksums;
   }
 
   /** The text of a file with these lines. */
@@ -112,10 +116,10 @@ public final class CheckpointFile {
    */
   public static List<String[]> readLines(Disk disk, Path file, int partsPerLine)
       throws IOException {
-    return lines(file, AtomicFile.readText(disk, file), partsPerLine);
+    return split(file, lines(file, AtomicFile.readDerivedText(disk, file)), partsPerLine);
   }
 
-  private static List<String[]> lines(Path file, String text, int partsPerLine) throws IOException {
+  private static List<String> lines(Path file, String text) throws IOException {
     if (!text.endsWith("\n")) {
       throw new CorruptFileException(file, "its last line is truncated");
     }
@@ -128,8 +132,13 @@ public final class CheckpointFile {
       throw new CorruptFileException(
           file, "expected %d lines but found %d".formatted(count, lines.size() - 2));
     }
+    return lines.subList(2, lines.size());
+  }
+
+  private static List<String[]> split(Path file, List<String> lines, int partsPerLine)
+      throws IOException {
     List<String[]> split = new ArrayList<>();
-    for (String line : lines.subList(2, lines.size())) {
+    for (String line : lines) {
       String[] parts = line.trim().split("\\s+", -1);
       if (parts.length != partsPerLine) {
         throw new CorruptFileException(file, "the line '" + line + "' is malformed");

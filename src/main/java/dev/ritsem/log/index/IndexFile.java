@@ -1,6 +1,5 @@
 package dev.ritsem.log.index;
 
-import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
@@ -12,175 +11,357 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of entries of one size that only grows at its end. The entries written so far are mapped;
- * the newest ones are kept in memory and written a few thousand at a time, so that an append to the
- * index costs no system call and an index costs next to no heap. Entries that are lost in a crash
- * are rebuilt from the records.
+ * A file of entries of one size that only grows at its end. Kafka's index formats have no checksum,
+ * so this class keeps one, and no byte of the file is used before it has matched: the whole file
+ * when it is loaded, and each block of {@link IndexEntries} when it is read again. After a mismatch
+ * the index is damaged until it is rebuilt. The file is not mapped, because an unreadable or
+ * truncated mapping raises an error that no caller can handle.
  *
- * <p>One thread at a time appends; any thread reads the {@link Entries} it last published.
+ * <p>One thread at a time changes the index; any thread searches it.
  */
 public final class IndexFile {
-  /** Entries kept in memory before they are written. */
-  private static final int UNWRITTEN_MAX = 4096;
+  /** The checksum of an index that another program has written and that was not loaded yet. */
+  public static final long UNKNOWN_CHECKSUM = Long.MAX_VALUE;
 
-  private static final int FIRST_CAPACITY = 16;
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+  /** The checksum of a damaged index, which no file matches. */
+  public static final long DAMAGED_CHECKSUM = Long.MAX_VALUE - 1;
+
+  public static final long EMPTY_CHECKSUM = 0;
 
   private final Disk disk;
   private final int entryBytes;
+
+  // Guarded by this.
   private Path path;
-  private volatile @Nullable Entries entries;
+  private long expectedChecksum = UNKNOWN_CHECKSUM;
+  private int writtenCount;
+
+  /** Null unless the index is loaded or being rebuilt. */
+  private @Nullable IndexEntries entries;
+
+  /** The entries for searches; null unless the index is loaded and intact. */
+  private volatile @Nullable IndexEntries published;
+
+  /** Why the index cannot be searched; null if it can. */
+  private volatile @Nullable String damage;
+
+  private volatile boolean foreign;
+
+  /** Whether the index was searched since the last call of {@link #unloadIfUnused}. */
+  private volatile boolean used;
+
+  private volatile Runnable damageListener = () -> {};
 
   /** Whether this process has written something that may not survive a crash of the machine. */
   private volatile boolean unforced;
 
-  /**
-   * @param entries what the file holds, or null to read it when needed
-   */
-  private IndexFile(Disk disk, Path path, int entryBytes, @Nullable Entries entries) {
-    this.disk = disk;
-    this.path = path;
-    this.entryBytes = entryBytes;
-    this.entries = entries;
-  }
-
-  /** An empty index; a file of that name is emptied. */
-  static IndexFile create(Disk disk, Path path, int entryBytes) throws IOException {
-    IndexFile created = new IndexFile(disk, path, entryBytes, noEntries(entryBytes));
-    try (DiskFile file = disk.open(path)) {
-      created.unforced = file.size() > 0;
-    }
-    if (created.unforced) {
-      Removal.openEmpty(disk, path).close();
-    }
-    return created;
-  }
-
-  static Entries noEntries(int entryBytes) {
-    return new Entries(NOTHING, 0, NOTHING, 0, entryBytes);
+  /** A use of the entries. */
+  interface Search<T> {
+    @Nullable T in(IndexEntries entries) throws IOException;
   }
 
   /** The index in a file, which is read when entries are needed. */
-  static IndexFile of(Disk disk, Path path, int entryBytes) {
-    return new IndexFile(disk, path, entryBytes, null);
+  IndexFile(Disk disk, Path path, int entryBytes) {
+    this.disk = disk;
+    this.path = path;
+    this.entryBytes = entryBytes;
   }
 
-  /**
-   * An immutable snapshot of the entries, for any thread.
-   *
-   * @param written entries that are in the file
-   * @param unwritten entries after them
-   */
-  record Entries(
-      ByteBuffer written, int writtenCount, ByteBuffer unwritten, int count, int entryBytes) {
-    /** The buffer in which an entry lies; see {@link #at}. */
-    ByteBuffer buffer(int index) {
-      return index < writtenCount ? written : unwritten;
-    }
+  /** An index that is known to have no entries. */
+  static IndexFile empty(Disk disk, Path path, int entryBytes) {
+    IndexFile index = new IndexFile(disk, path, entryBytes);
+    index.setEntries(IndexEntries.none(index));
+    return index;
+  }
 
-    /** Where in its buffer an entry lies. */
-    int at(int index) {
-      return (index < writtenCount ? index : index - writtenCount) * entryBytes;
+  /** An empty index with a file; a file of that name is emptied. */
+  static IndexFile create(Disk disk, Path path, int entryBytes) throws IOException {
+    IndexFile created = empty(disk, path, entryBytes);
+    created.createEmpty();
+    return created;
+  }
+
+  /** Gives an index without entries its file. */
+  synchronized void createEmpty() throws IOException {
+    try (DiskFile file = disk.open(path)) {
+      if (file.size() == 0) {
+        return;
+      }
     }
+    truncateFile(0);
   }
 
   public synchronized Path path() {
     return path;
   }
 
+  int entryBytes() {
+    return entryBytes;
+  }
+
+  // Checksums and damage.
+
+  /** The checksum that the file has after {@link #write}. Reads nothing. */
+  public synchronized long checksum() {
+    if (damage != null) {
+      return DAMAGED_CHECKSUM;
+    }
+    return entries == null ? expectedChecksum : entries.checksum();
+  }
+
+  /** Sets the {@link #checksum} with which the file was closed. Before its first use. */
+  public void expect(long checksum, boolean isForeign) {
+    foreign = isForeign;
+    boolean contradicts;
+    synchronized (this) {
+      expectedChecksum = checksum;
+      contradicts = checksum == DAMAGED_CHECKSUM || (entries != null && !isExpected(entries));
+    }
+    if (contradicts) {
+      markDamaged(checksum == DAMAGED_CHECKSUM ? "it has no checksum" : "it is missing");
+    }
+  }
+
   /**
-   * The entries now.
-   *
-   * @throws NoSuchFileException if there is no file
-   * @throws CorruptFileException if its size is no multiple of an entry's
+   * Whether Apache Kafka has written entries, so that the checksum does not vouch for them. Such an
+   * index serves readers, but is rebuilt before anything is deleted or uploaded by it.
    */
-  Entries entries() throws IOException {
-    Entries known = entries;
-    return known != null ? known : load();
+  public boolean isForeign() {
+    return foreign;
   }
 
-  /** Reserves space for an entry, which the caller writes and then {@link #publish}es. */
-  ByteBuffer roomForEntry() throws IOException {
-    Entries now = entries();
-    int unwritten = now.count - now.writtenCount;
-    if (unwritten >= UNWRITTEN_MAX) {
+  /** Why the index must be rebuilt; null if nothing is known against it. */
+  public @Nullable String damage() {
+    return damage;
+  }
+
+  /** Sets who is told, on any thread, when the index is found to be damaged. */
+  public void reportDamageTo(Runnable listener) {
+    damageListener = listener;
+  }
+
+  /** Stops all searches and appends until the index is rebuilt. */
+  public void markDamaged(String reason) {
+    synchronized (this) {
+      if (damage != null) {
+        return;
+      }
+      damage = reason;
+      setEntries(null);
+    }
+    damageListener.run();
+  }
+
+  /**
+   * Reads the whole file, and marks the index as damaged unless the file has exactly the entries
+   * that were written to it. Blocks, mostly without a lock that the writer needs.
+   */
+  public void verify() throws IOException {
+    IndexEntries written;
+    synchronized (this) {
       write();
-      now = entries();
-      unwritten = 0;
+      written = published;
     }
-    ByteBuffer room = now.unwritten;
-    if (room.capacity() < (unwritten + 1) * entryBytes) {
-      int capacity = Math.max(FIRST_CAPACITY, Math.min(UNWRITTEN_MAX, unwritten * 2));
-      room = ByteBuffer.allocate(capacity * entryBytes).put(room.duplicate().clear()).clear();
-      entries = new Entries(now.written, now.writtenCount, room, now.count, entryBytes);
-    }
-    return room.position(unwritten * entryBytes);
-  }
-
-  /** Makes the entry in the reserved space visible to readers. */
-  void publish() throws IOException {
-    Entries now = entries();
-    entries = new Entries(now.written, now.writtenCount, now.unwritten, now.count + 1, entryBytes);
-  }
-
-  /** Writes the entries in memory to the file, without forcing it. */
-  public synchronized void write() throws IOException {
-    Entries now = entries;
-    if (now == null || now.count == now.writtenCount) {
+    if (written == null) {
+      Integer unused = search(IndexEntries::count);
+      unload();
       return;
     }
-    int bytes = (now.count - now.writtenCount) * entryBytes;
-    unforced = true;
-    try (DiskFile file = disk.open(path)) {
-      file.write(now.unwritten.slice(0, bytes), (long) now.writtenCount * entryBytes);
+    try {
+      IndexEntries found = readAll();
+      if (found.checksum() != written.checksum() && !isAppendedTo(written, found)) {
+        throw new CorruptFileException(path(), "checksum mismatch");
+      }
+    } catch (CorruptFileException e) {
+      blame(written, e);
     }
-    // Existing readers keep their buffers; new ones use the mapping.
-    entries = new Entries(disk.map(path), now.count, NOTHING, now.count, entryBytes);
   }
 
-  /** Keeps the first entries only. The file is replaced, since readers may have it mapped. */
-  synchronized void truncate(int count) throws IOException {
-    Entries now = entries();
-    if (count >= now.count) {
-      return;
-    }
-    ByteBuffer kept = ByteBuffer.allocate(count * entryBytes);
-    for (int i = 0; i < count; i++) {
-      kept.put(now.buffer(i).slice(now.at(i), entryBytes));
-    }
-    replace(kept.flip());
+  private boolean isAppendedTo(IndexEntries written, IndexEntries found) throws IOException {
+    return published != written
+        && found.count() > written.count()
+        && found.truncatedTo(written.count()).checksum() == written.checksum();
   }
 
-  /** Replaces all entries. */
-  public synchronized void replace(ByteBuffer content) throws IOException {
-    unforced = true;
-    AtomicFile.replace(disk, path, content.duplicate());
-    int count = content.remaining() / entryBytes;
-    entries = new Entries(disk.map(path), count, NOTHING, count, entryBytes);
+  /** An older snapshot does not match a file that was truncated or rebuilt since. */
+  private void blame(IndexEntries used, CorruptFileException mismatch) {
+    IndexEntries current = published;
+    if (current == null || used.isContinuedBy(current)) {
+      markDamaged(mismatch.reason());
+    }
   }
 
-  /** Drops all entries in place; only for a file that is not mapped yet. */
-  public synchronized void clear() throws IOException {
-    unforced = true;
-    Removal.openEmpty(disk, path).close();
-    entries = noEntries(entryBytes);
+  // Reading.
+
+  /** Searches the entries; null if the index is damaged. */
+  <T> @Nullable T search(Search<T> search) throws IOException {
+    if (!used) {
+      used = true;
+    }
+    IndexEntries known = published;
+    IndexEntries current = known == null ? load() : known;
+    if (current == null) {
+      return null;
+    }
+    try {
+      return search.in(current);
+    } catch (CorruptFileException e) {
+      blame(current, e);
+      return null;
+    }
+  }
+
+  private synchronized @Nullable IndexEntries load() throws IOException {
+    if (entries == null && damage == null) {
+      try {
+        IndexEntries found = readAll();
+        if (!isExpected(found)) {
+          throw new CorruptFileException(path, "checksum mismatch");
+        }
+        writtenCount = found.count();
+        setEntries(found);
+      } catch (CorruptFileException e) {
+        markDamaged(e.reason());
+      }
+    }
+    return published;
+  }
+
+  private boolean isExpected(IndexEntries found) {
+    return expectedChecksum == UNKNOWN_CHECKSUM || found.checksum() == expectedChecksum;
+  }
+
+  private IndexEntries readAll() throws IOException {
+    try (DiskFile file = openForReading()) {
+      long bytes = file.size();
+      if (bytes % entryBytes != 0 || bytes > Integer.MAX_VALUE) {
+        throw new CorruptFileException(path(), "no index has a size of " + bytes + " bytes");
+      }
+      return IndexEntries.read(this, file, (int) (bytes / entryBytes));
+    } catch (IOException e) {
+      throw CorruptFileException.unlessPassing(path(), e);
+    }
+  }
+
+  void read(ByteBuffer block, long position) throws IOException {
+    try (DiskFile file = openForReading()) {
+      file.read(block, position);
+    } catch (IOException e) {
+      throw CorruptFileException.unlessPassing(path(), e);
+    }
+  }
+
+  private synchronized DiskFile openForReading() throws IOException {
+    return disk.openForReading(path);
   }
 
   /** Releases the memory of the entries, if all of them are in the file. */
   public synchronized void unload() {
-    Entries now = entries;
-    if (now != null && now.count == now.writtenCount) {
-      entries = null;
+    IndexEntries now = published;
+    if (now != null && now.count() > 0 && now.count() == writtenCount) {
+      expectedChecksum = now.checksum();
+      setEntries(null);
     }
   }
 
-  public synchronized void rename(Path to) throws IOException {
-    try {
-      Removal.rename(disk, path, to);
-    } catch (NoSuchFileException e) {
-      // The index was removed and is not needed.
-      path = to;
+  /** Like {@link #unload}, unless the index was searched since the last call. */
+  public void unloadIfUnused() {
+    if (!used && published != null) {
+      unload();
+    }
+    used = false;
+  }
+
+  // Writing.
+
+  /** The entries that the next one follows, also during a rebuild; null if they are damaged. */
+  synchronized @Nullable IndexEntries latest() throws IOException {
+    return entries == null ? load() : entries;
+  }
+
+  /**
+   * Adds an entry; a damaged index gets it when it is rebuilt. Entries are written a block at a
+   * time, so that most appends cost no system call.
+   */
+  synchronized void append(ByteBuffer entry) throws IOException {
+    IndexEntries now = latest();
+    if (now != null) {
+      if (now.isTailFull()) {
+        write();
+      }
+      setEntries(now.with(entry));
+    }
+  }
+
+  /** Writes the newest entries to the file, without forcing it. */
+  public synchronized void write() throws IOException {
+    IndexEntries now = entries;
+    if (now == null || now.count() == writtenCount) {
       return;
+    }
+    unforced = true;
+    try (DiskFile file = disk.open(path)) {
+      file.write(now.bytesFrom(writtenCount), (long) writtenCount * entryBytes);
+    }
+    writtenCount = now.count();
+  }
+
+  /** Keeps only the entries in which an increasing field is below a value. */
+  synchronized void truncate(IndexEntries.Field field, long value) throws IOException {
+    IndexEntries kept = search(all -> all.truncatedTo(all.countBelow(field, value)));
+    if (kept == null) {
+      return;
+    }
+    if (kept.count() < writtenCount) {
+      truncateFile(kept.count());
+    }
+    setEntries(kept);
+  }
+
+  /** The index is right without entries and without a file. */
+  synchronized void confirmEmpty() {
+    damage = null;
+    foreign = false;
+    writtenCount = 0;
+    setEntries(IndexEntries.none(this));
+  }
+
+  /** Removes all entries. Searches find the index damaged until {@link #endRebuild}. */
+  public synchronized void beginRebuild() throws IOException {
+    if (damage == null) {
+      damage = "it is being rebuilt";
+    } else {
+      // A new file avoids bad sectors.
+      Removal.delete(disk, path);
+    }
+    setEntries(null);
+    truncateFile(0);
+    setEntries(IndexEntries.none(this));
+  }
+
+  /** The index has all its entries again. */
+  public synchronized void endRebuild() {
+    if (entries != null) {
+      damage = null;
+      foreign = false;
+      published = entries;
+    }
+  }
+
+  private void truncateFile(int count) throws IOException {
+    unforced = true;
+    Removal.openCut(disk, path, (long) count * entryBytes).close();
+    writtenCount = count;
+  }
+
+  private synchronized void setEntries(@Nullable IndexEntries changed) {
+    entries = changed;
+    published = damage == null ? changed : null;
+  }
+
+  public synchronized void rename(Path to) throws IOException {
+    if (disk.exists(path)) {
+      Removal.rename(disk, path, to);
     }
     path = to;
   }
@@ -190,29 +371,14 @@ public final class IndexFile {
     if (unforced) {
       // Later writes need another force.
       unforced = false;
-      try {
-        AtomicFile.force(disk, path());
+      try (DiskFile file = openForReading()) {
+        file.force();
+      } catch (NoSuchFileException e) {
+        markDamaged("it is missing");
       } catch (IOException | RuntimeException e) {
         unforced = true;
         throw e;
       }
     }
-  }
-
-  private synchronized Entries load() throws IOException {
-    Entries known = entries;
-    if (known != null) {
-      return known;
-    }
-    ByteBuffer written = disk.map(path);
-    if (written.limit() % entryBytes != 0) {
-      throw new CorruptFileException(
-          path,
-          "the size of %d bytes is not a multiple of %d".formatted(written.limit(), entryBytes));
-    }
-    int count = written.limit() / entryBytes;
-    Entries loaded = new Entries(written, count, NOTHING, count, entryBytes);
-    entries = loaded;
-    return loaded;
   }
 }

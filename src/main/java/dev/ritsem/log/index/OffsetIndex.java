@@ -1,10 +1,12 @@
 package dev.ritsem.log.index;
 
-import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.index.IndexEntries.Field;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The positions of batches in a segment: an entry of 8 bytes for about every {@code
@@ -16,13 +18,19 @@ import java.nio.file.Path;
  *       4   4  position of that batch in the .log file
  * </pre>
  *
- * Both increase from entry to entry. There is no checksum, as in Kafka; a damaged index is rebuilt.
+ * Both increase from entry to entry. A search in a damaged index finds nothing.
  */
 public final class OffsetIndex {
   public static final int ENTRY_BYTES = 8;
 
+  private static final Field OFFSET = new Field(0, Integer.BYTES);
+  private static final Field POSITION = new Field(4, Integer.BYTES);
+
   private final IndexFile file;
   private final long baseOffset;
+
+  /** The last offset and the position of a batch. */
+  public record Entry(long lastOffset, int position) {}
 
   private OffsetIndex(IndexFile file, long baseOffset) {
     this.file = file;
@@ -34,100 +42,53 @@ public final class OffsetIndex {
   }
 
   public static OffsetIndex of(Disk disk, Path path, long baseOffset) {
-    return new OffsetIndex(IndexFile.of(disk, path, ENTRY_BYTES), baseOffset);
+    return new OffsetIndex(new IndexFile(disk, path, ENTRY_BYTES), baseOffset);
   }
 
   public IndexFile file() {
     return file;
   }
 
-  public Entries entries() throws IOException {
-    return new Entries(file.entries(), baseOffset);
-  }
-
-  public Entries noEntries() {
-    return new Entries(IndexFile.noEntries(ENTRY_BYTES), baseOffset);
-  }
-
   public void append(long lastOffset, int position) throws IOException {
-    file.roomForEntry().putInt((int) (lastOffset - baseOffset)).putInt(position);
-    file.publish();
+    file.append(
+        ByteBuffer.allocate(ENTRY_BYTES).putInt((int) (lastOffset - baseOffset)).putInt(position));
   }
 
   /** Drops the entries of batches that begin at or after a position. */
   public void truncateToPosition(int position) throws IOException {
-    Entries now = entries();
-    file.truncate(now.firstAtOrAfter(position));
+    file.truncate(POSITION, position);
   }
 
-  /**
-   * Validates the entries for a segment of the given size.
-   *
-   * @throws CorruptFileException if they are invalid
-   */
-  public void check(int segmentBytes) throws IOException {
-    Entries now = entries();
-    int last = now.count() - 1;
-    if (last >= 0
-        && (now.lastOffset(last) < baseOffset
-            || now.position(last) < 0
-            || now.position(last) >= segmentBytes)) {
-      throw new CorruptFileException(
-          file.path(),
-          "the last entry (offset %d, position %d) is outside the segment (base offset %d, %d bytes)"
-              .formatted(now.lastOffset(last), now.position(last), baseOffset, segmentBytes));
-    }
+  public int count() throws IOException {
+    return Objects.requireNonNullElse(file.search(IndexEntries::count), 0);
   }
 
-  /** An immutable snapshot of the entries. Entries are numbered from 0; -1 is none. */
-  public record Entries(IndexFile.Entries file, long baseOffset) {
-    public int count() {
-      return file.count();
-    }
+  public @Nullable Entry last() throws IOException {
+    return file.search(entries -> entry(entries, entries.count() - 1));
+  }
 
-    public long lastOffset(int index) {
-      return baseOffset + relativeOffset(index);
-    }
+  /** The last entry whose batch ends at or before an offset. */
+  public @Nullable Entry floor(long offset) throws IOException {
+    return file.search(entries -> entry(entries, countUpTo(entries, offset) - 1));
+  }
 
-    public int position(int index) {
-      ByteBuffer buffer = file.buffer(index);
-      return buffer.getInt(file.at(index) + Integer.BYTES);
-    }
+  /** The first entry whose batch ends after an offset. */
+  public @Nullable Entry higher(long offset) throws IOException {
+    return file.search(entries -> entry(entries, countUpTo(entries, offset)));
+  }
 
-    /** The last entry whose batch ends at or before an offset, or -1. */
-    public int floor(long offset) {
-      long relative = offset - baseOffset;
-      int low = 0;
-      int high = count();
-      while (low < high) {
-        int middle = (low + high) >>> 1;
-        if (relativeOffset(middle) <= relative) {
-          low = middle + 1;
-        } else {
-          high = middle;
-        }
-      }
-      return low - 1;
-    }
+  /** The last entry whose batch begins at or before a position. */
+  public @Nullable Entry floorByPosition(long position) throws IOException {
+    return file.search(entries -> entry(entries, entries.countBelow(POSITION, position + 1) - 1));
+  }
 
-    /** The first entry whose batch begins at or after a position; the count if there is none. */
-    public int firstAtOrAfter(long position) {
-      int low = 0;
-      int high = count();
-      while (low < high) {
-        int middle = (low + high) >>> 1;
-        if (position(middle) < position) {
-          low = middle + 1;
-        } else {
-          high = middle;
-        }
-      }
-      return low;
-    }
+  private int countUpTo(IndexEntries entries, long offset) throws IOException {
+    return entries.countBelow(OFFSET, Math.min(offset - baseOffset, Integer.MAX_VALUE) + 1);
+  }
 
-    private int relativeOffset(int index) {
-      ByteBuffer buffer = file.buffer(index);
-      return buffer.getInt(file.at(index));
-    }
+  private @Nullable Entry entry(IndexEntries entries, int index) throws IOException {
+    return index < 0 || index >= entries.count()
+        ? null
+        : new Entry(baseOffset + entries.get(index, OFFSET), (int) entries.get(index, POSITION));
   }
 }

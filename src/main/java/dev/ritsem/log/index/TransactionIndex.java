@@ -1,12 +1,10 @@
 package dev.ritsem.log.index;
 
-import dev.ritsem.log.disk.AtomicFile;
-import dev.ritsem.log.disk.CheckpointFile;
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.index.IndexEntries.Field;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -24,16 +22,19 @@ import java.util.List;
  * </pre>
  */
 public final class TransactionIndex {
-  static final int ENTRY_BYTES = 34;
-  private static final short VERSION = 0;
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+  private static final int ENTRY_BYTES = 34;
+  private static final short CURRENT_VERSION = 0;
 
-  private final Disk disk;
+  private static final Field VERSION = new Field(0, Short.BYTES);
+  private static final Field PRODUCER_ID = new Field(2, Long.BYTES);
+  private static final Field FIRST_OFFSET = new Field(10, Long.BYTES);
+  private static final Field LAST_OFFSET = new Field(18, Long.BYTES);
+  private static final Field LAST_STABLE_OFFSET = new Field(26, Long.BYTES);
+
   private final IndexFile file;
   private volatile boolean present;
 
-  private TransactionIndex(Disk disk, IndexFile file, boolean present) {
-    this.disk = disk;
+  private TransactionIndex(IndexFile file, boolean present) {
     this.file = file;
     this.present = present;
   }
@@ -44,7 +45,9 @@ public final class TransactionIndex {
    * @param present whether there is a file
    */
   public static TransactionIndex of(Disk disk, Path path, boolean present) {
-    return new TransactionIndex(disk, IndexFile.of(disk, path, ENTRY_BYTES), present);
+    return new TransactionIndex(
+        present ? new IndexFile(disk, path, ENTRY_BYTES) : IndexFile.empty(disk, path, ENTRY_BYTES),
+        present);
   }
 
   public boolean isPresent() {
@@ -55,106 +58,108 @@ public final class TransactionIndex {
     return file;
   }
 
-  /** Writes at once: an entry that is lost would show aborted records to readers. */
+  /** Writes at once, so that a flush of the segment includes the entry. */
   public void append(AbortedTransaction aborted) throws IOException {
-    create();
-    file.roomForEntry()
-        .putShort(VERSION)
-        .putLong(aborted.producerId())
-        .putLong(aborted.firstOffset())
-        .putLong(aborted.lastOffset())
-        .putLong(aborted.lastStableOffset());
-    file.publish();
+    add(aborted);
     file.write();
   }
 
-  /** Makes the file, if there is none. */
-  public void create() throws IOException {
-    if (!present) {
-      file.replace(NOTHING);
-      present = true;
+  private void add(AbortedTransaction aborted) throws IOException {
+    if (!present && file.damage() == null) {
+      create();
     }
+    file.append(
+        ByteBuffer.allocate(ENTRY_BYTES)
+            .putShort(CURRENT_VERSION)
+            .putLong(aborted.producerId())
+            .putLong(aborted.firstOffset())
+            .putLong(aborted.lastOffset())
+            .putLong(aborted.lastStableOffset()));
+  }
+
+  /** Creates the file of an index without entries. */
+  public void create() throws IOException {
+    file.createEmpty();
+    present = true;
   }
 
   /**
    * Adds the transactions of this segment that overlap a range.
    *
    * @return whether later segments can have none
+   * @throws CorruptFileException if the index is damaged
    */
   public boolean collect(long fromOffset, long upToOffset, List<AbortedTransaction> overlapping)
       throws IOException {
-    if (!present) {
-      return false;
+    Boolean isComplete =
+        file.search(
+            entries -> {
+              for (int i = entries.countBelow(LAST_OFFSET, fromOffset); i < entries.count(); i++) {
+                AbortedTransaction aborted = entry(entries, i);
+                if (aborted.firstOffset() < upToOffset) {
+                  overlapping.add(aborted);
+                }
+                if (aborted.lastStableOffset() >= upToOffset) {
+                  return true;
+                }
+              }
+              return false;
+            });
+    if (isComplete == null) {
+      throw new CorruptFileException(file.path(), "it must be rebuilt");
     }
-    IndexFile.Entries entries = file.entries();
-    for (int i = 0; i < entries.count(); i++) {
-      AbortedTransaction aborted = entry(entries, i);
-      if (aborted.lastOffset() >= fromOffset && aborted.firstOffset() < upToOffset) {
-        overlapping.add(aborted);
-      }
-      if (aborted.lastStableOffset() >= upToOffset) {
-        return true;
-      }
-    }
-    return false;
+    return isComplete;
   }
 
-  /** Removes all entries, even if the file is corrupt. */
+  /** Removes all entries, even if the file is damaged. */
   public void reset() throws IOException {
-    if (present) {
-      file.replace(NOTHING);
+    replace(List.of());
+  }
+
+  /** Replaces all entries, even if the file is damaged. */
+  public void replace(List<AbortedTransaction> all) throws IOException {
+    if (!present && all.isEmpty()) {
+      file.confirmEmpty();
+      return;
     }
+    file.beginRebuild();
+    present = true;
+    for (AbortedTransaction aborted : all) {
+      add(aborted);
+    }
+    file.write();
+    file.endRebuild();
   }
 
   /** Drops the transactions whose marker lies at or after an offset. */
   public void truncateToOffset(long offset) throws IOException {
-    if (!present) {
-      return;
-    }
-    IndexFile.Entries entries = file.entries();
-    int kept = entries.count();
-    while (kept > 0 && entry(entries, kept - 1).lastOffset() >= offset) {
-      kept--;
-    }
-    file.truncate(kept);
+    file.truncate(LAST_OFFSET, offset);
   }
 
-  /** Whether the entries can be those of a segment. */
+  /** Whether the index is not damaged, and its entries can be those of a segment. */
   public boolean isSound(long baseOffset) throws IOException {
-    if (!present) {
-      return true;
-    }
-    try {
-      IndexFile.Entries entries = file.entries();
-      long before = baseOffset - 1;
-      for (int i = 0; i < entries.count(); i++) {
-        AbortedTransaction aborted = entry(entries, i);
-        if (entries.buffer(i).getShort(entries.at(i)) != VERSION
-            || aborted.lastOffset() <= before
-            || aborted.firstOffset() > aborted.lastOffset()) {
-          return false;
-        }
-        before = aborted.lastOffset();
+    return Boolean.TRUE.equals(file.search(entries -> areSound(entries, baseOffset)));
+  }
+
+  private static boolean areSound(IndexEntries entries, long baseOffset) throws IOException {
+    long before = baseOffset - 1;
+    for (int i = 0; i < entries.count(); i++) {
+      AbortedTransaction aborted = entry(entries, i);
+      if (entries.get(i, VERSION) != CURRENT_VERSION
+          || aborted.lastOffset() <= before
+          || aborted.firstOffset() > aborted.lastOffset()) {
+        return false;
       }
-      return true;
-    } catch (NoSuchFileException | CorruptFileException e) {
-      return false;
+      before = aborted.lastOffset();
     }
+    return true;
   }
 
-  /** CRC-32C of the file's bytes. */
-  public long checksum() throws IOException {
-    file.write();
-    return CheckpointFile.checksum(AtomicFile.read(disk, file.path()));
-  }
-
-  private static AbortedTransaction entry(IndexFile.Entries entries, int index) {
-    ByteBuffer buffer = entries.buffer(index);
-    int at = entries.at(index);
+  private static AbortedTransaction entry(IndexEntries entries, int index) throws IOException {
     return new AbortedTransaction(
-        buffer.getLong(at + 2),
-        buffer.getLong(at + 10),
-        buffer.getLong(at + 18),
-        buffer.getLong(at + 26));
+        entries.get(index, PRODUCER_ID),
+        entries.get(index, FIRST_OFFSET),
+        entries.get(index, LAST_OFFSET),
+        entries.get(index, LAST_STABLE_OFFSET));
   }
 }

@@ -28,16 +28,18 @@ import java.util.zip.CRC32C;
  *           8    largest timestamp of its newest batch, ms
  *           4    epoch of the coordinator of its newest marker, or -1
  *           8    first offset of its open transaction, or -1
- *           to the end: the batches before the newest ones, by which a repeat is recognised. The newest
+ *           then the batches before the newest ones, by which a repeat is recognised. The newest
  *                comes first, and each has 28 bytes:
  *           4    number of its producer in the list above, from 0
  *           4    sequence of its last record
  *           8    offset of its last record
  *           4    offsets after the first
  *           8    largest timestamp, ms
+ *           last:
+ *           8    the offset in the file's name, so that another snapshot cannot pass for this one
  * </pre>
  *
- * Apache Kafka has no batches after the producers. It reads this file, and Ritsem reads Kafka's.
+ * Apache Kafka has nothing after the producers. It reads this file, and Ritsem reads Kafka's.
  */
 public final class ProducerSnapshotFile {
   private static final short VERSION = 1;
@@ -47,11 +49,11 @@ public final class ProducerSnapshotFile {
   private static final int PRODUCER_BYTES = 46;
   private static final int BATCH_BYTES = 28;
 
-  public static ByteBuffer encode(Collection<ProducerState> producers) {
+  public static ByteBuffer encode(long offset, Collection<ProducerState> producers) {
     int batches = producers.stream().mapToInt(ProducerState::earlierBatchCount).sum();
     ByteBuffer content =
         ByteBuffer.allocate(
-            PRODUCERS_AT + producers.size() * PRODUCER_BYTES + batches * BATCH_BYTES);
+            PRODUCERS_AT + producers.size() * PRODUCER_BYTES + batches * BATCH_BYTES + Long.BYTES);
     content.putShort(VERSION).putInt(0).putInt(producers.size());
     for (ProducerState producer : producers) {
       content
@@ -77,22 +79,22 @@ public final class ProducerSnapshotFile {
       }
       number++;
     }
-    content.flip();
+    content.putLong(offset).flip();
     return content.putInt(CHECKSUM_AT, checksum(content));
   }
 
-  public static void write(Disk disk, Path file, Collection<ProducerState> producers)
+  public static void write(Disk disk, Path file, long offset, Collection<ProducerState> producers)
       throws IOException {
-    AtomicFile.replace(disk, file, encode(producers));
+    AtomicFile.replace(disk, file, encode(offset, producers));
   }
 
   /**
    * Reads a snapshot.
    *
-   * @throws CorruptFileException if it is not one, or damaged
+   * @throws CorruptFileException if it is damaged, or not the snapshot of this offset
    */
-  public static List<ProducerState> read(Disk disk, Path file) throws IOException {
-    return read(AtomicFile.read(disk, file), file);
+  public static List<ProducerState> read(Disk disk, Path file, long offset) throws IOException {
+    return read(AtomicFile.readDerived(disk, file), file, offset);
   }
 
   /**
@@ -100,13 +102,23 @@ public final class ProducerSnapshotFile {
    *
    * @param file for the exception
    */
-  public static List<ProducerState> read(ByteBuffer content, Path file)
+  public static List<ProducerState> read(ByteBuffer content, Path file, long offset)
       throws CorruptFileException {
     if (!isSound(content)) {
       throw new CorruptFileException(file, "unknown version or checksum mismatch");
     }
     int count = content.getInt(CHECKED_FROM);
     long batchesAt = PRODUCERS_AT + (long) count * PRODUCER_BYTES;
+    if (count >= 0
+        && content.limit() > batchesAt
+        && (content.limit() - batchesAt) % BATCH_BYTES == Long.BYTES) {
+      int offsetAt = content.limit() - Long.BYTES;
+      if (content.getLong(offsetAt) != offset) {
+        throw new CorruptFileException(
+            file, "it is the snapshot of offset " + content.getLong(offsetAt));
+      }
+      content.limit(offsetAt);
+    }
     if (count < 0
         || content.limit() < batchesAt
         || (content.limit() - batchesAt) % BATCH_BYTES != 0) {

@@ -284,7 +284,7 @@ class LogDirectoryTest {
     directory.closeCleanly(List.of(log), 1);
 
     assertThat(text("recovery-point-offset-checkpoint"))
-        .isEqualTo("0\n2\na-b 7 3\n#crc32c 0 506871556\n");
+        .isEqualTo("0\n2\na-b 7 3\n#crc32c 0 1031620334\n");
     assertThat(text("replication-offset-checkpoint")).startsWith("0\n2\na-b 7 2\n#crc32c 0 ");
     assertThat(text("log-start-offset-checkpoint")).startsWith("0\n2\na-b 7 1\n#crc32c 0 ");
     assertThat(text("a-b-7/partition.metadata"))

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.SimulatedDisk;
-import dev.ritsem.log.disk.CorruptFileException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IndexesTest {
   private static final Path DIRECTORY = Path.of("/data/t-0");
@@ -68,43 +71,32 @@ class IndexesTest {
 
   @Test
   void anOffsetIsFoundAmongMoreEntriesThanAreInMemory() throws IOException {
-    OffsetIndex index = OffsetIndex.create(disk, FILE, BASE);
-    List<OffsetIndex.Entries> snapshots = new ArrayList<>();
-    for (int i = 0; i < 10_000; i++) {
-      index.append(BASE + i * 3L, i * 100);
-      if (i % 2500 == 0) {
-        snapshots.add(index.entries());
-      }
-    }
+    OffsetIndex appended = withEntries(10_000);
 
-    OffsetIndex.Entries entries = index.entries();
-    assertThat(entries.count()).isEqualTo(10_000);
-    for (int i = 0; i < 10_000; i += 7) {
-      assertThat(entries.floor(BASE + i * 3L + 2)).isEqualTo(i);
-      assertThat(entries.position(i)).isEqualTo(i * 100);
-      assertThat(entries.firstAtOrAfter(i * 100 - 1)).isEqualTo(i);
+    for (OffsetIndex index : List.of(appended, reopened(appended))) {
+      assertThat(index.count()).isEqualTo(10_000);
+      for (int i = 0; i < 10_000; i++) {
+        assertThat(index.floor(BASE + i * 3L + 2)).isEqualTo(entry(i));
+        assertThat(index.higher(BASE + i * 3L - 1)).isEqualTo(entry(i));
+        assertThat(index.floorByPosition(i * 100L)).isEqualTo(entry(i));
+      }
+      assertThat(index.floor(BASE - 1)).isNull();
+      assertThat(index.higher(Long.MAX_VALUE)).isNull();
     }
-    assertThat(entries.floor(BASE - 1)).isEqualTo(-1);
-    assertThat(entries.firstAtOrAfter(1_000_000)).isEqualTo(10_000);
-    assertThat(snapshots.get(1).count()).as("a snapshot does not grow").isEqualTo(2501);
-    assertThat(snapshots.get(1).lastOffset(2500)).isEqualTo(BASE + 7500);
   }
 
-  @Test
-  void entriesReadBeforeATruncationAreUnchanged() throws IOException {
-    OffsetIndex index = OffsetIndex.create(disk, FILE, BASE);
-    for (int i = 0; i < 10; i++) {
-      index.append(BASE + i, i * 10);
-    }
-    OffsetIndex.Entries before = index.entries();
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 255, 256, 257, 512, 600})
+  void aTruncatedIndexContinuesWithTheChecksumOfItsFile(int kept) throws IOException {
+    OffsetIndex index = withEntries(600);
 
-    index.truncateToPosition(50);
-    index.append(BASE + 90, 900);
+    index.truncateToPosition(kept * 100);
+    index.append(BASE + 9_000, 900_000);
+    index.file().write();
 
-    assertThat(before.count()).isEqualTo(10);
-    assertThat(before.lastOffset(5)).isEqualTo(BASE + 5);
-    assertThat(index.entries().count()).isEqualTo(6);
-    assertThat(index.entries().lastOffset(5)).isEqualTo(BASE + 90);
+    OffsetIndex again = reopened(index);
+    assertThat(again.count()).isEqualTo(kept + 1);
+    assertThat(again.floor(BASE + 8_999)).isEqualTo(kept == 0 ? null : entry(kept - 1));
   }
 
   @Test
@@ -115,24 +107,73 @@ class IndexesTest {
     index.file().write();
 
     TimeIndex again = TimeIndex.of(disk, FILE, BASE);
-    assertThat(again.entries().lastBelow(20)).isZero();
-    assertThat(again.entries().lastBelow(21)).isOne();
-    assertThat(again.entries().offset(1)).isEqualTo(1005);
+    assertThat(again.lastBelow(20, 2000)).isEqualTo(new TimeIndex.Entry(10, 1001));
+    assertThat(again.lastBelow(21, 2000)).isEqualTo(new TimeIndex.Entry(20, 1005));
+    assertThat(again.lastBelow(21, 1005)).isEqualTo(new TimeIndex.Entry(10, 1001));
     again.truncateToOffset(1005);
-    assertThat(again.entries().count()).isOne();
+    assertThat(again.last()).isEqualTo(new TimeIndex.Entry(10, 1001));
   }
 
   @Test
-  void aFileThatCannotBeAnIndexIsRefused() {
+  void aFileThatCannotBeAnIndexIsDamagedEvenWithoutAChecksum() throws IOException {
     disk.put(FILE, new byte[OffsetIndex.ENTRY_BYTES + 1]);
-    assertThatThrownBy(() -> OffsetIndex.of(disk, FILE, BASE).entries())
-        .isInstanceOf(CorruptFileException.class);
+    OffsetIndex index = OffsetIndex.of(disk, FILE, BASE);
 
-    byte[] beyondTheSegment = new byte[OffsetIndex.ENTRY_BYTES];
-    beyondTheSegment[7] = 100;
-    disk.put(FILE, beyondTheSegment);
-    assertThatThrownBy(() -> OffsetIndex.of(disk, FILE, BASE).check(100))
-        .isInstanceOf(CorruptFileException.class);
+    assertThat(index.last()).isNull();
+    assertThat(index.file().damage()).isNotNull();
+  }
+
+  @Test
+  void aFileThatHasLostWholeEntriesIsDamaged() throws IOException {
+    OffsetIndex index = reopened(withEntries(10));
+    disk.put(FILE, Arrays.copyOf(disk.content(FILE), 9 * OffsetIndex.ENTRY_BYTES));
+
+    assertThat(index.floor(BASE)).isNull();
+    assertThat(index.file().damage()).isNotNull();
+  }
+
+  @Test
+  void aBlockThatChangesAfterTheFileWasLoadedIsNeverUsed() throws IOException {
+    OffsetIndex index = reopened(withEntries(600));
+    AtomicInteger reports = new AtomicInteger();
+    index.file().reportDamageTo(reports::incrementAndGet);
+    assertThat(index.last()).isEqualTo(entry(599));
+    disk.corrupt(FILE, 15);
+
+    assertThat(index.floor(BASE + 3)).isNull();
+    assertThat(index.last()).isNull();
+    assertThat(reports).hasValue(1);
+  }
+
+  @Test
+  void aVerificationFindsDamageThatNoSearchReads() throws IOException {
+    OffsetIndex index = withEntries(10);
+    index.file().verify();
+    assertThat(index.file().damage()).isNull();
+    disk.corrupt(FILE, 15);
+
+    index.file().verify();
+
+    assertThat(index.file().damage()).isNotNull();
+  }
+
+  private OffsetIndex withEntries(int count) throws IOException {
+    OffsetIndex index = OffsetIndex.create(disk, FILE, BASE);
+    for (int i = 0; i < count; i++) {
+      index.append(entry(i).lastOffset(), entry(i).position());
+    }
+    index.file().write();
+    return index;
+  }
+
+  private static OffsetIndex.Entry entry(int number) {
+    return new OffsetIndex.Entry(BASE + number * 3L, number * 100);
+  }
+
+  private OffsetIndex reopened(OffsetIndex closed) {
+    OffsetIndex index = OffsetIndex.of(disk, FILE, BASE);
+    index.file().expect(closed.file().checksum(), /* isForeign= */ false);
+    return index;
   }
 
   @Test
@@ -143,7 +184,7 @@ class IndexesTest {
     assertThatThrownBy(() -> index.file().write()).isInstanceOf(IOException.class);
     disk.emptied();
 
-    assertThat(index.entries().count()).isOne();
+    assertThat(index.count()).isOne();
     index.file().write();
     assertThat(bytes()).isEqualTo("000000010000000a");
   }

@@ -293,7 +293,7 @@ class ProducerStatesTest {
   void aSnapshotIsWrittenAsKafkaReadsIt() throws Exception {
     append(batch(2, 0, 3));
 
-    ByteBuffer snapshot = ProducerSnapshotFile.encode(producers.all());
+    ByteBuffer snapshot = ProducerSnapshotFile.encode(3, producers.all());
     byte[] bytes = new byte[snapshot.remaining()];
     snapshot.get(bytes);
     String hex = HexFormat.of().formatHex(bytes);
@@ -308,7 +308,8 @@ class ProducerStatesTest {
                 + "00000002"
                 + "0000018bcfe56800"
                 + "ffffffff"
-                + "ffffffffffffffff");
+                + "ffffffffffffffff"
+                + "0000000000000003");
     CRC32C checksum = new CRC32C();
     checksum.update(bytes, 6, bytes.length - 6);
     assertThat(hex.substring(4, 12)).isEqualTo("%08x".formatted(checksum.getValue()));
@@ -324,10 +325,10 @@ class ProducerStatesTest {
     Path directory = Path.of("/data/t-0");
     Path file = directory.resolve("00000000000000000021.snapshot");
     disk.createDirectories(directory);
-    ProducerSnapshotFile.write(disk, file, producers.all());
+    ProducerSnapshotFile.write(disk, file, 21, producers.all());
 
     ProducerStates restored = new ProducerStates(new TopicPartition("t", 0));
-    ProducerSnapshotFile.read(disk, file).forEach(restored::restore);
+    ProducerSnapshotFile.read(disk, file, 21).forEach(restored::restore);
     for (int i = 2; i < 7; i++) {
       ByteBuffer repeated = batch(0, 2 * i, 2);
       assertThat(restored.check(repeated, TransactionTerms.UNVERIFIED))
@@ -345,18 +346,21 @@ class ProducerStatesTest {
     Path directory = Path.of("/data/t-0");
     Path file = directory.resolve("00000000000000000004.snapshot");
     disk.createDirectories(directory);
-    ProducerSnapshotFile.write(disk, file, producers.all());
+    ProducerSnapshotFile.write(disk, file, 4, producers.all());
 
     ProducerStates restored = new ProducerStates(new TopicPartition("t", 0));
-    ProducerSnapshotFile.read(disk, file).forEach(restored::restore);
+    ProducerSnapshotFile.read(disk, file, 4).forEach(restored::restore);
     assertThat(restored.listing()).containsExactlyInAnyOrderElementsOf(producers.listing());
     assertThat(restored.firstUnstableOffset()).isEqualTo(3);
     assertThat(restored.check(batch(2, 0, 3), TransactionTerms.UNVERIFIED)).isNotNull();
 
+    assertThatThrownBy(() -> ProducerSnapshotFile.read(disk, file, 5))
+        .hasMessageContaining("snapshot of offset 4");
+
     int length = disk.content(file).length;
     for (int at : List.of(1, 3, 9, 20, length - 1)) {
       disk.corrupt(file, at);
-      assertThatThrownBy(() -> ProducerSnapshotFile.read(disk, file))
+      assertThatThrownBy(() -> ProducerSnapshotFile.read(disk, file, 4))
           .isInstanceOf(CorruptFileException.class);
       disk.corrupt(file, at);
     }

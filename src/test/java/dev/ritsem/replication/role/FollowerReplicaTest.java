@@ -158,7 +158,7 @@ class FollowerReplicaTest {
     SimulatedDisk disk = new SimulatedDisk();
     Path snapshot = Path.of("/snapshot");
     disk.createDirectories(Path.of("/"));
-    ProducerSnapshotFile.write(disk, snapshot, List.of());
+    ProducerSnapshotFile.write(disk, snapshot, 9, List.of());
     ByteBuffer state =
         ByteBuffer.allocate(100).putInt(1).putInt(3).putLong(0).put(disk.content(snapshot)).flip();
     assertThat(link.take()).isNotNull();

@@ -1,0 +1,217 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.AtomicFile;
+import dev.ritsem.log.disk.CorruptFileException;
+import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.log.index.AbortedTransaction;
+import dev.ritsem.log.index.IndexFile;
+import dev.ritsem.log.producer.ProducerSnapshotFile;
+import dev.ritsem.log.producer.ProducerState;
+import dev.ritsem.log.producer.ProducerStates;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Verifies the indexes and producer snapshots of an open log, and rebuilds them from its records.
+ * Only the files of closed segments are rebuilt, so a rebuild never competes with an append: an
+ * active segment with a damaged index is rolled first.
+ */
+public final class DerivedFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(DerivedFiles.class);
+
+  private final Log log;
+  private final Disk disk;
+
+  /** Segments with foreign indexes, or without an intact snapshot at their base offset. */
+  private final Set<Segment> doubtful = ConcurrentHashMap.newKeySet();
+
+  /** The last snapshot for which retention has waited. For the log's writer. */
+  private long awaitedSnapshot = -1;
+
+  DerivedFiles(Log log, Disk disk) {
+    this.log = log;
+    this.disk = disk;
+  }
+
+  /** Whether {@link #rebuild} has work. For the log's writer; may roll the active segment. */
+  public boolean prepareRebuild() {
+    List<Segment> segments = log.published().segments();
+    // Damaged records contradict an intact index too, and must be located first.
+    if ((doubtful.isEmpty() && segments.stream().noneMatch(DerivedFiles::hasDamagedIndex))
+        || log.integrity().needsVerification()) {
+      return false;
+    }
+    Segment active = segments.get(segments.size() - 1);
+    if (hasDamagedIndex(active) && active.health().damage().isEmpty()) {
+      replaceIndexesOf(active);
+    }
+    return true;
+  }
+
+  private void replaceIndexesOf(Segment active) {
+    if (active.sizeInBytes() > 0) {
+      log.roll();
+      return;
+    }
+    try {
+      active.resetIndexes();
+      active.indexesRebuilt();
+      active.transactionIndex().reset();
+    } catch (IOException e) {
+      throw new LogIoException("rebuild the indexes of", active.file().path(), e);
+    }
+  }
+
+  private static boolean hasDamagedIndex(Segment segment) {
+    return segment.hasDamagedIndex() || segment.hasDamagedTransactionIndex();
+  }
+
+  /** Rebuilds all files that are damaged or in doubt. Any thread; blocks. */
+  public void rebuild() {
+    PublishedView view = log.published();
+    for (int index = 0; index < view.segmentCount(); index++) {
+      Segment segment = view.segments().get(index);
+      try {
+        if (hasDamagedIndex(segment) || doubtful.contains(segment)) {
+          rebuild(view, index);
+        }
+      } catch (NoSuchFileException e) {
+        LOG.debug("{}: deleted before its indexes were rebuilt", segment);
+      } catch (IOException e) {
+        throw new LogIoException("rebuild the indexes of", segment.file().path(), e);
+      }
+    }
+    doubtful.removeIf(segment -> segment.health().isRemoved());
+  }
+
+  /** Rebuilds those files of a segment that are damaged or foreign. Blocks. */
+  synchronized void rebuild(PublishedView view, int index) throws IOException {
+    Segment segment = view.segments().get(index);
+    doubtful.remove(segment);
+    if (segment.health().isRemoved()) {
+      return;
+    }
+    if (index > 0) {
+      Path unused = snapshotAt(view, segment.baseOffset());
+    }
+    if (index == view.segmentCount() - 1) {
+      return;
+    }
+    for (IndexFile file : segment.indexFiles()) {
+      if (file.damage() != null) {
+        LOG.warn("{}: {}; rebuilding it from the records", file.path(), file.damage());
+      }
+    }
+    boolean foreign = segment.hasForeignIndexes();
+    if (foreign || segment.hasDamagedIndex()) {
+      SegmentIndexer.rebuild(segment, log.config().indexIntervalBytes());
+    }
+    if (foreign || segment.hasDamagedTransactionIndex()) {
+      rebuildTransactionIndex(view, index);
+    }
+  }
+
+  private void rebuildTransactionIndex(PublishedView view, int index) throws IOException {
+    Segment segment = view.segments().get(index);
+    List<AbortedTransaction> aborted = new ArrayList<>();
+    long firstDamaged =
+        replay(view, index, new ProducerStates(log.id().topicPartition()), segment.baseOffset())
+            .indexingInto((same, transaction) -> aborted.add(transaction))
+            .upTo(view.endOffsetOf(index), PartitionFiles.snapshots(disk, log.directory()));
+    // Damaged batches may be markers. After their repair the log is opened again.
+    if (firstDamaged == LogManifest.NO_REPLAY || !awaitsRepair()) {
+      segment.transactionIndex().replace(aborted);
+    }
+  }
+
+  private boolean awaitsRepair() {
+    return log.integrity().needsVerification() || !log.integrity().damage().isEmpty();
+  }
+
+  private ProducerReplay replay(
+      PublishedView view, int lastIndex, ProducerStates producers, long indexFrom) {
+    return new ProducerReplay(
+        disk, log.directory(), producers, view.segments().subList(0, lastIndex + 1), indexFrom);
+  }
+
+  /**
+   * Reads the indexes of a segment and the snapshot at its base, and has those rebuilt that are
+   * damaged or foreign. Any thread; blocks.
+   *
+   * @return the number of damaged files
+   */
+  int verify(PublishedView view, int index) throws IOException {
+    Segment segment = view.segments().get(index);
+    segment.verifyIndexes();
+    boolean lacksSnapshot = index > 0 && !isIntact(segment.baseOffset());
+    if (segment.health().isRemoved()) {
+      return 0;
+    }
+    if (lacksSnapshot || (segment.hasForeignIndexes() && index < view.segmentCount() - 1)) {
+      distrust(segment);
+    }
+    return (int) segment.indexFiles().stream().filter(file -> file.damage() != null).count()
+        + (lacksSnapshot ? 1 : 0);
+  }
+
+  /** Has the foreign indexes and the damaged snapshot of a segment rebuilt. Any thread. */
+  void distrust(Segment segment) {
+    if (doubtful.add(segment)) {
+      log.integrity().changed();
+    }
+  }
+
+  /**
+   * Whether retention may delete the segments before this one, from which alone its snapshot can be
+   * rebuilt. It waits for one attempt. For the log's writer.
+   */
+  boolean canBeFirst(Segment segment) throws IOException {
+    if (awaitedSnapshot != segment.baseOffset() && !isIntact(segment.baseOffset())) {
+      awaitedSnapshot = segment.baseOffset();
+      distrust(segment);
+      return false;
+    }
+    return awaitedSnapshot != segment.baseOffset() || !doubtful.contains(segment);
+  }
+
+  /**
+   * The producer snapshot at the base of a segment, which is rebuilt unless it is intact. Blocks.
+   */
+  Path snapshotAt(PublishedView view, long offset) throws IOException {
+    Path snapshot = snapshot(offset);
+    if (!isIntact(offset)) {
+      LOG.info("{} is damaged or missing; rebuilding it from the records", snapshot);
+      ProducerStates producers = new ProducerStates(log.id().topicPartition());
+      long firstDamaged =
+          replay(view, view.floor(offset - 1), producers, Long.MAX_VALUE)
+              .upTo(offset, PartitionFiles.snapshots(disk, log.directory()));
+      log.integrity().replayedAcross(firstDamaged);
+      AtomicFile.replaceDurably(
+          disk, snapshot, ProducerSnapshotFile.encode(offset, producers.all()));
+    }
+    return snapshot;
+  }
+
+  private boolean isIntact(long snapshotOffset) throws IOException {
+    try {
+      List<ProducerState> unused =
+          ProducerSnapshotFile.read(disk, snapshot(snapshotOffset), snapshotOffset);
+      return true;
+    } catch (NoSuchFileException | CorruptFileException e) {
+      return false;
+    }
+  }
+
+  private Path snapshot(long offset) {
+    return LogFileNames.file(log.directory(), offset, LogFileNames.PRODUCER_SNAPSHOT);
+  }
+}

@@ -248,7 +248,7 @@ ritsem.coordinator.group:type=group-lag:
 ritsem.log:type=Integrity:
   DamagedRangesPerSec: Offset ranges found to be [corrupted](../guides/operate/repair-corrupted-data.md).
   PartitionsWithLostRecords: Number of partitions led by this node that are known to have lost records.
-  RepairedRangesPerSec: Corrupted offset ranges replaced with an intact copy.
+  RepairedRangesPerSec: Corrupted offset ranges replaced with an intact copy, and repairs of the replica journal.
   SuspectReplicas: Number of replicas on this node whose log is incomplete, corrupted, diverged or awaiting verification.
   VerifiedBytesPerSec: Log bytes checked for corruption.
 

@@ -12,10 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param repairs damaged offsets that this broker has recently replaced with an intact copy
  * @param unreadableRemote offsets of the partitions that it leads that are damaged in the remote
  *     storage, and not on its disk
+ * @param journalRepaired whether it has recently repaired its replica journal
  */
 public record IntegrityReport(
-    List<SuspectPartition> suspects, List<Offsets> repairs, List<Offsets> unreadableRemote) {
-  public static final IntegrityReport NONE = new IntegrityReport(List.of(), List.of(), List.of());
+    List<SuspectPartition> suspects,
+    List<Offsets> repairs,
+    List<Offsets> unreadableRemote,
+    boolean journalRepaired) {
+  public static final IntegrityReport NONE =
+      new IntegrityReport(List.of(), List.of(), List.of(), false);
 
   /** For how long a repair counts as recent. */
   public static final Duration RECENT = Duration.ofHours(24);

@@ -67,7 +67,7 @@ final class DamageProblems {
     SHORT(
         Status.DEGRADED,
         "partitions-with-short-logs",
-        "with a replica that has lost the end of its log",
+        "with a replica that has lost the end of its log, or cannot rule that out",
         "The replica fetches the records from the leader automatically. Check that node's disk");
 
     private final Status severity;
@@ -185,7 +185,11 @@ final class DamageProblems {
 
   private static void addRepairs(
       List<Problem> problems, ClusterState state, LogDirectory directory) {
-    List<String> repairs = visible(state, directory.details().integrity().repairs().stream());
+    IntegrityReport report = directory.details().integrity();
+    List<String> repairs = new ArrayList<>(visible(state, report.repairs().stream()));
+    if (report.journalRepaired()) {
+      repairs.add("the replica journal");
+    }
     if (!repairs.isEmpty()) {
       problems.add(
           Health.problem(

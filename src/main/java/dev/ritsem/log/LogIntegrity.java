@@ -33,6 +33,9 @@ public final class LogIntegrity {
   private volatile long replayFrom;
   private volatile long released;
 
+  /** Whether the manifest was lost, and the segments are not verified for a new one yet. */
+  private volatile boolean awaitsVerification;
+
   /** Null for a log without a journal, whose decisions count at once. */
   private volatile @Nullable LogManifest journaled;
 
@@ -45,6 +48,13 @@ public final class LogIntegrity {
     this.requiredEnd = state.requiredEnd() > loaded.logEndOffset() ? state.requiredEnd() : 0;
     this.replayFrom = loaded.replayFrom();
     this.setAside = loaded.setAside();
+    if (state.isEndUnknown()) {
+      doubtEnd();
+    }
+    this.awaitsVerification = state.manifest().isLost();
+    if (awaitsVerification) {
+      loaded.segments().forEach(segment -> segment.health().suspect());
+    }
   }
 
   /**
@@ -73,7 +83,25 @@ public final class LogIntegrity {
     return requiredEnd > 0;
   }
 
-  /** The end offset that a short log has had; 0 if the log is not short. */
+  /**
+   * The log may have lost records at its end. It counts as short until it has been compared with
+   * the other replicas.
+   */
+  public void doubtEnd() {
+    if (!isShort()) {
+      requireEnd(LogManifest.UNKNOWN_END);
+    }
+  }
+
+  /** The offsets that a short log has lost; null unless it is known to have lost any. */
+  public @Nullable OffsetRange lostEnd() {
+    long required = requiredEnd;
+    return required == 0 || required == LogManifest.UNKNOWN_END
+        ? null
+        : new OffsetRange(log.view().logEndOffset(), required);
+  }
+
+  /** The end offset that a short log has had, or {@link LogManifest#UNKNOWN_END}; otherwise 0. */
   public long requiredEnd() {
     return requiredEnd;
   }
@@ -229,6 +257,10 @@ public final class LogIntegrity {
   /** What the log must contain from now on. Not while it is being truncated. */
   public LogManifest manifest() {
     PublishedView view = log.published();
+    if (awaitsVerification && needsVerification()) {
+      return LogManifest.lost(view.logStartOffset());
+    }
+    awaitsVerification = false;
     long flushed = Math.min(flusher.recoveryPoint(), view.logEndOffset());
 
     long localStart = Math.max(view.localLogStartOffset(), released);

@@ -11,7 +11,8 @@ import java.util.List;
  * @param logStartOffset the first offset that may be read
  * @param localStartOffset the first offset that must be on the local disk
  * @param flushedOffset everything below this offset was flushed
- * @param requiredEnd of a short log: the end offset that it has had; otherwise 0
+ * @param requiredEnd of a short log: the end offset that it has had, or {@link #UNKNOWN_END};
+ *     otherwise 0
  * @param epochs the leader epochs with records, each with its first offset. Unlike the rest, they
  *     include unflushed records, whose headers nothing else could confirm
  * @param segments those that end after the local start offset, oldest first
@@ -33,6 +34,11 @@ public record LogManifest(
 
   public static final long NO_REPLAY = Long.MAX_VALUE;
 
+  /** The required end of a log that may have lost any number of records, or none. */
+  public static final long UNKNOWN_END = Long.MAX_VALUE;
+
+  private static final long REPLAY_ALL = -1;
+
   /** The manifest of a log about which nothing is known: whatever is found counts as complete. */
   public static final LogManifest EMPTY = startingAt(0);
 
@@ -52,6 +58,28 @@ public record LogManifest(
   long epochsEnd() {
     return Math.max(
         flushedOffset, epochs.isEmpty() ? 0 : epochs.get(epochs.size() - 1).offset() + 1);
+  }
+
+  /**
+   * Stands for a manifest that the journal has lost. The log is verified, computes the state of its
+   * producers again, and counts as short until it has been compared with the other replicas.
+   *
+   * @param logStartOffset the last one that is known
+   */
+  public static LogManifest lost(long logStartOffset) {
+    return new LogManifest(
+        logStartOffset,
+        logStartOffset,
+        0,
+        UNKNOWN_END,
+        List.of(),
+        List.of(),
+        List.of(),
+        REPLAY_ALL);
+  }
+
+  public boolean isLost() {
+    return replayFrom == REPLAY_ALL;
   }
 
   public LogManifest withSegments(List<SealedSegment> other) {

@@ -60,6 +60,11 @@ public record OpenState(
 
   /** The end offset that the log is known to have had. */
   long requiredEnd() {
-    return Math.max(keptOffset(), manifest.requiredEnd());
+    return isEndUnknown() ? keptOffset() : Math.max(keptOffset(), manifest.requiredEnd());
+  }
+
+  /** Whether the log may have had records beyond {@link #requiredEnd}. */
+  boolean isEndUnknown() {
+    return manifest.requiredEnd() == LogManifest.UNKNOWN_END;
   }
 }

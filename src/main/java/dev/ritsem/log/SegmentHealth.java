@@ -46,7 +46,7 @@ final class SegmentHealth {
 
   /** Sets the result of verifying the whole segment. */
   void verified(List<Damage> found) {
-    boolean changes = !found.equals(damage);
+    boolean changes = suspect || !found.equals(damage);
     damage = List.copyOf(found);
     suspect = false;
     if (changes) {

@@ -194,11 +194,14 @@ final class CurrentRole implements ReplicaRole.Owner {
     if (report == null || !report.covers(report.brokerEpoch(), end)) {
       return false;
     }
-    logger.error(
-        "{}: offsets {} are lost, because none of the queried replicas has them. This"
-            + " replica is now the leader, and new records will reuse these offsets",
-        log.id().topicPartition(),
-        new OffsetRange(end, log.integrity().requiredEnd()));
+    OffsetRange lost = log.integrity().lostEnd();
+    if (lost != null) {
+      logger.error(
+          "{}: offsets {} are lost, because none of the queried replicas has them. This"
+              + " replica is now the leader, and new records will reuse these offsets",
+          log.id().topicPartition(),
+          lost);
+    }
     log.integrity().acceptEnd();
     return true;
   }

@@ -8,6 +8,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.persistence.typed.EventAdapter;
 import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.RecoveryFailed;
@@ -28,6 +29,7 @@ import dev.ritsem.replication.ReplicaState.Assignment;
 import dev.ritsem.replication.ReplicaState.Follower;
 import dev.ritsem.replication.ReplicaState.Leader;
 import dev.ritsem.replication.journal.LocalJournal;
+import dev.ritsem.replication.journal.LocalJournalSetup;
 import dev.ritsem.replication.journal.LocalSnapshots;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.LeaderReplica;
@@ -55,7 +57,7 @@ public final class PartitionReplica
 
   static final String SNAPSHOTS = "ritsem.snapshots";
 
-  private static final int EVENTS_PER_SNAPSHOT = 100;
+  private static final String EVENTS_PER_SNAPSHOT = SNAPSHOTS + ".events-per-snapshot";
   private static final int SNAPSHOTS_KEPT = 1;
   private static final Pattern PERSISTENCE_ID = Pattern.compile("([\\w-]{22}):\\d+@\\d+");
 
@@ -220,8 +222,14 @@ public final class PartitionReplica
 
   @Override
   public RetentionCriteria retentionCriteria() {
-    return RetentionCriteria.snapshotEvery(EVENTS_PER_SNAPSHOT, SNAPSHOTS_KEPT)
+    return RetentionCriteria.snapshotEvery(
+            context.getSystem().settings().config().getInt(EVENTS_PER_SNAPSHOT), SNAPSHOTS_KEPT)
         .withDeleteEventsOnSnapshot();
+  }
+
+  @Override
+  public EventAdapter<ReplicaEvent, Object> eventAdapter() {
+    return new LostEventsAdapter();
   }
 
   @Override
@@ -329,10 +337,14 @@ public final class PartitionReplica
     return event
         .map(Effect()::persist)
         .orElseGet(Effect()::none)
-        .thenRun(next -> journaled(next, changed));
+        .thenRun(next -> journaled(state, next, changed));
   }
 
-  private void journaled(ReplicaState state, LogChanged changed) {
+  private void journaled(ReplicaState before, ReplicaState state, LogChanged changed) {
+    if (before.log().isLost() && !state.log().isLost()) {
+      LocalJournalSetup.repairsOf(context.getSystem())
+          .manifestRebuilt(partition.id().topicPartition());
+    }
     owner.tell(new PartitionCommand.Journaled(changed.manifest()));
     switch (changed.then()) {
       case CONFIRM_TRUNCATION -> owner.tell(PartitionCommand.TruncationJournaled.MESSAGE);

@@ -9,6 +9,7 @@ import dev.ritsem.model.TopicPartition;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of this broker's verifications and repairs, and its latest repairs. Thread-safe. */
@@ -25,6 +26,8 @@ public final class RepairMetrics {
 
   /** The oldest first. Guarded by this. */
   private final Deque<Repair> latest = new ArrayDeque<>();
+
+  private OptionalLong journalRepairedMs = OptionalLong.empty();
 
   /** Damaged offsets that were replaced with an intact copy. */
   public record Repair(TopicPartition partition, OffsetRange offsets, long timeMs) {}
@@ -43,6 +46,19 @@ public final class RepairMetrics {
     if (latest.size() > REPAIRS_KEPT) {
       latest.remove();
     }
+  }
+
+  /** A file of the replica journal, or a replica's state in it, was rebuilt. */
+  public synchronized void journalRepaired(long nowMs) {
+    damagedRanges.increment();
+    repairedRanges.increment();
+    journalRepairedMs = OptionalLong.of(nowMs);
+  }
+
+  /** Whether the journal was repaired within {@link IntegrityReport#RECENT}. */
+  public synchronized boolean hasRepairedJournal(long nowMs) {
+    return journalRepairedMs.stream()
+        .anyMatch(ms -> nowMs - ms < IntegrityReport.RECENT.toMillis());
   }
 
   /** The latest repairs within {@link IntegrityReport#RECENT}, the oldest first. */

@@ -3,6 +3,7 @@ package dev.ritsem.replication;
 import dev.ritsem.log.LogManifest;
 import dev.ritsem.log.SealedSegment;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.model.LeaderEpoch;
 import dev.ritsem.replication.ReplicaEvent.BecameFollower;
 import dev.ritsem.replication.ReplicaEvent.BecameLeader;
 import dev.ritsem.replication.ReplicaEvent.BecameOffline;
@@ -73,6 +74,9 @@ final class ReplicaCore {
     if (manifest.equals(state.log())) {
       return Optional.empty();
     }
+    if (state.log().isLost() || manifest.isLost()) {
+      return Optional.of(new ReplicaEvent.LogRebuilt(manifest));
+    }
     Set<SealedSegment> known = new HashSet<>(state.log().segments());
     Set<Long> kept = new HashSet<>();
     manifest.segments().forEach(segment -> kept.add(segment.baseOffset()));
@@ -87,6 +91,9 @@ final class ReplicaCore {
   }
 
   private static LogManifest changed(LogManifest before, ReplicaEvent.LogChanged event) {
+    if (before.isLost()) {
+      return LogManifest.lost(event.changes().logStartOffset());
+    }
     Map<Long, SealedSegment> segments = new TreeMap<>();
     before.segments().forEach(segment -> segments.put(segment.baseOffset(), segment));
     event.removedSegments().forEach(segments::remove);
@@ -111,6 +118,16 @@ final class ReplicaCore {
     }
     if (event instanceof ReplicaEvent.LogChanged change) {
       return new ReplicaState(state.role(), state.partitionEpoch(), changed(state.log(), change));
+    }
+    if (event instanceof ReplicaEvent.LogRebuilt rebuilt) {
+      return new ReplicaState(state.role(), state.partitionEpoch(), rebuilt.manifest());
+    }
+    if (event instanceof ReplicaEvent.EventsLost) {
+      // The replica has had a role, but batches may have newer leader epochs than the last known.
+      return new ReplicaState(
+          new Offline(LeaderEpoch.NONE),
+          Math.max(0, state.partitionEpoch()),
+          LogManifest.lost(state.logStartOffset()));
     }
     if (event instanceof LogStartMoved moved) {
       return new ReplicaState(state.role(), state.partitionEpoch(), moved.logStartOffset());

@@ -37,6 +37,12 @@ sealed interface ReplicaEvent {
     }
   }
 
+  /** A whole manifest in place of a lost one, to which no differences can be applied. */
+  record LogRebuilt(LogManifest manifest) implements ReplicaEvent {}
+
+  /** Never written: a replay has it in place of events that the journal has lost. */
+  record EventsLost() implements ReplicaEvent {}
+
   /** From earlier versions: the records before the offset were deleted. */
   record LogStartMoved(long logStartOffset) implements ReplicaEvent {}
 

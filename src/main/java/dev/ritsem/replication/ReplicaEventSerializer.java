@@ -48,6 +48,7 @@ import java.util.stream.LongStream;
  *                     role: 0 offline; 1 follower, leader; 2 leader, [ISR member, …]
  *  state-2            [as state-1 …, manifest]; for a manifest that requires records
  *  log-changed-1      [manifest, [removed base offset, …]]
+ *  log-rebuilt-1      [manifest]
  *  manifest:          log start offset, local start offset, flushed offset, required end, replay from,
  *                     [epoch, first offset, …], [base offset, end offset, bytes, checksum, …],
  *                     [base offset of a damaged segment, …]
@@ -66,6 +67,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
   private static final String STATE = "state-1";
   private static final String STATE_WITH_LOG = "state-2";
   private static final String LOG_CHANGED = "log-changed-1";
+  private static final String LOG_REBUILT = "log-rebuilt-1";
   private static final int EPOCH_FIELDS = 2;
   private static final int SEGMENT_FIELDS = 4;
 
@@ -114,6 +116,8 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
       return DELETED;
     } else if (object instanceof ReplicaEvent.LogChanged) {
       return LOG_CHANGED;
+    } else if (object instanceof ReplicaEvent.LogRebuilt) {
+      return LOG_REBUILT;
     } else if (object instanceof ReplicaState state) {
       return requiresRecords(state) ? STATE_WITH_LOG : STATE;
     }
@@ -170,6 +174,8 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
       if (requiresRecords(state)) {
         writeManifest(state.log(), out);
       }
+    } else if (object instanceof ReplicaEvent.LogRebuilt event) {
+      writeManifest(event.manifest(), out);
     } else if (object instanceof ReplicaEvent.LogChanged event) {
       writeManifest(event.changes(), out);
       writeLongs(event.removedSegments().stream().mapToLong(Long::longValue), out);
@@ -271,6 +277,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest {
         ReplicaState state = readState(in);
         yield new ReplicaState(state.role(), state.partitionEpoch(), readManifest(in));
       }
+      case LOG_REBUILT -> new ReplicaEvent.LogRebuilt(readManifest(in));
       case LOG_CHANGED ->
           new ReplicaEvent.LogChanged(readManifest(in), readRows(in, 1, row -> row[0]));
       default -> throw new NotSerializableException("unknown manifest " + manifest);

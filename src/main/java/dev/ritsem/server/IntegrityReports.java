@@ -47,7 +47,8 @@ final class IntegrityReports {
                     new Offsets(
                         one.partition().topic(), one.partition().partition(), one.offsets()))
             .toList(),
-        unreadableRemote);
+        unreadableRemote,
+        replicas.repairMetrics().hasRepairedJournal(nowMs));
   }
 
   private static void addUnreadable(@Nullable Partition leader, List<Offsets> unreadable) {

@@ -151,7 +151,8 @@ class SuspectLogsTest {
         new IntegrityReport(
             List.of(),
             List.of(new Offsets("orders", 0, offsets), new Offsets("hidden", 0, offsets)),
-            List.of());
+            List.of(),
+            true);
 
     assertThat(health().status()).isEqualTo(Status.HEALTHY);
     assertThat(health().problems())
@@ -159,7 +160,7 @@ class SuspectLogsTest {
         .containsExactly(
             tuple(
                 "Node 1 has repaired damaged records in the last 24 hours",
-                List.of("orders-0: offsets 20-39")));
+                List.of("orders-0: offsets 20-39", "the replica journal")));
   }
 
   private static ReplicaLog damaged(int node, long from, long to) {
@@ -171,7 +172,7 @@ class SuspectLogsTest {
   }
 
   private void suspect(SuspectPartition partition) {
-    report = new IntegrityReport(List.of(partition), List.of(), List.of());
+    report = new IntegrityReport(List.of(partition), List.of(), List.of(), false);
   }
 
   private Health health() {

@@ -341,6 +341,12 @@ public final class SimulatedDisk implements Disk {
   }
 
   @Override
+  public synchronized long sizeOf(Path file) {
+    Inode inode = files.get(file);
+    return inode == null ? -1 : inode.size;
+  }
+
+  @Override
   public synchronized ByteBuffer map(Path file) throws IOException {
     return ByteBuffer.wrap(inode(file).content()).asReadOnlyBuffer();
   }

@@ -118,6 +118,21 @@ class ReplicaCoreTest {
     assertThat(core.replay(state, new ReplicaEvent.Deleted()).log()).isEqualTo(LogManifest.EMPTY);
   }
 
+  @Test
+  void afterLostEventsOnlyAWholeManifestIsBelieved() {
+    ReplicaState lost = core.replay(state("Leader", 5), new ReplicaEvent.EventsLost());
+    assertThat(lost.log().isLost()).isTrue();
+    assertThat(lost.leaderEpoch()).isEqualTo(LeaderEpoch.NONE);
+    assertThat(core.replay(ReplicaState.INITIAL, new ReplicaEvent.EventsLost()).hadRole()).isTrue();
+
+    LogManifest whole =
+        LogManifest.startingAt(7).withSegments(List.of(new SealedSegment(0, 10, 500, 3)));
+    ReplicaState stillLost = core.replay(lost, new ReplicaEvent.LogChanged(whole, List.of()));
+    assertThat(stillLost.log()).isEqualTo(LogManifest.lost(7));
+    assertThat(core.replay(stillLost, core.logChanged(stillLost, whole).orElseThrow()).log())
+        .isEqualTo(whole);
+  }
+
   @ParameterizedTest
   @CsvSource({"Leader", "Follower", "Offline"})
   void aDeletedReplicaAcceptsTheRegistrationOfAnOldImage(String role) {

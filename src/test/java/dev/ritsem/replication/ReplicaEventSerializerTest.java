@@ -62,6 +62,8 @@ class ReplicaEventSerializerTest {
             new ReplicaState(new Offline(EPOCH), 9, MANIFEST),
             "state-2",
             "9f09010700" + MANIFEST_HEX + "ff"),
+        Arguments.of(
+            new ReplicaEvent.LogRebuilt(MANIFEST), "log-rebuilt-1", "9f" + MANIFEST_HEX + "ff"),
         Arguments.of(new Deleted(), "deleted-1", "9fff"),
         Arguments.of(ReplicaState.INITIAL, "state-1", "9f20002000ff"),
         Arguments.of(new ReplicaState(new Offline(EPOCH), 9, 3), "state-1", "9f0903" + "0700ff"),
@@ -82,10 +84,12 @@ class ReplicaEventSerializerTest {
   }
 
   @Test
-  void everyKindOfEventHasGoldenBytes() {
+  void everyKindOfEventThatIsWrittenHasGoldenBytes() {
     List<Class<?>> covered =
         golden().<Class<?>>map(arguments -> arguments.get()[0].getClass()).distinct().toList();
-    assertThat(covered).containsAll(Arrays.asList(ReplicaEvent.class.getPermittedSubclasses()));
+    assertThat(ReplicaEvent.class.getPermittedSubclasses())
+        .filteredOn(type -> !covered.contains(type))
+        .containsExactly(ReplicaEvent.EventsLost.class);
   }
 
   @ParameterizedTest

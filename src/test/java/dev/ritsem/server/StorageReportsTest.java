@@ -44,7 +44,8 @@ class StorageReportsTest {
         new IntegrityReport(
             List.of(new SuspectPartition("a-b", 1, 7, List.of(log), true, List.of(2), offsets, 10)),
             List.of(new IntegrityReport.Offsets("a-b", 0, offsets)),
-            List.of());
+            List.of(),
+            true);
     TopicPartition tiered = new TopicPartition("t", 0);
     RemoteCopy copy = new RemoteCopy(1, 2, 300, "slow", "wait", List.of(offsets));
     RitsemCall<RitsemCalls.Empty, StorageReport> call = RitsemCalls.DESCRIBE_STORAGE;

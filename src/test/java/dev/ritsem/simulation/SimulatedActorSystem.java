@@ -40,6 +40,11 @@ import scala.concurrent.duration.FiniteDuration;
  */
 final class SimulatedActorSystem {
   private static final String BLOCKING = "simulated-blocking";
+
+  // So small that every run closes and compacts journal segments, and writes snapshots.
+  private static final int JOURNAL_SEGMENT_BYTES = 2_048;
+  private static final int EVENTS_PER_SNAPSHOT = 10;
+
   private static final Config CONFIG = withSimulatedThreads(nodeConfig());
   private static final ClassLoader WITHOUT_RESOURCES = new WithoutResources();
 
@@ -75,6 +80,10 @@ final class SimulatedActorSystem {
                 "OFF",
                 "akka.library-extensions",
                 List.of(),
+                "ritsem.journal.segment-bytes",
+                JOURNAL_SEGMENT_BYTES,
+                "ritsem.snapshots.events-per-snapshot",
+                EVENTS_PER_SNAPSHOT,
                 "akka.scheduler.implementation",
                 Timers.class.getName())),
         SimulatedThreads.EVENT_LOOPS);

@@ -18,6 +18,13 @@ public final class BadSectors {
 
   private BadSectors() {}
 
+  /** A whole file, with the bad sectors filled in. */
+  public static ByteBuffer readAll(DiskFile file) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+    read(file, bytes, 0);
+    return bytes.flip();
+  }
+
   /** Like {@link DiskFile#read}, but fills in the bad sectors. */
   public static int read(DiskFile file, ByteBuffer target, long position) throws IOException {
     int start = target.position();

@@ -2,6 +2,7 @@ package dev.ritsem.log.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -24,6 +25,15 @@ public interface Disk {
   DiskFile openForReading(Path file) throws IOException;
 
   boolean exists(Path path) throws IOException;
+
+  /** The size of the file that has this name now; -1 if there is none. */
+  default long sizeOf(Path file) throws IOException {
+    try (DiskFile found = openForReading(file)) {
+      return found.size();
+    } catch (NoSuchFileException e) {
+      return -1;
+    }
+  }
 
   /**
    * The current content of the file, read-only. It is mapped, not copied, if the platform supports

@@ -27,6 +27,16 @@ public abstract class JournalFile {
     return sizeInBytes;
   }
 
+  public final Path path() {
+    return path;
+  }
+
+  /** False if the file was removed, cut or replaced since it was opened. */
+  public final boolean isInPlace() throws IOException {
+    long size = disk.sizeOf(path);
+    return size >= sizeInBytes && size == file.size();
+  }
+
   /** The whole file, for recovery. */
   public final ByteBuffer readAll() throws IOException {
     return readBytes(0, Math.toIntExact(file.size()));

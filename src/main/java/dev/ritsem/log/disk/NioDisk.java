@@ -45,6 +45,12 @@ public enum NioDisk implements Disk {
   }
 
   @Override
+  public long sizeOf(Path file) throws IOException {
+    Entry entry = entry(file);
+    return entry == null ? -1 : entry.sizeInBytes();
+  }
+
+  @Override
   public ByteBuffer map(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       // The mapping outlives the channel.

@@ -64,10 +64,11 @@ final class RecoveryChanges {
       changes.add(new Change("damaged records found" + node, damaged));
     }
     if (report.isShort() && (old == null || !old.isShort())) {
+      OffsetRange lost = report.lostEnd();
       changes.add(
-          new Change(
-              "end of the log missing" + node,
-              List.of(new OffsetRange(report.endOffset(), report.requiredEnd()))));
+          lost == null
+              ? new Change("end of the log in doubt" + node, List.of())
+              : new Change("end of the log missing" + node, List.of(lost)));
     }
     if (report.diverged() != null && (old == null || old.diverged() == null)) {
       changes.add(

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param endOffset the log end offset
  * @param epochs the newest leader epochs that have records, each with its first offset, oldest
  *     first
- * @param requiredEnd the end offset that the log is known to have had
+ * @param requiredEnd the end offset that the log is known to have had; {@code Long.MAX_VALUE} if
+ *     the replica cannot tell whether it has lost records
  * @param damaged the offsets before the end that cannot be read
  * @param diverged committed offsets that the leader does not have; the replica refuses to truncate
  *     them
@@ -50,9 +51,15 @@ public record LogReport(
     damaged = List.copyOf(damaged);
   }
 
-  /** Whether the log has lost its newest records. */
+  /** Whether the log has lost its newest records, or may have. */
   public boolean isShort() {
     return endOffset < requiredEnd;
+  }
+
+  /** The offsets that the log is known to have lost at its end; null if there are none. */
+  public @Nullable OffsetRange lostEnd() {
+    OffsetRange lost = isShort() ? new OffsetRange(endOffset, requiredEnd) : null;
+    return lost == null || lost.isOpenEnded() ? null : lost;
   }
 
   public boolean isDamaged() {

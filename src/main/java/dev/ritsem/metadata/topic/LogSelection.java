@@ -58,7 +58,7 @@ final class LogSelection {
   static @Nullable OffsetRange missingFrom(LogReport best, List<LogReport> reports) {
     long required =
         reports.stream()
-            .filter(LogReport::isShort)
+            .filter(report -> report.lostEnd() != null)
             .mapToLong(LogReport::requiredEnd)
             .max()
             .orElse(0);

@@ -31,6 +31,7 @@ import dev.ritsem.replication.Replicas;
 import dev.ritsem.replication.ReplicationSettings;
 import dev.ritsem.replication.UndeliveredRequests;
 import dev.ritsem.replication.dispatch.ActorDispatchers;
+import dev.ritsem.replication.journal.LocalJournalSetup;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import dev.ritsem.replication.peer.PeerLinks;
 import dev.ritsem.replication.role.IsrCandidates;
@@ -133,6 +134,8 @@ public final class LocalReplicas implements Replicas {
     ReplicaRegistry registry = new ReplicaRegistry();
     CompletableFuture<Done> ready = new CompletableFuture<>();
     UndeliveredRequests.listen(system);
+    LocalJournalSetup.repairsOf(system)
+        .reportTo(() -> registry.repairMetrics().journalRepaired(parts.clock().nowMs()));
     ActorRef<IsrProposals.Command> proposals =
         system.systemActorOf(
             IsrProposals.create(parts.controller(), parts.self(), parts.brokerEpoch()),

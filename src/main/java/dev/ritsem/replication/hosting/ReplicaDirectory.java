@@ -351,12 +351,19 @@ final class ReplicaDirectory implements LogHome {
     }
     log.integrity().journaled(decided.log());
     adoptSetAside(log);
-    if (log.integrity().isShort()) {
+    
+    if (decided.log().isLost()) {
+      logger.error(
+          "{}: the replica journal has lost entries of this replica; verifying its log. It cannot lead or join the ISR until it has been compared with the other replicas",
+          id.topicPartition());
+    }
+    OffsetRange lost = log.integrity().lostEnd();
+    if (lost != null) {
       logger.error(
           "{}: the log has lost offsets {}; this replica cannot lead or join the ISR"
               + " until it has been compared with the other replicas",
           id.topicPartition(),
-          new OffsetRange(log.view().logEndOffset(), log.integrity().requiredEnd()));
+          lost);
     }
     noteOwner(id);
     if (decided.role() instanceof Leader leader) {

@@ -3,6 +3,7 @@ package dev.ritsem.replication.journal;
 import dev.ritsem.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /**
  * The content of one record in the journal. The key is the persistence id in UTF-8. The first byte
@@ -62,29 +63,30 @@ sealed interface JournalEntry {
     }
   }
 
-  /**
-   * Reads a record.
-   *
-   * @throws IllegalArgumentException if it is no entry, or one of a later format
-   */
-  static JournalEntry of(LogRecord record) {
+  /** Whether a persistence id fits into the journal's checkpoint. */
+  static boolean isValidId(String persistenceId) {
+    return persistenceId.getBytes(StandardCharsets.UTF_8).length <= JournalCheckpoint.KEY_BYTES_MAX
+        && !JournalSegment.isSegment(persistenceId);
+  }
+
+  /** Reads a record; empty if it is no entry. */
+  static Optional<JournalEntry> of(LogRecord record) {
     ByteBuffer key = record.key();
     ByteBuffer value = record.value();
     if (key == null || value == null || value.remaining() < Event.PREFIX_BYTES) {
-      throw new IllegalArgumentException(
-          "the record at offset " + record.offset() + " is not a journal entry");
+      return Optional.empty();
     }
     String id = StandardCharsets.UTF_8.decode(key.duplicate()).toString();
+    if (!isValidId(id)) {
+      return Optional.empty();
+    }
     ByteBuffer fields = value.duplicate();
     byte kind = fields.get();
     if (kind == Event.KIND) {
-      return new Event(id, fields.getLong(), fields.slice());
+      return Optional.of(new Event(id, fields.getLong(), fields.slice()));
     }
-    if (kind == Deletion.KIND && fields.remaining() == Deletion.VALUE_BYTES - 1) {
-      return new Deletion(id, fields.getLong(), fields.getLong());
-    }
-    throw new IllegalArgumentException(
-        "the record at offset %d is of kind %d, which this version does not support"
-            .formatted(record.offset(), kind));
+    return kind == Deletion.KIND && fields.remaining() == Deletion.VALUE_BYTES - 1
+        ? Optional.of(new Deletion(id, fields.getLong(), fields.getLong()))
+        : Optional.empty();
   }
 }

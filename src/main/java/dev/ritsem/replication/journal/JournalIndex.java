@@ -1,6 +1,5 @@
 package dev.ritsem.replication.journal;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -61,20 +60,22 @@ final class JournalIndex {
     return known == null ? 0 : known.deletedTo;
   }
 
-  /** Where the events of a range lie, in order, {@code countMax} at most. */
-  List<Location> find(String persistenceId, long from, long to, int countMax) {
+  List<String> persistenceIds() {
+    return entries.keySet().stream().sorted().toList();
+  }
+
+  /**
+   * Notes that an id has used the sequence numbers up to this one, even if their events are lost.
+   */
+  void reserve(String persistenceId, long sequenceNr) {
+    Entries known = entries.computeIfAbsent(persistenceId, id -> new Entries());
+    known.highestSequenceNr = Math.max(known.highestSequenceNr, sequenceNr);
+  }
+
+  /** Where the events of a range lie, by sequence number. */
+  Map<Long, Location> find(String persistenceId, long from, long to) {
     Entries known = entries.get(persistenceId);
-    if (known == null || from > to) {
-      return List.of();
-    }
-    List<Location> found = new ArrayList<>();
-    for (Location location : known.events.subMap(from, true, to, true).values()) {
-      if (found.size() == countMax) {
-        break;
-      }
-      found.add(location);
-    }
-    return found;
+    return known == null || from > to ? Map.of() : known.events.subMap(from, true, to, true);
   }
 
   void apply(JournalEntry entry, Location location) {
@@ -85,13 +86,15 @@ final class JournalIndex {
     }
   }
 
-  /** Removes some ids, so that their entries are obsolete. */
-  void removeIf(Predicate<String> isOver) {
-    for (String id : entries.keySet().stream().filter(isOver).toList()) {
+  /** Removes some ids, so that their entries are obsolete, and returns them. */
+  List<String> removeIf(Predicate<String> isOver) {
+    List<String> over = entries.keySet().stream().filter(isOver).toList();
+    for (String id : over) {
       Entries removed = entries.remove(id);
       removed.events.values().forEach(JournalIndex::forget);
       forget(removed.deletion);
     }
+    return over;
   }
 
   /** Whether the record at this place is the one that counts. */

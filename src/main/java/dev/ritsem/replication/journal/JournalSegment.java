@@ -1,12 +1,14 @@
 package dev.ritsem.replication.journal;
 
+import dev.ritsem.log.disk.BadSectors;
 import dev.ritsem.log.disk.Disk;
+import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.JournalFile;
-import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * One file of the journal: a sequence of record batches. Its name is the offset of its first
@@ -15,6 +17,9 @@ import java.util.Locale;
 final class JournalSegment extends JournalFile {
   private static final String SUFFIX = ".log";
 
+  private static final Pattern NAME = Pattern.compile("0\\d{19}" + Pattern.quote(SUFFIX));
+
+  private final Disk disk;
   private final long baseOffset;
 
   /** Estimated size of the live records. Maintained by {@link JournalIndex}. */
@@ -22,11 +27,12 @@ final class JournalSegment extends JournalFile {
 
   JournalSegment(Disk disk, Path directory, long baseOffset) throws IOException {
     super(disk, directory.resolve(String.format(Locale.ROOT, "%020d", baseOffset) + SUFFIX));
+    this.disk = disk;
     this.baseOffset = baseOffset;
   }
 
   static boolean isSegment(String fileName) {
-    return fileName.matches("\\d{20}" + SUFFIX.replace(".", "\\."));
+    return NAME.matcher(fileName).matches();
   }
 
   static long baseOffsetOf(String fileName) {
@@ -45,12 +51,23 @@ final class JournalSegment extends JournalFile {
     liveBytes += bytes;
   }
 
-  /** Reads one batch and verifies it again, because the disk may have corrupted it. */
-  RecordBatch readBatch(int position, int size) throws IOException {
-    ByteBuffer bytes = readBytes(position, size);
-    if (!RecordBatch.fits(bytes, 0) || !RecordBatch.at(bytes, 0).hasValidCrc()) {
-      throw corrupt(position);
+  String name() {
+    return path().getFileName().toString();
+  }
+
+  /** Reads the file that has this segment's name now. */
+  JournalScan scan() throws IOException {
+    try (DiskFile file = disk.openForReading(path())) {
+      return JournalScan.of(this, BadSectors.readAll(file));
     }
-    return RecordBatch.at(bytes, 0);
+  }
+
+  /**
+   * Reads one batch and verifies it again, because the disk may have corrupted it.
+   *
+   * @return empty if it is damaged
+   */
+  List<JournalEntry> readBatch(int position, int size) throws IOException {
+    return JournalScan.entriesAt(readBytes(position, size), 0);
   }
 }

@@ -5,12 +5,10 @@ import dev.ritsem.log.disk.Disk;
 import dev.ritsem.model.Clock;
 import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
-import dev.ritsem.record.LogRecord;
-import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordIterator;
 import dev.ritsem.replication.journal.JournalEntry.Deletion;
 import dev.ritsem.replication.journal.JournalEntry.Event;
 import dev.ritsem.replication.journal.JournalIndex.Location;
+import dev.ritsem.replication.journal.JournalScan.Found;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -18,13 +16,18 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The files of the local journal: one log for all persistence ids, in segments of record batches. A
  * write is one batch, so it is stored completely or not at all. It is durable after {@link #force}.
- * Opening removes an incomplete last write and rebuilds the index from the segments.
+ * Opening rebuilds the index ({@link JournalRecovery}), copies the intact entries of damaged
+ * segments to the end of the log, and sets those segments aside.
  *
  * <p>A deletion is an entry too. When the journal has more obsolete than live bytes, {@link
  * #compact} copies the live entries of the segment with the most obsolete bytes to the end of the
@@ -32,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * persistence id are deleted, one entry with its highest sequence number remains.
  *
  * <p>Not thread-safe. A failed write leaves the store unchanged, and the next write overwrites its
- * bytes. After a failed force the content of the disk is unknown, so all further operations fail
- * until the store is opened again.
+ * bytes. After a failed force, or once files are found damaged or missing, the store {@linkplain
+ * #isBroken is broken} and must be opened again.
  */
 final class JournalStore implements AutoCloseable {
   /** The largest write, all its events together. */
@@ -42,11 +45,26 @@ final class JournalStore implements AutoCloseable {
   /** Approximate size of the batches in which a compaction copies live records. */
   private static final int COPY_BATCH_BYTES = 64 * 1024;
 
+  private static final String CHECKPOINT_SUFFIX = "-checkpoint";
+
+  /**
+   * Where and how a journal is stored.
+   *
+   * @param directory of the segments. The checkpoint lies beside it, and so outlasts its removal
+   * @param segmentBytes a segment that has reached this size is closed and a new one begun
+   */
+  record Parts(Disk disk, Path directory, Clock clock, int segmentBytes, JournalRepairs repairs) {}
+
   private final Disk disk;
   private final Path directory;
   private final Clock clock;
   private final int segmentBytes;
+  private final JournalRepairs repairs;
+  private final JournalCheckpoint checkpoint;
   private final JournalIndex index = new JournalIndex();
+
+  /** The ids whose highest sequence number the next force writes to the checkpoint. */
+  private final Set<String> unconfirmed = new TreeSet<>();
 
   /** In the order of their offsets; the last one is written to. Never empty once open. */
   private final List<JournalSegment> segments = new ArrayList<>();
@@ -55,51 +73,88 @@ final class JournalStore implements AutoCloseable {
   private boolean forceDue;
   private @Nullable BrokenLogException broken;
 
-  private JournalStore(Disk disk, Path directory, Clock clock, int segmentBytes) {
-    this.disk = disk;
-    this.directory = directory;
-    this.clock = clock;
-    this.segmentBytes = segmentBytes;
+  private JournalStore(Parts parts, JournalCheckpoint checkpoint) {
+    this.disk = parts.disk();
+    this.directory = parts.directory();
+    this.clock = parts.clock();
+    this.segmentBytes = parts.segmentBytes();
+    this.repairs = parts.repairs();
+    this.checkpoint = checkpoint;
   }
 
   /** A stored event. */
   record StoredEvent(long sequenceNr, ByteBuffer bytes) {}
 
   /**
-   * Opens the journal in a directory, or creates it.
+   * Opens and repairs the journal, or creates it.
    *
-   * @param segmentBytes a segment that has reached this size is closed and a new one begun
-   * @throws BrokenLogException if a segment other than the last is damaged
+   * @param acknowledged the result of {@link #abandon} if this process has used the journal before;
+   *     otherwise empty
    */
-  static JournalStore open(Disk disk, Path directory, Clock clock, int segmentBytes)
-      throws IOException {
-    JournalStore store = new JournalStore(disk, directory, clock, segmentBytes);
+  static JournalStore open(Parts parts, Map<String, Long> acknowledged) throws IOException {
+    Disk disk = parts.disk();
+    Path directory = parts.directory();
     disk.createDirectories(directory);
     // It has the SCRAM keys of the users.
     disk.closeToOthers(directory);
-    long[] baseOffsets =
-        disk.list(directory).stream()
-            .map(Disk.Entry::name)
-            .filter(JournalSegment::isSegment)
-            .mapToLong(JournalSegment::baseOffsetOf)
-            .sorted()
-            .toArray();
+    Path checkpoint = directory.resolveSibling(directory.getFileName() + CHECKPOINT_SUFFIX);
+    JournalStore store = new JournalStore(parts, JournalCheckpoint.open(disk, checkpoint));
     try {
-      for (long baseOffset : baseOffsets) {
-        store.recover(baseOffset, baseOffset == baseOffsets[baseOffsets.length - 1]);
-      }
-      if (store.segments.isEmpty()) {
-        store.beginSegment();
-      }
-    } catch (IOException e) {
-      for (JournalSegment segment : store.segments) {
-        segment.close();
-      }
+      disk.forceDirectory(Objects.requireNonNull(directory.getParent()));
+      acknowledged.forEach(store.checkpoint::raise);
+      store.recover();
+    } catch (IOException | RuntimeException e) {
+      store.closeFiles();
       throw e;
     }
-    // A process that was killed may have left bytes that only the page cache has.
-    store.forceDue = store.last().sizeInBytes() > 0;
     return store;
+  }
+
+  private void recover() throws IOException {
+    for (String name : disk.list(directory).stream().map(Disk.Entry::name).sorted().toList()) {
+      if (JournalSegment.isSegment(name)) {
+        segments.add(new JournalSegment(disk, directory, JournalSegment.baseOffsetOf(name)));
+      }
+    }
+    JournalRecovery recovery = new JournalRecovery(index, checkpoint.values());
+    recovery.run(segments);
+    nextOffset = recovery.nextOffset();
+    if (!segments.isEmpty()) {
+      // A process that was killed may have left bytes that only the page cache has.
+      last().force();
+    }
+    unconfirmed.addAll(index.persistenceIds());
+    segments.stream().filter(one -> !recovery.damaged().contains(one)).forEach(this::confirm);
+    if (segments.isEmpty() || recovery.hasLostBytes()) {
+      beginSegment();
+    }
+    repair(recovery);
+  }
+
+  /** A crash at any point leaves enough evidence for the next recovery to find the same losses. */
+  private void repair(JournalRecovery recovery) throws IOException {
+    for (JournalSegment segment : recovery.damaged()) {
+      copyLive(segment.scan());
+    }
+    forceDue = true;
+    force();
+    for (JournalSegment segment : recovery.damaged()) {
+      segments.remove(segment);
+      segment.close();
+      repairs.setAside(disk, segment.path());
+      checkpoint.remove(segment.name());
+    }
+    for (String name : recovery.missing()) {
+      if (recovery.wasNeeded(name)) {
+        repairs.missing(directory.resolve(name));
+      }
+      checkpoint.remove(name);
+    }
+    confirm(last());
+    checkpoint.force();
+    if (checkpoint.wasDamaged() || recovery.checkpointLacksSegments()) {
+      repairs.checkpointRebuilt(checkpoint.path());
+    }
   }
 
   int persistenceIdCount() {
@@ -116,6 +171,13 @@ final class JournalStore implements AutoCloseable {
 
   long highestSequenceNr(String persistenceId) {
     return index.highestSequenceNr(persistenceId);
+  }
+
+  /**
+   * Notes that an id has used the sequence numbers up to this one. Missing events count as lost.
+   */
+  void reserve(String persistenceId, long sequenceNr) {
+    index.reserve(persistenceId, sequenceNr);
   }
 
   /** Writes events of one id as a whole. Durable after the next {@link #force} only. */
@@ -138,38 +200,64 @@ final class JournalStore implements AutoCloseable {
    * dropped again.
    */
   void drop(Predicate<String> isOver) {
-    index.removeIf(isOver);
+    for (String id : index.removeIf(isOver)) {
+      unconfirmed.remove(id);
+      checkpoint.remove(id);
+    }
   }
 
   /**
-   * Events of an id, in order.
+   * Events of an id, in order. Lost events leave gaps in the sequence numbers.
    *
    * @param countMax how many to return at most
    * @param bytesMax no further event is added once the events have this many bytes together
    */
   List<StoredEvent> read(
-      String persistenceId, long fromSequenceNr, long toSequenceNr, int countMax, int bytesMax)
-      throws IOException {
+      String persistenceId, long fromSequenceNr, long toSequenceNr, int countMax, int bytesMax) {
     List<StoredEvent> events = new ArrayList<>();
     Location batchAt = null;
-    List<LogRecord> batch = List.of();
+    List<JournalEntry> batch = List.of();
     long bytes = 0;
-    for (Location at : index.find(persistenceId, fromSequenceNr, toSequenceNr, countMax)) {
-      if (bytes >= bytesMax) {
+    for (Map.Entry<Long, Location> found :
+        index.find(persistenceId, fromSequenceNr, toSequenceNr).entrySet()) {
+      if (events.size() >= countMax || bytes >= bytesMax) {
         break;
       }
+      Location at = found.getValue();
       if (batchAt == null
           || batchAt.segment() != at.segment()
           || batchAt.position() != at.position()) {
-        batch = RecordIterator.toList(at.segment().readBatch(at.position(), at.batchBytes()));
+        batch = readBatch(at);
         batchAt = at;
       }
-      if (JournalEntry.of(batch.get(at.index())) instanceof Event event) {
-        events.add(new StoredEvent(event.sequenceNr(), event.bytes()));
-        bytes += event.bytes().remaining();
+      if (!(at.index() < batch.size()
+          && batch.get(at.index()) instanceof Event event
+          && event.persistenceId().equals(persistenceId)
+          && event.sequenceNr() == found.getKey())) {
+        throw breakDown(at.segment() + " is damaged at position " + at.position(), null);
       }
+      events.add(new StoredEvent(event.sequenceNr(), event.bytes()));
+      bytes += event.bytes().remaining();
     }
     return events;
+  }
+
+  private List<JournalEntry> readBatch(Location at) {
+    try {
+      return at.segment().readBatch(at.position(), at.batchBytes());
+    } catch (IOException e) {
+      throw breakDown(at.segment() + " cannot be read at position " + at.position(), e);
+    }
+  }
+
+  /** Whether the store must be abandoned and opened again, which repairs it. */
+  boolean isBroken() {
+    return broken != null;
+  }
+
+  /** False if a file that is written to was removed, cut or replaced. */
+  boolean isInPlace() throws IOException {
+    return last().isInPlace() && checkpoint.isInPlace();
   }
 
   /** Whether a written entry is not durable yet. */
@@ -186,10 +274,21 @@ final class JournalStore implements AutoCloseable {
     try {
       last().force();
     } catch (IOException e) {
-      broken = new BrokenLogException(directory, "an fsync failed", e);
-      throw broken;
+      throw breakDown("an fsync failed", e);
     }
+    if (!isInPlace()) {
+      throw breakDown("its files were removed or replaced", null);
+    }
+    unconfirmed.forEach(id -> checkpoint.raise(id, index.highestSequenceNr(id)));
+    unconfirmed.clear();
+    confirm(last());
+    checkpoint.force();
     forceDue = false;
+  }
+
+  /** The segment must be flushed. */
+  private void confirm(JournalSegment segment) {
+    checkpoint.raise(segment.name(), segment.sizeInBytes());
   }
 
   /**
@@ -209,11 +308,19 @@ final class JournalStore implements AutoCloseable {
       last().seal();
       beginSegment();
     }
-    copyLive(emptiest);
+    JournalScan scan = disk.exists(emptiest.path()) ? emptiest.scan() : null;
+    if (scan == null || scan.intactBytes() < emptiest.sizeInBytes()) {
+      throw breakDown(emptiest + " is damaged or missing", null);
+    }
+    copyLive(scan);
     // Only now may the first copies go: the second ones are on disk.
     force();
+    checkpoint.set(emptiest.name(), 0);
+    checkpoint.force();
     segments.remove(emptiest);
     emptiest.delete();
+    disk.forceDirectory(directory);
+    checkpoint.remove(emptiest.name());
     return true;
   }
 
@@ -224,16 +331,27 @@ final class JournalStore implements AutoCloseable {
         force();
       }
     } finally {
-      for (JournalSegment segment : segments) {
-        segment.close();
-      }
+      closeFiles();
     }
   }
 
-  private void copyLive(JournalSegment segment) throws IOException {
+  /** Closes the files without a flush, and returns what {@link #open} must find in them. */
+  Map<String, Long> abandon() throws IOException {
+    closeFiles();
+    return checkpoint.values();
+  }
+
+  private void closeFiles() throws IOException {
+    checkpoint.close();
+    for (JournalSegment segment : segments) {
+      segment.close();
+    }
+  }
+
+  private void copyLive(JournalScan scan) throws IOException {
     List<JournalEntry> copies = new ArrayList<>();
     int bytes = 0;
-    for (Found found : walk(segment, segment.readAll())) {
+    for (Found found : scan.entries()) {
       if (index.isLive(found.entry(), found.location())) {
         copies.add(found.entry());
         bytes += found.location().batchBytes() / found.location().recordCount();
@@ -268,6 +386,7 @@ final class JournalStore implements AutoCloseable {
     forceDue = true;
     nextOffset += entries.size();
     for (int i = 0; i < entries.size(); i++) {
+      unconfirmed.add(entries.get(i).persistenceId());
       index.apply(entries.get(i), new Location(last(), position, batchBytes, i, entries.size()));
     }
   }
@@ -277,6 +396,8 @@ final class JournalStore implements AutoCloseable {
     try {
       // The file's name must be durable before events in it are acknowledged.
       disk.forceDirectory(directory);
+      confirm(segment);
+      checkpoint.force();
     } catch (IOException e) {
       segment.close();
       throw e;
@@ -284,50 +405,10 @@ final class JournalStore implements AutoCloseable {
     segments.add(segment);
   }
 
-  private void recover(long baseOffset, boolean isLast) throws IOException {
-    JournalSegment segment = new JournalSegment(disk, directory, baseOffset);
-    segments.add(segment);
-    nextOffset = baseOffset;
-    ByteBuffer bytes = segment.readAll();
-    int validBytes = 0;
-    for (Found found : walk(segment, bytes)) {
-      index.apply(found.entry(), found.location());
-      validBytes = found.location().position() + found.location().batchBytes();
-      nextOffset = found.nextOffset();
-    }
-    if (!isLast && validBytes < bytes.limit()) {
-      // A segment is flushed before the next one is created, so this is not an incomplete write.
-      throw new BrokenLogException(
-          directory, "%s is damaged at position %d".formatted(segment, validBytes), null);
-    }
-    segment.recovered(validBytes);
-    segment.seal();
-  }
-
-  /** A record on a walk. */
-  private record Found(JournalEntry entry, Location location, long nextOffset) {}
-
-  /** The records of a segment's valid batches, up to the first that is not. */
-  private static List<Found> walk(JournalSegment segment, ByteBuffer bytes) {
-    List<Found> all = new ArrayList<>();
-    int position = 0;
-    long expected = segment.baseOffset();
-    while (RecordBatch.fits(bytes, position)) {
-      RecordBatch batch = RecordBatch.at(bytes, position);
-      if (batch.magic() != RecordBatch.MAGIC_V2
-          || batch.baseOffset() != expected
-          || !batch.hasValidCrc()) {
-        break;
-      }
-      expected = batch.nextOffset();
-      List<LogRecord> records = RecordIterator.toList(batch);
-      for (int i = 0; i < records.size(); i++) {
-        Location at = new Location(segment, position, batch.sizeInBytes(), i, records.size());
-        all.add(new Found(JournalEntry.of(records.get(i)), at, expected));
-      }
-      position += batch.sizeInBytes();
-    }
-    return all;
+  private BrokenLogException breakDown(String reason, @Nullable Throwable cause) {
+    BrokenLogException failure = new BrokenLogException(directory, reason, cause);
+    broken = failure;
+    return failure;
   }
 
   private JournalSegment last() {

@@ -10,6 +10,7 @@ import akka.persistence.PersistentRepr;
 import akka.persistence.journal.japi.AsyncWriteJournal;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.ritsem.log.disk.BrokenLogException;
 import dev.ritsem.metadata.quorum.EventSerialization;
 import dev.ritsem.replication.journal.JournalEntry.Event;
 import dev.ritsem.replication.journal.JournalStore.StoredEvent;
@@ -18,6 +19,7 @@ import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -38,6 +40,9 @@ import scala.runtime.BoxedUnit;
  * message, and the next group collects in the mailbox while the disk works. Each persistent actor
  * has one write in flight, which bounds the mailbox. Reads are answered after the flush too, so
  * that no actor acts on an event that is not durable.
+ *
+ * <p>When the store finds its files damaged or missing, the plugin opens it again, which repairs
+ * it. A replay contains {@link LostEvents} wherever events are missing.
  */
 public final class LocalJournal extends AsyncWriteJournal {
   /** How much of a replay is done before other messages get their turn. */
@@ -47,6 +52,11 @@ public final class LocalJournal extends AsyncWriteJournal {
 
   private final OpenedFiles<JournalStore> store;
   private final EventSerialization serialization;
+
+  private final boolean marksLostEvents;
+
+  /** What an abandoned store had acknowledged; the next one must not forget it. */
+  private Map<String, Long> acknowledged = Map.of();
 
   /** What the next force answers. */
   private final List<Answer<?>> afterForce = new ArrayList<>();
@@ -75,21 +85,21 @@ public final class LocalJournal extends AsyncWriteJournal {
   }
 
   /**
-   * @param config the plugin's section: {@code segment-bytes}
+   * @param config the plugin's section: {@code segment-bytes} and {@code mark-lost-events}
    */
   public LocalJournal(Config config) {
     LocalJournalSetup setup = LocalJournalSetup.of(context().system());
     setup.started(self());
     this.serialization = new EventSerialization(context().system());
-    this.store =
-        OpenedFiles.attempt(
-            "the journal",
-            () ->
-                JournalStore.open(
-                    setup.disk(),
-                    setup.journalDirectory(),
-                    setup.clock(),
-                    Math.toIntExact(config.getBytes("segment-bytes"))));
+    this.marksLostEvents = config.getBoolean("mark-lost-events");
+    JournalStore.Parts parts =
+        new JournalStore.Parts(
+            setup.disk(),
+            setup.journalDirectory(),
+            setup.clock(),
+            Math.toIntExact(config.getBytes("segment-bytes")),
+            setup.repairs());
+    this.store = OpenedFiles.attempt("the journal", () -> JournalStore.open(parts, acknowledged));
     if (store.failure() != null) {
       context().system().log().error(store.failure(), "The journal cannot be opened");
     }
@@ -109,9 +119,10 @@ public final class LocalJournal extends AsyncWriteJournal {
 
   @Override
   public void postStop() throws Exception {
-    if (store.failure() == null) {
-      onForce();
-      store.get().close();
+    onForce();
+    JournalStore open = store.ifOpen();
+    if (open != null) {
+      open.close();
     }
     super.postStop();
   }
@@ -130,6 +141,7 @@ public final class LocalJournal extends AsyncWriteJournal {
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> writes) {
     List<Optional<Exception>> rejections = new ArrayList<>();
     try {
+      reopenIfDisplaced();
       for (AtomicWrite write : writes) {
         rejections.add(write(write));
       }
@@ -154,6 +166,10 @@ public final class LocalJournal extends AsyncWriteJournal {
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
     try {
+      if (marksLostEvents && fromSequenceNr > store.get().highestSequenceNr(persistenceId)) {
+        // The snapshot is newer than all events, so the journal may have lost later ones as well.
+        store.get().reserve(persistenceId, fromSequenceNr + 1);
+      }
       return answerAfterForce(store.get().highestSequenceNr(persistenceId));
     } catch (IOException e) {
       return failed(e);
@@ -175,21 +191,18 @@ public final class LocalJournal extends AsyncWriteJournal {
 
   private void onReplay(Replay replay) {
     try {
-      int pageMax = (int) Math.min(REPLAY_EVENTS_MAX, replay.countMax());
-      List<StoredEvent> page =
-          store
-              .get()
-              .read(
-                  replay.persistenceId(),
-                  replay.fromSequenceNr(),
-                  replay.toSequenceNr(),
-                  pageMax,
-                  REPLAY_BYTES_MAX);
+      List<StoredEvent> page = readRepairing(replay);
+      long next = replay.fromSequenceNr();
       for (StoredEvent event : page) {
+        markLost(replay, next, event.sequenceNr() - 1);
         replay.replayed().accept(serialization.deserialize(event.sequenceNr(), event.bytes()));
+        next = event.sequenceNr() + 1;
       }
       long last = page.isEmpty() ? replay.toSequenceNr() : page.get(page.size() - 1).sequenceNr();
       long highest = store.get().highestSequenceNr(replay.persistenceId());
+      if (page.isEmpty() && replay.countMax() > 0) {
+        markLost(replay, next, Math.min(replay.toSequenceNr(), highest));
+      }
       if (page.size() == replay.countMax() || last >= Math.min(replay.toSequenceNr(), highest)) {
         giveAfterForce(new Answer<>(replay.done(), null));
         return;
@@ -207,35 +220,105 @@ public final class LocalJournal extends AsyncWriteJournal {
     }
   }
 
-  private void onDrop(Drop drop) throws IOException {
-    if (store.failure() == null) {
-      store.get().drop(drop.isOver());
+  private List<StoredEvent> readRepairing(Replay replay) throws IOException {
+    try {
+      return readPage(replay);
+    } catch (BrokenLogException damage) {
+      abandonStore(damage);
+      return readPage(replay);
+    }
+  }
+
+  private List<StoredEvent> readPage(Replay replay) throws IOException {
+    return store
+        .get()
+        .read(
+            replay.persistenceId(),
+            replay.fromSequenceNr(),
+            replay.toSequenceNr(),
+            (int) Math.min(REPLAY_EVENTS_MAX, replay.countMax()),
+            REPLAY_BYTES_MAX);
+  }
+
+  /** Replays {@link LostEvents} for the sequence numbers of a range, unless it is empty. */
+  private void markLost(Replay replay, long from, long to) {
+    if (marksLostEvents && from <= to) {
+      replay
+          .replayed()
+          .accept(
+              PersistentRepr.apply(
+                  LostEvents.INSTANCE,
+                  to,
+                  replay.persistenceId(),
+                  "",
+                  false,
+                  ActorRef.noSender(),
+                  ""));
+    }
+  }
+
+  private void onDrop(Drop drop) {
+    JournalStore open = store.ifOpen();
+    if (open != null) {
+      open.drop(drop.isOver());
       scheduleForce();
     }
   }
 
-  private void onForce() {
-    List<Answer<?>> answers = List.copyOf(afterForce);
-    afterForce.clear();
-    try {
-      store.get().force();
-    } catch (IOException | RuntimeException e) {
-      answers.forEach(answer -> answer.future().completeExceptionally(e));
+  private void onForce() throws IOException {
+    JournalStore open = store.ifOpen();
+    if (open == null) {
       return;
     }
-    answers.forEach(Answer::give);
     try {
-      if (store.get().compact()) {
+      open.force();
+    } catch (IOException | RuntimeException e) {
+      abandonStore(e);
+      return;
+    }
+    takeAnswers().forEach(Answer::give);
+    try {
+      if (open.compact()) {
         // One segment at a time, so that writes get their turn in between.
         scheduleForce();
       }
+    } catch (BrokenLogException e) {
+      abandonStore(e);
     } catch (IOException | RuntimeException e) {
       context().system().log().error(e, "The journal could not be compacted and will keep growing");
     }
   }
 
+  private List<Answer<?>> takeAnswers() {
+    List<Answer<?>> answers = List.copyOf(afterForce);
+    afterForce.clear();
+    return answers;
+  }
+
+  /** Before the first write of a group, so that no write fails for what happened before it. */
+  private void reopenIfDisplaced() throws IOException {
+    JournalStore open = store.get();
+    if (open.isBroken() || (!open.isForceDue() && !open.isInPlace())) {
+      abandonStore(new IOException("its files are damaged, or were removed or replaced"));
+    }
+  }
+
+  /** Fails the requests that wait for a flush. The next request opens the store again. */
+  private void abandonStore(Exception cause) throws IOException {
+    JournalStore abandoned = store.get();
+    context().system().log().warning("Reopening the replica journal: {}", cause.getMessage());
+    store.discard();
+    takeAnswers().forEach(answer -> answer.future().completeExceptionally(cause));
+    acknowledged = abandoned.abandon();
+  }
+
   /** Puts a write into the file, unless an event of it cannot be kept: that is its rejection. */
   private Optional<Exception> write(AtomicWrite write) throws IOException {
+    if (!JournalEntry.isValidId(write.persistenceId())) {
+      return Optional.of(
+          new IllegalArgumentException(
+              "The journal cannot store the persistence id " + write.persistenceId()));
+    }
     List<Event> events = new ArrayList<>(write.size());
     long bytes = 0;
     for (PersistentRepr event : CollectionConverters.asJava(write.payload())) {

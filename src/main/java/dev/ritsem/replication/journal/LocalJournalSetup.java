@@ -19,6 +19,7 @@ public final class LocalJournalSetup extends Setup {
   private final Disk disk;
   private final Path directory;
   private final Clock clock;
+  private final JournalRepairs repairs = new JournalRepairs();
 
   /** Those that Akka has made; each holds a thread, and the journal its files. */
   private final Set<ActorRef<?>> plugins = ConcurrentHashMap.newKeySet();
@@ -47,6 +48,15 @@ public final class LocalJournalSetup extends Setup {
   /** The plugins of a system that run. They may be stopped when no actor persists any more. */
   public static List<ActorRef<?>> plugins(akka.actor.typed.ActorSystem<?> system) {
     return List.copyOf(of(Adapter.toClassic(system)).plugins);
+  }
+
+  /** The repairs of a system's journal and snapshots. */
+  public static JournalRepairs repairsOf(akka.actor.typed.ActorSystem<?> system) {
+    return of(Adapter.toClassic(system)).repairs;
+  }
+
+  JournalRepairs repairs() {
+    return repairs;
   }
 
   void started(akka.actor.ActorRef plugin) {

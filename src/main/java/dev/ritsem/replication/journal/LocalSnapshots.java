@@ -42,7 +42,7 @@ public final class LocalSnapshots extends SnapshotStore {
     this.files =
         OpenedFiles.attempt(
             "the snapshot store",
-            () -> SnapshotFiles.open(setup.disk(), setup.snapshotsDirectory()));
+            () -> SnapshotFiles.open(setup.disk(), setup.snapshotsDirectory(), setup.repairs()));
     if (files.failure() != null) {
       log().error(files.failure(), "The snapshot store cannot be opened");
     }
@@ -109,23 +109,15 @@ public final class LocalSnapshots extends SnapshotStore {
     }
   }
 
-  /**
-   * The newest one that can be read. That none can be read is not the same as that there is none.
-   */
+  /** The newest intact one. The replay of events shows whether a missing one was needed. */
   private Optional<SelectedSnapshot> load(String persistenceId, SnapshotSelectionCriteria criteria)
       throws IOException {
-    IOException unreadable = null;
     for (SnapshotFiles.Entry file : matching(persistenceId, criteria)) {
-      try {
-        Snapshot snapshot = deserialize(files.get().read(file));
-        return Optional.of(SelectedSnapshot.create(metadata(file), snapshot.data()));
-      } catch (IOException e) {
-        log().warning("Snapshot {} cannot be read, trying an older one: {}", file, e.getMessage());
-        unreadable = e;
+      Optional<byte[]> bytes = files.get().read(file);
+      if (bytes.isPresent()) {
+        return Optional.of(
+            SelectedSnapshot.create(metadata(file), deserialize(bytes.get()).data()));
       }
-    }
-    if (unreadable != null) {
-      throw unreadable;
     }
     return Optional.empty();
   }

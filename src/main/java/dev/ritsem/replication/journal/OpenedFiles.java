@@ -1,14 +1,13 @@
 package dev.ritsem.replication.journal;
 
-import dev.ritsem.model.FileFaults;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Files that were opened, or the reason why they could not be. A plugin keeps the reason instead of
- * failing to start, so that recovering actors fail at once and not after a timeout. After a lack of
- * file handles or memory, the next use tries again.
+ * failing to start, so that recovering actors fail at once and not after a timeout. The next use
+ * tries again.
  */
 final class OpenedFiles<T> {
   private final String what;
@@ -47,12 +46,22 @@ final class OpenedFiles<T> {
    * @throws IOException if they could not be opened
    */
   T get() throws IOException {
-    if (FileFaults.isPassing(failure)) {
+    if (files == null) {
       tryToOpen();
     }
     if (files == null) {
       throw new IOException(what + " could not be opened", failure);
     }
     return files;
+  }
+
+  /** The files if they are open, without another attempt. */
+  @Nullable T ifOpen() {
+    return files;
+  }
+
+  /** The files must not be used any more; the next use opens them again. */
+  void discard() {
+    files = null;
   }
 }

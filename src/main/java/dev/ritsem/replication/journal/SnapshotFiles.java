@@ -1,5 +1,6 @@
 package dev.ritsem.replication.journal;
 
+import dev.ritsem.log.disk.BadSectors;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.Removal;
@@ -7,7 +8,6 @@ import dev.ritsem.record.BatchBuilder;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.LogRecord;
 import dev.ritsem.record.RecordBatch;
-import dev.ritsem.record.RecordIterator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,16 +21,17 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots, one file each: a record batch with one record, whose key is the persistence id and
- * whose timestamp is that of the snapshot. The file name has a hash of the id, the sequence number
- * and the timestamp, so that opening reads only names. A file gets its name after its content is
- * durable.
+ * Snapshots, one file each: a record batch with one record, whose key is the persistence id, and
+ * whose offset and timestamp are the sequence number and timestamp of the snapshot. The file name
+ * has a hash of the id, the sequence number and the timestamp, so that opening reads only names. A
+ * file gets its name after its content is durable.
  *
  * <p>Not thread-safe.
  */
@@ -47,6 +48,7 @@ final class SnapshotFiles {
 
   private final Disk disk;
   private final Path directory;
+  private final JournalRepairs repairs;
 
   /** By the hash of the persistence id. */
   private final Map<String, List<Entry>> byHash = new HashMap<>();
@@ -54,7 +56,8 @@ final class SnapshotFiles {
   /** The persistence ids that {@link #drop} has read from the files. */
   private final Map<String, String> idsByHash = new HashMap<>();
 
-  private SnapshotFiles(Disk disk, Path directory) {
+  private SnapshotFiles(Disk disk, Path directory, JournalRepairs repairs) {
+    this.repairs = repairs;
     this.disk = disk;
     this.directory = directory;
   }
@@ -63,11 +66,9 @@ final class SnapshotFiles {
   record Entry(String persistenceId, long sequenceNr, long timestampMs, Path path) {}
 
   /** Opens the directory, or creates it, and removes what a crash left unfinished. */
-  static SnapshotFiles open(Disk disk, Path directory) throws IOException {
-    SnapshotFiles files = new SnapshotFiles(disk, directory);
-    disk.createDirectories(directory);
-    // It has the SCRAM keys of the users.
-    disk.closeToOthers(directory);
+  static SnapshotFiles open(Disk disk, Path directory, JournalRepairs repairs) throws IOException {
+    SnapshotFiles files = new SnapshotFiles(disk, directory, repairs);
+    files.createDirectory();
     for (Disk.Entry found : disk.list(directory)) {
       Matcher name = NAME.matcher(found.name());
       if (name.matches()) {
@@ -77,6 +78,12 @@ final class SnapshotFiles {
       }
     }
     return files;
+  }
+
+  private void createDirectory() throws IOException {
+    disk.createDirectories(directory);
+    // It has the SCRAM keys of the users.
+    disk.closeToOthers(directory);
   }
 
   private static Entry entryOf(String persistenceId, Matcher name, Path path) {
@@ -100,8 +107,11 @@ final class SnapshotFiles {
         String.format(Locale.ROOT, "%s-%020d-%020d.snapshot", hash, sequenceNr, timestampMs);
     Path path = directory.resolve(name);
     Path unfinished = directory.resolve(name + UNFINISHED_SUFFIX);
+    if (!disk.exists(directory)) {
+      createDirectory();
+    }
     try (DiskFile file = Removal.openEmpty(disk, unfinished)) {
-      ByteBuffer batch = batch(persistenceId, timestampMs, bytes);
+      ByteBuffer batch = batch(persistenceId, sequenceNr, timestampMs, bytes);
       file.write(batch, 0);
       file.force();
     }
@@ -118,34 +128,34 @@ final class SnapshotFiles {
     }
   }
 
-  /**
-   * The content of a snapshot.
-   *
-   * @throws IOException if it cannot be read or is corrupt
-   */
-  byte[] read(Entry snapshot) throws IOException {
-    LogRecord record = recordIn(snapshot.path());
-    ByteBuffer value = record.value();
-    if (value == null
-        || !StandardCharsets.UTF_8.encode(snapshot.persistenceId()).equals(record.key())) {
-      throw new IOException(snapshot.path() + " does not belong to " + snapshot.persistenceId());
+  /** The content of a snapshot; empty if its file is missing, or was damaged and is set aside. */
+  Optional<byte[]> read(Entry snapshot) throws IOException {
+    if (!disk.exists(snapshot.path())) {
+      remove(List.of(snapshot));
+      repairs.missing(snapshot.path());
+      return Optional.empty();
+    }
+    ByteBuffer id = StandardCharsets.UTF_8.encode(snapshot.persistenceId());
+    ByteBuffer value =
+        recordOf(snapshot).filter(one -> id.equals(one.key())).map(LogRecord::value).orElse(null);
+    if (value == null) {
+      repairs.setAside(disk, snapshot.path());
+      remove(List.of(snapshot));
+      return Optional.empty();
     }
     byte[] content = new byte[value.remaining()];
     value.duplicate().get(content);
-    return content;
+    return Optional.of(content);
   }
 
-  private LogRecord recordIn(Path path) throws IOException {
-    ByteBuffer bytes;
-    try (DiskFile file = disk.openForReading(path)) {
-      bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-      file.read(bytes, 0);
-      bytes.flip();
+  /** Empty if the file is damaged. */
+  private Optional<LogRecord> recordOf(Entry snapshot) throws IOException {
+    try (DiskFile file = disk.openForReading(snapshot.path())) {
+      ByteBuffer bytes = BadSectors.readAll(file);
+      return JournalScan.recordsAt(bytes, 0).stream()
+          .findFirst()
+          .filter(one -> JournalScan.hasHeader(RecordBatch.at(bytes, 0), snapshot.sequenceNr()));
     }
-    if (!RecordBatch.fits(bytes, 0) || !RecordBatch.at(bytes, 0).hasValidCrc()) {
-      throw new IOException(path + " is corrupt");
-    }
-    return RecordIterator.toList(RecordBatch.at(bytes, 0)).get(0);
   }
 
   void delete(List<Entry> snapshots) throws IOException {
@@ -173,7 +183,7 @@ final class SnapshotFiles {
   private @Nullable String readId(String hash) {
     for (Entry snapshot : byHash.getOrDefault(hash, List.of())) {
       try {
-        ByteBuffer key = recordIn(snapshot.path()).key();
+        ByteBuffer key = recordOf(snapshot).map(LogRecord::key).orElse(null);
         String id = key == null ? "" : StandardCharsets.UTF_8.decode(key.duplicate()).toString();
         if (hash(id).equals(hash)) {
           return id;
@@ -197,8 +207,10 @@ final class SnapshotFiles {
     }
   }
 
-  private static ByteBuffer batch(String persistenceId, long timestampMs, byte[] bytes) {
+  private static ByteBuffer batch(
+      String persistenceId, long sequenceNr, long timestampMs, byte[] bytes) {
     try (BatchBuilder builder = new BatchBuilder(Compression.NONE)) {
+      builder.baseOffset(sequenceNr);
       builder.append(
           timestampMs,
           StandardCharsets.UTF_8.encode(persistenceId),

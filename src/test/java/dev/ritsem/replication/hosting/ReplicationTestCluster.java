@@ -13,6 +13,7 @@ import dev.ritsem.metadata.controller.CoreController;
 import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.AlterPartitionResult;
 import dev.ritsem.metadata.topic.IsrProposal;
+import dev.ritsem.metadata.topic.NewReassignment;
 import dev.ritsem.metadata.topic.NewTopic;
 import dev.ritsem.metadata.topic.PartitionRegistration;
 import dev.ritsem.metadata.topic.ReplicaAssignment;
@@ -26,6 +27,7 @@ import dev.ritsem.model.TopicPartition;
 import dev.ritsem.model.WireException;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionView;
+import dev.ritsem.replication.RepairMetrics;
 import dev.ritsem.replication.peer.FollowerFetchTargets;
 import dev.ritsem.replication.peer.FollowerId;
 import dev.ritsem.testing.ManualClock;
@@ -135,6 +137,8 @@ final class ReplicationTestCluster implements AutoCloseable {
       @Override
       public <R> CompletionStage<R> ask(ControllerRequest<R> request, Duration timeout) {
         return request instanceof TopicRequest.ReportLogs
+                || request instanceof TopicRequest.ReportOfflineReplicas
+                || request instanceof TopicRequest.ReportOnlineReplicas
             ? decide(request)
             : proposals.ask(request, timeout);
       }
@@ -145,6 +149,15 @@ final class ReplicationTestCluster implements AutoCloseable {
     CompletionStage<R> response = core.ask(request);
     tellAll();
     return response;
+  }
+
+  /** The directory with a broker's log directory {@code data} and its {@code journal}. */
+  Path homeOf(BrokerId id) {
+    return home.resolve("node-" + id);
+  }
+
+  RepairMetrics repairMetrics(BrokerId id) {
+    return Objects.requireNonNull(nodes.get(id)).replicas().repairMetrics();
   }
 
   /** The segment files of a broker's replica, oldest first. */
@@ -221,6 +234,12 @@ final class ReplicationTestCluster implements AutoCloseable {
 
   PartitionRegistration registration() {
     return Objects.requireNonNull(TopicsImage.of(image()).partition(PARTITION));
+  }
+
+  void reassignTo(BrokerId only) {
+    decide(
+        new TopicRequest.AlterReassignments(
+            List.of(new NewReassignment(PARTITION, List.of(only.value()))), true));
   }
 
   /** The controller takes the broker for gone. */

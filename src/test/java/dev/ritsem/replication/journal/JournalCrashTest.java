@@ -97,7 +97,7 @@ class JournalCrashTest {
   void aSavedSnapshotSurvivesAndAnUnfinishedOneIsNotSeen() throws IOException {
     SimulatedDisk disk = new SimulatedDisk();
     Random random = Seeds.random(1);
-    SnapshotFiles files = SnapshotFiles.open(disk, DIRECTORY);
+    SnapshotFiles files = SnapshotFiles.open(disk, DIRECTORY, new JournalRepairs());
     for (int n = 1; n <= 100; n++) {
       byte[] bytes = new byte[random.nextInt(3000)];
       random.nextBytes(bytes);
@@ -109,8 +109,8 @@ class JournalCrashTest {
         disk.emptied();
       }
       disk.crash(random);
-      files = SnapshotFiles.open(disk, DIRECTORY);
-      assertThat(files.read(files.list("a").get(0))).isEqualTo(bytes);
+      files = SnapshotFiles.open(disk, DIRECTORY, new JournalRepairs());
+      assertThat(files.read(files.list("a").get(0))).contains(bytes);
       assertThat(disk.list(DIRECTORY)).hasSize(files.list("a").size());
     }
   }
@@ -235,7 +235,14 @@ class JournalCrashTest {
   }
 
   private static JournalStore open(SimulatedDisk disk) throws IOException {
-    return JournalStore.open(disk, DIRECTORY, new ManualClock(1), SEGMENT_BYTES);
+    JournalRepairs repairs = new JournalRepairs();
+    repairs.reportTo(
+        () -> {
+          throw new AssertionError("a crash was taken for damage");
+        });
+    return JournalStore.open(
+        new JournalStore.Parts(disk, DIRECTORY, new ManualClock(1), SEGMENT_BYTES, repairs),
+        Map.of());
   }
 
   private static Event event(String id, long sequenceNr, int bytes) {

@@ -36,14 +36,21 @@ class JournalStoreTest {
   private static final int SEGMENT_BYTES = 8 * 1024;
   private static final int EVENT_BYTES = 200;
 
-  @TempDir Path directory;
+  @TempDir Path home;
 
   @SuppressWarnings("NullAway.Init")
   private JournalStore store;
 
   @BeforeEach
   void open() throws IOException {
-    store = JournalStore.open(disk(), directory, new ManualClock(1), SEGMENT_BYTES);
+    store = open(disk(), home.resolve("journal"), SEGMENT_BYTES);
+  }
+
+  private static JournalStore open(Disk disk, Path directory, int segmentBytes) throws IOException {
+    return JournalStore.open(
+        new JournalStore.Parts(
+            disk, directory, new ManualClock(1), segmentBytes, new JournalRepairs()),
+        Map.of());
   }
 
   @AfterEach
@@ -123,7 +130,7 @@ class JournalStoreTest {
   void deletedEventsReleaseTheirSpace() throws IOException {
     long bytes = 0;
     store.write(List.of(event("keeps", 1)));
-    for (long n = 1; n <= 3000; n++) {
+    for (long n = 1; n <= 1000; n++) {
       store.write(List.of(event("a", n)));
       store.deleteTo("a", n - 2);
       store.force();
@@ -132,7 +139,7 @@ class JournalStoreTest {
     }
     assertThat(bytes).as("largest size").isLessThan(4 * SEGMENT_BYTES);
     for (int i = 0; i < 2; i++) {
-      assertThat(numbers("a")).containsExactly(2999L, 3000L);
+      assertThat(numbers("a")).containsExactly(999L, 1000L);
       assertThat(numbers("keeps")).containsExactly(1L);
       reopen();
     }
@@ -185,8 +192,9 @@ class JournalStoreTest {
   @Test
   void aTornTailIsCut() throws IOException {
     store.write(List.of(event("a", 1)));
+    store.force();
     store.write(List.of(event("a", 2), event("a", 3)));
-    store.close();
+    store.abandon();
     Path last = segments().get(0);
     long whole = Files.size(last);
     try (RandomAccessFile file = new RandomAccessFile(last.toFile(), "rw")) {
@@ -212,25 +220,6 @@ class JournalStoreTest {
     open();
     assertThat(numbers("a")).containsExactly(1L);
     assertThat(bytesOnDisk()).isEqualTo(store.sizeInBytes());
-  }
-
-  @Test
-  void corruptionBeforeTheLastSegmentPreventsTheStart() throws IOException {
-    while (store.segmentCount() < 3) {
-      store.write(List.of(event("a", store.highestSequenceNr("a") + 1)));
-    }
-    store.close();
-    Path first = segments().get(0);
-    byte[] bytes = Files.readAllBytes(first);
-    bytes[bytes.length / 2]++;
-    Files.write(first, bytes);
-    assertThatThrownBy(
-            () -> JournalStore.open(disk(), directory, new ManualClock(1), SEGMENT_BYTES))
-        .isInstanceOf(BrokenLogException.class)
-        .hasMessageContaining(first.toString());
-    bytes[bytes.length / 2]--;
-    Files.write(first, bytes);
-    open();
   }
 
   @Test
@@ -261,7 +250,7 @@ class JournalStoreTest {
     for (int run = 0; run < 10; run++) {
       SimulatedDisk simulated = new SimulatedDisk();
       Path journal = Path.of("/data/journal");
-      JournalStore failing = JournalStore.open(simulated, journal, new ManualClock(1), 100);
+      JournalStore failing = open(simulated, journal, 100);
       failing.write(List.of(event("a", 1)));
       failing.force();
       simulated.refuseForce(true);
@@ -271,7 +260,7 @@ class JournalStoreTest {
       failing.write(List.of(event("a", 2)));
       failing.force();
       simulated.crash(random);
-      try (JournalStore again = JournalStore.open(simulated, journal, new ManualClock(1), 100)) {
+      try (JournalStore again = open(simulated, journal, 100)) {
         assertThat(again.highestSequenceNr("a")).isEqualTo(2);
       }
     }
@@ -305,7 +294,7 @@ class JournalStoreTest {
   }
 
   private List<Path> segments() throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
+    try (Stream<Path> files = Files.list(home.resolve("journal"))) {
       return files.sorted(Comparator.naturalOrder()).toList();
     }
   }

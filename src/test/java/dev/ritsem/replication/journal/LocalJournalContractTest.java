@@ -1,6 +1,7 @@
 package dev.ritsem.replication.journal;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.ritsem.log.disk.NioDisk;
 import dev.ritsem.testing.JournalContract;
 import dev.ritsem.testing.PersistentSystem;
@@ -17,6 +18,9 @@ class LocalJournalContractTest extends JournalContract {
 
   @Override
   protected PersistentSystem startSystem(Config own) {
-    return JournalSystem.start(NioDisk.INSTANCE, directory, own);
+    return JournalSystem.start(
+        NioDisk.INSTANCE,
+        directory,
+        own.withFallback(ConfigFactory.parseString("ritsem.journal.mark-lost-events = off")));
   }
 }

@@ -3,7 +3,7 @@ package dev.ritsem.replication.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.persistence.SnapshotProtocol.LoadSnapshot;
-import akka.persistence.SnapshotProtocol.LoadSnapshotFailed;
+import akka.persistence.SnapshotProtocol.LoadSnapshotResult;
 import akka.persistence.SnapshotSelectionCriteria;
 import dev.ritsem.testing.PersistentSystem;
 import dev.ritsem.testing.SnapshotsContract;
@@ -39,8 +39,10 @@ class LocalSnapshotsContractTest extends SnapshotsContract {
     }
     assertThat(
             tell(new LoadSnapshot(id(), SnapshotSelectionCriteria.latest(), NO_LIMIT))
-                .receiveOne(PersistentSystem.TIMEOUT))
-        .isInstanceOf(LoadSnapshotFailed.class);
+                .expectMsgClass(PersistentSystem.TIMEOUT, LoadSnapshotResult.class)
+                .snapshot()
+                .isEmpty())
+        .isTrue();
   }
 
   private static List<Path> files() throws IOException {

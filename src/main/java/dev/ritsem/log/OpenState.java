@@ -48,6 +48,12 @@ public record OpenState(
         leaderEpoch < 0 ? Integer.MAX_VALUE : leaderEpoch);
   }
 
+  /** The same state of a log whose last records may be incomplete. */
+  public OpenState afterCrash() {
+    return new OpenState(
+        false, recoveryPoint, logStartOffset, highWatermark, manifest, leaderEpochMax);
+  }
+
   /** Damage below this offset is never the torn end of an interrupted write. */
   long flushedOffset() {
     return Math.max(recoveryPoint, manifest.flushedOffset());

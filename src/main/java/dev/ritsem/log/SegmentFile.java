@@ -6,6 +6,7 @@ import dev.ritsem.log.disk.Removal;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,29 @@ final class SegmentFile {
   synchronized void requireExists() throws IOException {
     if (!disk.exists(path)) {
       throw new NoSuchFileException(path.toString());
+    }
+  }
+
+  /** The size of the file that has this name now; -1 if there is none. */
+  long sizeOnDisk() throws IOException {
+    return disk.sizeOf(path());
+  }
+
+  /** False if the file is missing, or is not the one that is open. Not during an append. */
+  synchronized boolean isInPlace() throws IOException {
+    long size = sizeOnDisk();
+    return size >= 0 && (open == null || open.size() == size);
+  }
+
+  /** Copies the open file to its name if no file has that name any more. */
+  synchronized void restoreIfRemoved() throws IOException {
+    DiskFile removed = open;
+    if (removed != null && !disk.exists(path)) {
+      disk.createDirectories(Objects.requireNonNull(path.getParent()));
+      try (DiskFile restored = disk.open(path)) {
+        FileRanges.copy(removed, 0, removed.size(), restored, 0);
+        restored.force();
+      }
     }
   }
 

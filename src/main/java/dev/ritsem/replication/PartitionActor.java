@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * UndeliveredRequests} if it arrives after the actor has stopped.
  *
  * <p>After a disk error or a broken invariant the log is not touched again, and the replica is
- * offline until the node restarts.
+ * offline until its supervisor opens it again.
  */
 public final class PartitionActor extends AbstractBehavior<PartitionCommand> {
   /** Requests that may wait for the first role, or for a leadership; more are refused. */

@@ -95,7 +95,7 @@ public final class PartitionReplica
   /** From the log's owner, once for each assigned role: it has taken the role or has failed. */
   record RoleSettled() implements Command {}
 
-  /** From the log's owner: it is offline until the node starts again. */
+  /** From the log's owner: it is offline until it is opened again. */
   record LogFailed(String what, @Nullable Throwable fault) implements Command {}
 
   /**
@@ -176,7 +176,7 @@ public final class PartitionReplica
             parts.node().blockingIo(),
             parts.node().keyMemory(),
             context.getSelf());
-    // Stops on any fault: a log that was found broken must not be opened again by a restart.
+    // Stops on any fault: a broken log is opened again only through its recovery.
     this.owner = context.spawn(PartitionActor.create(ownerParts), "log", parts.loop());
     context.watch(owner);
     partition.attach(owner);

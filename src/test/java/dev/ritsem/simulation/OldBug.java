@@ -40,6 +40,33 @@ enum OldBug {
       new SourceEdit("tier.SegmentTransfer", "scans.scan(uploaded).damaged();", "List.of();"),
       Edits.DELETED_WITHOUT_VERIFIED_COPY),
 
+  /** A journal with a damaged segment is not opened. */
+  DAMAGED_JOURNAL_SEGMENT(
+      OldBug::changesContent,
+      Symptoms.NO_RECOVERY,
+      new SourceEdit(
+          "replication.journal.JournalRecovery",
+          "damaged.add(segment);",
+          "if (true) { throw new IOException(\"damaged\"); }")),
+
+  /** A replica whose newest snapshot is damaged cannot recover its state. */
+  DAMAGED_JOURNAL_SNAPSHOT(
+      OldBug::changesContent,
+      Symptoms.NO_RECOVERY,
+      new SourceEdit(
+          "replication.journal.SnapshotFiles",
+          "repairs.setAside(disk, snapshot.path());",
+          "if (true) { throw new IOException(\"damaged\"); }")),
+
+  /** A replica stays offline after any fault but a lack of file handles or memory. */
+  OFFLINE_UNTIL_RESTART(
+      scenario -> has(scenario, Fault.LOST_FILE, Fault.LOST_DIRECTORY),
+      Symptoms.NO_RECOVERY,
+      new SourceEdit(
+          "replication.hosting.ReplicaSupervisor",
+          "if (hosted && shutdown == null) {",
+          "if (hosted && shutdown == null && FileFaults.isPassing(failed.fault())) {")),
+
   /** A log consists of whichever segment files are found. */
   MISSING_SEGMENT(
       scenario -> has(scenario, Fault.LOST_FILE),
@@ -212,11 +239,16 @@ enum OldBug {
     return scenario.faults().stream().anyMatch(Fault::isDamage);
   }
 
+  private static boolean changesContent(ClusterScenario scenario) {
+    return scenario.faults().stream().anyMatch(Fault::changesContent);
+  }
+
   private static boolean canBeIdle(ClusterScenario scenario) {
     return !scenario.tiered() && !scenario.cleanup().compacts();
   }
 
   private static final class Symptoms {
+    static final String NO_RECOVERY = "the cluster did not recover";
     static final String LOST_RECORDS =
         "AcknowledgedRecordsStay|OneIntactCopyRemains|InSyncReplicasAgree";
   }

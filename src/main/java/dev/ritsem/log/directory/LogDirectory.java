@@ -11,6 +11,7 @@ import dev.ritsem.log.PartitionFiles;
 import dev.ritsem.log.PartitionMetadataFile;
 import dev.ritsem.log.StoredTopicId;
 import dev.ritsem.log.config.LogConfig;
+import dev.ritsem.log.disk.AtomicFile;
 import dev.ritsem.log.disk.Disk;
 import dev.ritsem.log.disk.DiskFile;
 import dev.ritsem.log.disk.IndependentOperations;
@@ -37,6 +38,8 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An entry of {@code log.dirs}: its owner, its partitions with their checkpoints, and whether the
@@ -60,17 +63,19 @@ import org.jspecify.annotations.Nullable;
  * <p>All methods may be called from any thread, and may block.
  */
 public final class LogDirectory implements LogMove.Place, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
+
   /**
-   * A file in a directory that was empty when the node already had data in others: a new disk, or
-   * the place of one that was not mounted.
+   * A file in a directory that was empty when the node already had data: a new disk, or the place
+   * of one that was not mounted.
    */
   public static final String ADDED = "ritsem-added";
 
   static final String ADDED_TEXT =
       """
-      This directory was empty when the node started with data in other directories. If a disk
+      This directory was found empty although the node has had data. If a disk
       was not mounted, mount it here and restart the node. Replicas with no other copy stay
-      offline until then. If their records are lost, delete this file and restart the node: they
+      offline until then. If their records are lost, delete this file: they
       will be recreated empty.
       """;
 
@@ -96,7 +101,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
   private final Path path;
   private final Clock clock;
   private final MetaProperties meta;
-  private final AutoCloseable lock;
+
   private final CleanShutdownMark mark;
   private final boolean cleanShutdown;
   private final long previousBrokerEpoch;
@@ -116,6 +121,10 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   private final StrayPartitions strays;
   private final ClosedLogs closedLogs;
+
+  // Guarded by this.
+  private AutoCloseable lock;
+  private int restorations;
 
   private record PendingDeletion(Path directory, long dueMs) {}
 
@@ -384,9 +393,46 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
     return vanished.contains(partition);
   }
 
-  /** Whether the directory still has its identity; if not, its disk may have been unmounted. */
-  public boolean isPresent() {
-    return isLogDirectory(path);
+  /**
+   * Gives the directory its lock and its identity back if they were removed while it was in use. If
+   * no partition is left, its disk may have been unmounted, so it is marked as {@link #ADDED}.
+   *
+   * @return how often this was necessary since the start
+   */
+  public synchronized int restoreIfEmptied() {
+    if (!isLogDirectory(path)) {
+      try {
+        LogDirectories.unlock(lock);
+        lock = DirectoryLock.take(disk, path, "node " + meta.nodeId());
+        if (partitions().isEmpty()) {
+          AtomicFile.replaceDurably(disk, path.resolve(ADDED), ADDED_TEXT);
+        }
+        meta.write(disk, path);
+      } catch (IOException | LogDirectoryException e) {
+        throw new LogIoException("restore", path, new IOException(e.getMessage(), e));
+      }
+      restorations++;
+      LOG.error(
+          "{}: {} has disappeared; wrote it again. Replicas whose files are gone will be copied from other brokers. If a disk is not mounted, mount it and restart the node",
+          path,
+          MetaProperties.FILE_NAME);
+    }
+    return restorations;
+  }
+
+  /** The offsets that the checkpoints have of a log that could not be opened. */
+  public Checkpointed lastCheckpoint(TopicIdPartition id) {
+    OpenState state = offsetsOf(id.topicPartition());
+    return new Unopened(id, state.recoveryPoint(), state.highWatermark(), state.logStartOffset());
+  }
+
+  private record Unopened(
+      TopicIdPartition id, long recoveryPoint, long highWatermark, long logStartOffset)
+      implements Checkpointed {
+    @Override
+    public @Nullable ClosedLog closed() {
+      return null;
+    }
   }
 
   /**
@@ -479,7 +525,7 @@ public final class LogDirectory implements LogMove.Place, AutoCloseable {
 
   /** Closes the directory as a crash would: the next start scans unflushed records. */
   @Override
-  public void close() {
+  public synchronized void close() {
     LogDirectories.unlock(lock);
   }
 

@@ -61,13 +61,16 @@ final class OffsetCheckpoint {
     return offsets.getOrDefault(partition, 0L);
   }
 
-  /** Replaces all offsets, if any has changed. Durable on return. */
+  /** Replaces all offsets, if any has changed or the file is missing. Durable on return. */
   synchronized void write(Map<TopicPartition, Long> changed) {
-    if (changed.equals(offsets) && forgotten.isEmpty()) {
-      return;
-    }
-    Map<TopicPartition, Long> copy = inOrder(changed);
+    Map<TopicPartition, Long> copy;
     try {
+      if (changed.equals(offsets)
+          && forgotten.isEmpty()
+          && (offsets.isEmpty() || disk.exists(file))) {
+        return;
+      }
+      copy = inOrder(changed);
       AtomicFile.replaceDurably(disk, file, CheckpointFile.ofOffsets(file, copy));
     } catch (IOException e) {
       throw new LogIoException("write", file, e);

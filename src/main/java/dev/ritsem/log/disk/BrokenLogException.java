@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state on disk is unknown: a flush failed, or the rest of a failed append could not be
- * removed. The log acknowledges nothing more. The replica stays offline until the node restarts and
- * recovers the files.
+ * removed. The log acknowledges nothing more. The replica stays offline until it is opened again
+ * and recovers the files.
  */
 public final class BrokenLogException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -10,7 +10,6 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.config.Setting;
 import dev.ritsem.config.Settings;
-import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.config.LogSettings;
 import dev.ritsem.log.disk.LogIoException;
 import dev.ritsem.metadata.image.ClusterImage;
@@ -34,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodic tasks of the log directories: writes checkpoint files, removes deleted files, runs the
- * cleaner, and closes the directories at shutdown. One task at a time, on the blocking-I/O
- * dispatcher.
+ * Periodic tasks of the log directories: checks open files, writes checkpoint files, removes
+ * deleted files, runs the cleaner, and closes the directories at shutdown. One task at a time, on
+ * the blocking-I/O dispatcher.
  */
 final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMaintenance.Command> {
   private static final Logger logger = LoggerFactory.getLogger(LogDirectoryMaintenance.class);
@@ -62,6 +61,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
 
   /** In order of urgency. */
   private enum Work {
+    FILE_CHECK,
     HIGH_WATERMARKS,
     RECOVERY_POINTS,
     LOG_START_OFFSETS,
@@ -91,6 +91,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
   private final TimerScheduler<Command> timers;
   private final ActorRef<LogCleaner.Command> cleaner;
   private final Set<Work> due = EnumSet.noneOf(Work.class);
+  private final Map<ReplicaDirectory, OpenFileChecks> fileChecks = new HashMap<>();
   private @Nullable Work running;
   private @Nullable Close closing;
 
@@ -109,6 +110,7 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
                     parts.clock(),
                     parts.blockingIo())),
             "cleaner");
+    every(OpenFileChecks.INTERVAL, Work.FILE_CHECK);
     every(ReplicationSettings.HIGH_WATERMARK_CHECKPOINT_INTERVAL_MS, Work.HIGH_WATERMARKS);
     every(LogSettings.FLUSH_OFFSET_CHECKPOINT_INTERVAL_MS, Work.RECOVERY_POINTS);
     every(LogSettings.FLUSH_START_OFFSET_CHECKPOINT_INTERVAL_MS, Work.LOG_START_OFFSETS);
@@ -215,21 +217,20 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
   private void work(Work work, ReplicaDirectory directory, @Nullable Close last) {
     List<PartitionHandle> here =
         parts.registry().all().stream().filter(one -> one.home() == directory).toList();
-    List<Checkpointed> logs =
-        here.stream().map(PartitionHandle::checkpointed).filter(Objects::nonNull).toList();
     switch (work) {
+      case FILE_CHECK -> fileChecks.computeIfAbsent(directory, OpenFileChecks::new).run(here);
       case REMOVAL ->
           directory.removeDeleted(
               here.stream().map(PartitionHandle::log).filter(Objects::nonNull).toList(),
               parts.settings().get().get(LogSettings.STRAY_RETENTION_MS));
       case CLOSE ->
           directory.close(
-              logs,
+              directory.checkpointed(here),
               last != null && areAllClosed(here, last.closedCleanly()),
               parts.brokerEpoch().getAsLong());
-      case HIGH_WATERMARKS -> write(Checkpoint.HIGH_WATERMARKS, directory, here, logs);
-      case RECOVERY_POINTS -> write(Checkpoint.RECOVERY_POINTS, directory, here, logs);
-      case LOG_START_OFFSETS -> write(Checkpoint.LOG_START_OFFSETS, directory, here, logs);
+      case HIGH_WATERMARKS -> write(Checkpoint.HIGH_WATERMARKS, directory, here);
+      case RECOVERY_POINTS -> write(Checkpoint.RECOVERY_POINTS, directory, here);
+      case LOG_START_OFFSETS -> write(Checkpoint.LOG_START_OFFSETS, directory, here);
     }
   }
 
@@ -240,12 +241,9 @@ final class LogDirectoryMaintenance extends AbstractBehavior<LogDirectoryMainten
 
   /** A checkpoint replaces the previous one, so it is only written when all logs are open. */
   private void write(
-      Checkpoint checkpoint,
-      ReplicaDirectory directory,
-      List<PartitionHandle> here,
-      List<Checkpointed> logs) {
+      Checkpoint checkpoint, ReplicaDirectory directory, List<PartitionHandle> here) {
     if (parts.allOpened().isDone() && here.stream().noneMatch(PartitionHandle::isOpening)) {
-      directory.write(checkpoint, logs);
+      directory.write(checkpoint, directory.checkpointed(here));
     }
   }
 

@@ -11,8 +11,11 @@ import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.replication.hosting.DirectoryProbes.Fault;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The replicas of this broker that have failed: until they are opened again they get no role, and
- * other brokers lead. Mostly that is at the next start. Finds out whether a fault is one of a
- * replica or of its log directory. Used on the supervisor's thread only.
+ * other brokers lead. Finds out whether a fault is one of a replica or of its log directory. Used
+ * on the supervisor's thread only.
  */
 final class OfflineReplicas {
   private static final Logger logger = LoggerFactory.getLogger(OfflineReplicas.class);
@@ -39,6 +42,9 @@ final class OfflineReplicas {
 
   /** Replicas that are in use again, of which the controller may not know it. */
   private final Set<TopicIdPartition> returned = new HashSet<>();
+
+  /** The last logged failure of each offline replica; a retry that fails alike is not logged. */
+  private final Map<TopicIdPartition, String> explained = new HashMap<>();
 
   private ClusterImage image = ClusterImage.EMPTY;
 
@@ -75,18 +81,18 @@ final class OfflineReplicas {
     returning.add(id);
   }
 
-  /** A replica has its role. Returns whether it had failed before. */
-  boolean settled(TopicIdPartition id) {
-    if (!returning.remove(id)) {
-      return false;
+  /** A replica has its role. */
+  void settled(TopicIdPartition id) {
+    if (returning.remove(id)) {
+      returned.add(id);
+      explained.remove(id);
+      report();
     }
-    returned.add(id);
-    report();
-    return true;
   }
 
   /** Removes a deleted replica. */
   void remove(TopicIdPartition id) {
+    explained.remove(id);
     offline.remove(id);
     returning.remove(id);
     returned.remove(id);
@@ -102,12 +108,17 @@ final class OfflineReplicas {
   /** Logs the failure of a replica after the probe of its directory. */
   void explain(PartitionHandle replica, String what, @Nullable Throwable fault) {
     Throwable cause = CompletionCause.ofNullable(fault);
-    Fault explained = new Fault(replica, what, cause);
-    if ((cause instanceof LogIoException || cause instanceof BrokenLogException)
+    Fault failure = new Fault(replica, what, cause);
+    if (cause != null && FileFaults.isPassing(cause)) {
+      logger.warn(
+          "{}: {}. This replica and others with the same error are offline until a retry succeeds",
+          failure.subject(),
+          FileFaults.find(cause).orElseGet(cause::toString));
+    } else if ((cause instanceof LogIoException || cause instanceof BrokenLogException)
         && replica.home() instanceof ReplicaDirectory directory) {
-      probes.add(directory, explained);
+      probes.add(directory, failure);
     } else {
-      say(explained);
+      say(failure);
     }
   }
 
@@ -143,7 +154,10 @@ final class OfflineReplicas {
   }
 
   private void say(Fault fault) {
-    logger.error(
-        "{}; the replica is offline until the node restarts", fault.subject(), fault.cause());
+    String reason = fault.what() + fault.cause();
+    if (!reason.equals(explained.put(Objects.requireNonNull(fault.replica()).id(), reason))) {
+      logger.error(
+          "{}; the replica is offline until a retry succeeds", fault.subject(), fault.cause());
+    }
   }
 }

@@ -2,7 +2,7 @@ package dev.ritsem.replication.hosting;
 
 import akka.actor.typed.javadsl.TimerScheduler;
 import dev.ritsem.model.Backoff;
-import dev.ritsem.model.FileFaults;
+import dev.ritsem.model.Clock;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.replication.PartitionHandle;
@@ -14,46 +14,55 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Failed replicas whose disk works: the process lacked file handles or memory. Each is closed and
- * opened again after a pause, with a recovery of its log as after a crash. Used on the supervisor's
- * thread only.
+ * Failed replicas whose disk works, whatever the fault was. Each is closed and opened again after a
+ * pause, with a recovery of its log as after a crash. Used on the supervisor's thread only.
  */
 final class Reopenings {
   private static final Logger logger = LoggerFactory.getLogger(Reopenings.class);
 
   private static final Backoff BACKOFF = Backoff.of(Duration.ofSeconds(1), Duration.ofSeconds(15));
 
+  /**
+   * Replicas that fail again soon after they were opened must not take the leadership every second.
+   */
+  private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(1);
+
   private final TimerScheduler<ReplicaSupervisor.Command> timers;
+  private final Clock clock;
   private final Map<TopicIdPartition, PartitionHandle> waiting = new HashMap<>();
   private final Map<TopicPartition, PartitionHandle> closing = new HashMap<>();
   private int attempts;
 
-  Reopenings(TimerScheduler<ReplicaSupervisor.Command> timers) {
+  private long lastFailureNanos;
+
+  Reopenings(TimerScheduler<ReplicaSupervisor.Command> timers, Clock clock) {
     this.timers = timers;
+    this.clock = clock;
   }
 
-  /** Adds a failed replica if its fault can pass. Returns whether it can. */
-  boolean add(ReplicaSupervisor.ReplicaFailed failed) {
-    PartitionHandle replica = failed.partition();
-    Throwable fault = failed.fault();
-    if (fault == null
-        || !FileFaults.isPassing(fault)
-        || !(replica.home() instanceof ReplicaDirectory directory)
-        || directory.hasFailed()) {
-      return false;
+  /** Adds a failed replica, unless its log directory has failed. */
+  void add(PartitionHandle replica) {
+    if (hasFailedDisk(replica)) {
+      return;
     }
+    long now = clock.nanoTime();
+    if (now - lastFailureNanos > FORGOTTEN_AFTER.toNanos()) {
+      attempts = 0;
+    }
+    lastFailureNanos = now;
     if (waiting.isEmpty()) {
-      logger.warn(
-          "{}: {}: {}. This replica and others with the same error are offline;"
-              + " retrying in {} s",
-          replica.id().topicPartition(),
-          failed.what(),
-          FileFaults.find(fault).orElseGet(fault::toString),
-          BACKOFF.pause(attempts + 1).toSeconds());
       timers.startSingleTimer(new ReplicaSupervisor.ReopeningDue(), BACKOFF.pause(attempts + 1));
     }
     waiting.put(replica.id(), replica);
-    return true;
+  }
+
+  private static boolean hasFailedDisk(PartitionHandle replica) {
+    return replica.home() instanceof ReplicaDirectory directory && directory.hasFailed();
+  }
+
+  /** Whether no replica waits for its pause to end. */
+  boolean isEmpty() {
+    return waiting.isEmpty();
   }
 
   /** Whether a replica is opened again after the pause. */
@@ -63,8 +72,9 @@ final class Reopenings {
 
   /** The replicas to close now. They are opened again once they have {@link #stopped}. */
   List<PartitionHandle> begin() {
-    List<PartitionHandle> due = List.copyOf(waiting.values());
-    logger.info("Reopening {} replicas that ran out of file handles or memory", due.size());
+    List<PartitionHandle> due =
+        waiting.values().stream().filter(replica -> !hasFailedDisk(replica)).toList();
+    logger.info("Reopening {} failed replicas", due.size());
     waiting.clear();
     attempts++;
     return due;
@@ -82,12 +92,5 @@ final class Reopenings {
   /** A replica has stopped. Returns whether it is to be opened again now. */
   boolean stopped(PartitionHandle replica) {
     return closing.remove(replica.id().topicPartition(), replica);
-  }
-
-  /** A replica is in use again. */
-  void succeeded() {
-    if (waiting.isEmpty()) {
-      attempts = 0;
-    }
   }
 }

@@ -178,7 +178,7 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
   }
 
   private void assign(TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
-    // One that has failed is not started again.
+    // One that has failed is started by Reopenings.
     if (offline.contains(id)
         || replicas.isDeleting(id.topicPartition())
         || isClosing(id.topicPartition())) {
@@ -237,17 +237,18 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
 
   private HostedReplica start(
       TopicIdPartition id, PartitionRegistration registration, LogConfig config) {
-    ReplicaDirectory home = parts.placement().place(id);
+    noteOnlyCopy(id, registration, parts.placement().place(id));
+    PartitionHandle rested = idle.take(id);
+    return replicas.start(rested == null ? newHandle(id, config) : rested);
+  }
+
+  private void noteOnlyCopy(
+      TopicIdPartition id, PartitionRegistration registration, ReplicaDirectory home) {
     if (registration.isr().equals(List.of(parts.self()))) {
       // The journal lies in the first directory.
       boolean isJournalNew = parts.placement().directories().get(0).wasAdded();
       home.hasOnlyCopy(id, isJournalNew && registration.leaderEpoch() > 0);
     }
-    if (registration.replicas().size() == 1) {
-      home.hasOnlyReplica(id);
-    }
-    PartitionHandle rested = idle.take(id);
-    return replicas.start(rested == null ? newHandle(id, config) : rested);
   }
 
   /** Starts an idle replica; nothing happens if it has started or was deleted. */
@@ -299,10 +300,15 @@ final class ReplicaAssigner implements LocalReplicaChanges.Listener {
     }
   }
 
-  /** Opens a replica again that lacked file handles or memory, unless its topic was deleted. */
+  /** Opens a failed replica again, unless its topic was deleted. */
   void reopenAfterFault(PartitionHandle failed) {
     if (failed.home() instanceof ReplicaDirectory directory) {
       directory.recoverNext(failed);
+      PartitionRegistration registration =
+          SelfHealing.Parts.registration(image, failed.id(), parts.self());
+      if (registration != null) {
+        noteOnlyCopy(failed.id(), registration, directory);
+      }
     }
     replicas.start(failed.movedTo(failed.home()));
     changes.repeat(failed.id());

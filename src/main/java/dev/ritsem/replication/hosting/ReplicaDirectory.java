@@ -1,5 +1,6 @@
 package dev.ritsem.replication.hosting;
 
+import dev.ritsem.log.ActiveFile;
 import dev.ritsem.log.Checkpointed;
 import dev.ritsem.log.ClosedLog;
 import dev.ritsem.log.Log;
@@ -28,6 +29,7 @@ import dev.ritsem.replication.ReplicaState;
 import dev.ritsem.replication.ReplicaState.Leader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +46,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One log directory with its replicas. Opens up to {@code num.recovery.threads.per.data.dir} logs
- * at the same time. After an I/O error nothing is written to it until the node restarts.
+ * at the same time. Once its disk has failed, nothing is written to it until the node restarts.
  */
 final class ReplicaDirectory implements LogHome {
   private static final Logger logger = LoggerFactory.getLogger(ReplicaDirectory.class);
@@ -76,8 +78,8 @@ final class ReplicaDirectory implements LogHome {
   /** The node's other directories that were usable at the start. */
   private final List<LogDirectory> others;
 
-  /** Directories of the node that were empty at a start; their disks may not be mounted. */
-  private final List<Path> added;
+  /** Whether a directory of the node was empty at a start; its disk may not be mounted. */
+  private final boolean anyAdded;
 
   /**
    * Replicas whose records no other broker has, until they are open: whether they may have had a
@@ -85,17 +87,17 @@ final class ReplicaDirectory implements LogHome {
    */
   private final Map<TopicIdPartition, Boolean> onlyHere = new ConcurrentHashMap<>();
 
-  /** Replicas of partitions that have no other, until they are open. */
-  private final Set<TopicIdPartition> onlyReplicas = ConcurrentHashMap.newKeySet();
-
   /** Replicas with files in another directory as well, and the path of those. */
   private final Map<TopicIdPartition, Path> duplicates = new ConcurrentHashMap<>();
 
-  /** Logs that this process has closed in order, here or in another directory, and opens again. */
+  /** Logs that this process has used, here or in another directory, until they are open again. */
   private final Map<TopicIdPartition, OpenState> reopening = new ConcurrentHashMap<>();
 
-  /** Replicas that have failed here and are opened again. */
-  private final Map<TopicIdPartition, PartitionHandle> failedBefore = new ConcurrentHashMap<>();
+  /** Replicas that have failed here, until they are open again. */
+  private final Set<TopicIdPartition> recovering = ConcurrentHashMap.newKeySet();
+
+  /** Logs that have failed here, until they are open again. */
+  private final Map<TopicIdPartition, Log> failedLogs = new ConcurrentHashMap<>();
 
   ReplicaDirectory(
       LogDirectory directory,
@@ -106,12 +108,8 @@ final class ReplicaDirectory implements LogHome {
       boolean othersOffline) {
     this.others = List.copyOf(others);
     this.othersOffline = othersOffline;
-    this.added =
-        Stream.concat(Stream.of(directory), others.stream())
-            .filter(LogDirectory::wasAdded)
-            .map(LogDirectory::path)
-            .toList();
     this.directory = directory;
+    this.anyAdded = findAdded().isPresent();
     this.disk = disk;
     this.clock = clock;
     this.openers = openers;
@@ -146,10 +144,16 @@ final class ReplicaDirectory implements LogHome {
    */
   void probe() {
     try {
+      directory.restoreIfEmptied();
       directory.probe();
     } catch (IOException e) {
       throw new LogIoException("write to", path(), e);
     }
+  }
+
+  /** See {@link LogDirectory#restoreIfEmptied}. Blocks. */
+  int restoreIfEmptied() {
+    return directory.restoreIfEmptied();
   }
 
   /** The partitions that lie here. */
@@ -198,7 +202,7 @@ final class ReplicaDirectory implements LogHome {
       ClosedLog closed = directory.takeClosed(id);
       return isOnItsWay(id.topicPartition()) || duplicates.containsKey(id) ? null : closed;
     }
-    return added.isEmpty()
+    return !anyAdded
             && !found.containsKey(id.topicPartition())
             && Stream.concat(Stream.of(directory), others.stream())
                 .noneMatch(one -> one.hasLost(id.topicPartition()))
@@ -209,6 +213,17 @@ final class ReplicaDirectory implements LogHome {
   /** Whether the last stop has interrupted its move to another directory. */
   private boolean isOnItsWay(TopicPartition partition) {
     return others.stream().anyMatch(other -> other.interruptedMoves().contains(partition));
+  }
+
+  /**
+   * The replica is deleted, so a later one of its partition must not inherit what is known of it.
+   */
+  void forget(TopicIdPartition id) {
+    Log failedLog = failedLogs.get(id);
+    if (failedLog != null) {
+      failedLog.abandon();
+    }
+    forgetEarlierLog(id);
   }
 
   /** Must be called before a replica is opened that another directory holds, too. */
@@ -246,12 +261,27 @@ final class ReplicaDirectory implements LogHome {
    * @param failed the replica as it was; its actor has stopped
    */
   void recoverNext(PartitionHandle failed) {
-    failedBefore.put(failed.id(), failed);
+    Log log = failed.log();
+    if (log != null) {
+      failedLogs.put(failed.id(), log);
+      reopening.put(
+          failed.id(),
+          new OpenState(false, log.recoveryPoint(), log.logStartOffset(), log.highWatermark()));
+    }
+    recovering.add(failed.id());
   }
 
   /** Whether the directory was empty when the node had data in others. */
   boolean wasAdded() {
-    return added.contains(path());
+    return anyAdded && directory.wasAdded();
+  }
+
+  /** A directory of the node that has the mark {@link LogDirectory#ADDED} now. Blocks. */
+  private Optional<Path> findAdded() {
+    return Stream.concat(Stream.of(directory), others.stream())
+        .filter(LogDirectory::wasAdded)
+        .map(LogDirectory::path)
+        .findFirst();
   }
 
   /**
@@ -260,33 +290,14 @@ final class ReplicaDirectory implements LogHome {
    * @param rolesLost whether it may have had roles that are not in the journal
    */
   void hasOnlyCopy(TopicIdPartition id, boolean rolesLost) {
-    if (!added.isEmpty()) {
-      onlyHere.put(id, rolesLost);
-    }
-  }
-
-  /** Must be called before the only replica of a partition is opened. */
-  void hasOnlyReplica(TopicIdPartition id) {
-    onlyReplicas.add(id);
-  }
-
-  /** The state of a log after a fault. Its files are let go of. */
-  private OpenState stateAfterFault(PartitionHandle failed) {
-    Log log = failed.log();
-    OpenState known = directory.stateOf(failed.id().topicPartition());
-    if (log == null) {
-      return new OpenState(
-          false, known.recoveryPoint(), known.logStartOffset(), known.highWatermark());
-    }
-    log.abandon();
-    return new OpenState(
-        false, log.recoveryPoint(), log.view().logStartOffset(), log.view().highWatermark());
+    onlyHere.put(id, rolesLost);
   }
 
   private Log openNow(TopicIdPartition id, LogConfig config, ReplicaState decided) {
     if (failed) {
       throw new LogIoException("open a log in", path(), new IOException("the disk has failed"));
     }
+    directory.restoreIfEmptied();
     LogMove.keepOne(disk, id, directory, others, !othersOffline);
     requireOnlyLog(id);
     boolean hadRole = decided.hadRole();
@@ -295,52 +306,22 @@ final class ReplicaDirectory implements LogHome {
     if (before != null
         && (!holds(id) || (before.topicId().isEmpty() && !hadRole && hasRecords(before)))) {
       if (before.isUnconfirmed() && hadRole) {
-        throw unclear(before, id);
+        LogIoException failure = unclear(before, id);
+        // The next attempt must see what the operator has changed.
+        noteLeftFiles(id.topicPartition(), failure);
+        throw failure;
       }
       setAside(before);
     }
-    PartitionHandle failed = failedBefore.remove(id);
-    OpenState closed = reopening.remove(id);
-    boolean isOnlyReplica = onlyReplicas.remove(id);
-    if (closed != null
-        && (isOnlyReplica || !directory.isPresent())
-        && !isThere(directory.pathOf(id.topicPartition()))) {
-      // An empty log in its place would give the offsets of acknowledged records again.
-      throw new LogIoException(
-          "find the log of",
-          directory.pathOf(id.topicPartition()),
-          new IOException(
-              "it has disappeared since it was closed. If a disk is not mounted, mount it"
-                  + " and restart the node"));
+    requireNoMissingDisk(id, hadRole);
+    Log failedLog = failedLogs.get(id);
+    if (failedLog != null) {
+      ActiveFile.rescue(failedLog);
+      failedLog.abandon();
     }
-    if (othersOffline
-        && !holds(id)
-        && hadRole
-        && closed == null
-        && (failed == null || failed.log() == null)) {
-      // An empty log in its place could be elected, and acknowledged records would be lost.
-      throw new LogIoException(
-          "find the log of",
-          directory.pathOf(id.topicPartition()),
-          new IOException("it may be in a log directory that is offline"));
-    }
-    Boolean rolesLost = onlyHere.remove(id);
-    if (rolesLost != null
-        && (hadRole || rolesLost)
-        && failed == null
-        && !isThere(directory.pathOf(id.topicPartition()))) {
-      // An empty log would be served as if it had never had records.
-      throw new LogIoException(
-          "find the log of",
-          directory.pathOf(id.topicPartition()),
-          new IOException(
-              "no other broker has its records, and %s was found empty at startup. If a disk is not mounted, mount it and restart the node. If the records are lost, delete %s in that directory before restarting"
-                  .formatted(added.get(0), LogDirectory.ADDED)));
-    }
-    OpenState state =
-        failed != null
-            ? stateAfterFault(failed)
-            : closed == null ? directory.stateOf(id.topicPartition()) : closed;
+    OpenState used = reopening.get(id);
+    OpenState last = used == null ? directory.stateOf(id.topicPartition()) : used;
+    OpenState state = recovering.contains(id) ? last.afterCrash() : last;
     OpenState known = state.with(decided.log(), decided.leaderEpoch().value());
     Log log;
     try {
@@ -349,9 +330,14 @@ final class ReplicaDirectory implements LogHome {
       noteLeftFiles(id.topicPartition(), e);
       throw e;
     }
+    forgetEarlierLog(id);
     log.integrity().journaled(decided.log());
     adoptSetAside(log);
-    
+
+    if (failedLog != null && log.view().logEndOffset() < failedLog.view().logEndOffset()) {
+      // The leader may have committed records that this replica had confirmed and has now lost.
+      log.integrity().doubtEnd();
+    }
     if (decided.log().isLost()) {
       logger.error(
           "{}: the replica journal has lost entries of this replica; verifying its log. It cannot lead or join the ISR until it has been compared with the other replicas",
@@ -371,6 +357,36 @@ final class ReplicaDirectory implements LogHome {
       log.startEpoch(leader.leaderEpoch().value());
     }
     return log;
+  }
+
+  private void forgetEarlierLog(TopicIdPartition id) {
+    reopening.remove(id);
+    recovering.remove(id);
+    failedLogs.remove(id);
+  }
+
+  /** Refuses to create an empty log in place of one that may be on a disk that is missing. */
+  private void requireNoMissingDisk(TopicIdPartition id, boolean hadRole) {
+    Path path = directory.pathOf(id.topicPartition());
+    if (othersOffline && !holds(id) && hadRole && !reopening.containsKey(id)) {
+      // An empty log in its place could be elected, and acknowledged records would be lost.
+      throw new LogIoException(
+          "find the log of", path, new IOException("it may be in a log directory that is offline"));
+    }
+    Boolean rolesLost = onlyHere.remove(id);
+    Optional<Path> added =
+        rolesLost != null && (hadRole || rolesLost) && !isThere(path)
+            ? findAdded()
+            : Optional.empty();
+    if (added.isPresent()) {
+      // An empty log would be served as if it had never had records.
+      throw new LogIoException(
+          "find the log of",
+          path,
+          new IOException(
+              "no other broker has its records, and %s was found empty. If a disk is not mounted, mount it and restart the node. If the records are lost, delete %s in that directory"
+                  .formatted(added.get(), LogDirectory.ADDED)));
+    }
   }
 
   /**
@@ -574,6 +590,20 @@ final class ReplicaDirectory implements LogHome {
       logs.forEach(log -> removals.attempt(log::removeDeletedFiles));
       removals.reportFailure();
     }
+  }
+
+  /** The replicas with their offsets. One whose log could not be opened keeps those that it had. */
+  List<Checkpointed> checkpointed(List<PartitionHandle> replicas) {
+    List<Checkpointed> logs = new ArrayList<>();
+    for (PartitionHandle replica : replicas) {
+      Checkpointed log = replica.checkpointed();
+      if (log != null) {
+        logs.add(log);
+      } else if (holds(replica.id())) {
+        logs.add(directory.lastCheckpoint(replica.id()));
+      }
+    }
+    return logs;
   }
 
   /** Writes the checkpoint files. Blocks. */

@@ -21,6 +21,7 @@ import dev.ritsem.metadata.image.ClusterImage;
 import dev.ritsem.metadata.topic.TopicsImage;
 import dev.ritsem.model.BrokerId;
 import dev.ritsem.model.ErrorCode;
+import dev.ritsem.model.FileFaults;
 import dev.ritsem.model.LeadershipLease;
 import dev.ritsem.model.TopicIdPartition;
 import dev.ritsem.model.TopicPartition;
@@ -45,8 +46,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The parent of this broker's replicas, which get their roles from {@link ReplicaAssigner}. Takes
@@ -54,7 +53,6 @@ import org.slf4j.LoggerFactory;
  * order.
  */
 final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command> {
-  private static final Logger logger = LoggerFactory.getLogger(ReplicaSupervisor.class);
 
   sealed interface Command {}
 
@@ -74,14 +72,14 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   /** From a replica: it has applied its last assignment. */
   record ReplicaSettled(PartitionHandle partition) implements Command {}
 
-  /** From a replica: it is offline until the node starts again. */
+  /** From a replica: it is offline until it is opened again. */
   record ReplicaFailed(PartitionHandle partition, String what, @Nullable Throwable fault)
       implements Command {}
 
   /** From a replica: its log has become suspect, or has ceased to be. */
   record IntegrityChanged(PartitionHandle partition) implements Command {}
 
-  /** From {@link Reopenings}: replicas that lacked file handles or memory can be tried again. */
+  /** From {@link Reopenings}: failed replicas can be tried again. */
   record ReopeningDue() implements Command {}
 
   /** From an {@link IdleReplica}: something needs its log. */
@@ -218,7 +216,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
             offline,
             new ReplicaMoves.Parts(
                 parts.settings(), node.leading().clock(), parts.blockingIo(), context.getSelf()));
-    this.reopenings = new Reopenings(timers);
+    this.reopenings = new Reopenings(timers, node.leading().clock());
     this.idle =
         new IdleReplicas(
             new IdleRoles(node, this::after),
@@ -294,8 +292,8 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
   private Behavior<Command> onReplicaSettled(ReplicaSettled settled) {
     removeStrayReplicasOnce();
     settling.settled(settled.partition());
-    if (!settled.partition().isOpening() && offline.settled(settled.partition().id())) {
-      reopenings.succeeded();
+    if (!settled.partition().isOpening()) {
+      offline.settled(settled.partition().id());
     }
     completeWhenSettled();
     return this;
@@ -326,8 +324,12 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
       offline.add(List.of(failed.partition().id()));
     }
     endClosing(failed.partition());
-    if (!reopenings.add(failed)) {
+    // All replicas lack file handles or memory together, so the first one speaks for them.
+    if (reopenings.isEmpty() || !FileFaults.isPassing(failed.fault())) {
       offline.explain(failed.partition(), failed.what(), failed.fault());
+    }
+    if (hosted && shutdown == null) {
+      reopenings.add(failed.partition());
     }
     return this;
   }
@@ -369,7 +371,7 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         reopenings.closes(partition);
         replica.tell(new PartitionReplica.Close(ErrorCode.KAFKA_STORAGE_ERROR, closed));
       } else if (replica == null && offline.contains(partition.id())) {
-        // Its actor has stopped by itself, because it could not read the replica's decisions.
+        // Its actor has stopped by itself, because it could not use the journal.
         openAgain(partition);
       }
     }
@@ -428,6 +430,9 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
     PartitionHandle partition = stopped.partition();
     TopicIdPartition id = partition.id();
     if (replicas.stopped(partition)) {
+      if (partition.home() instanceof ReplicaDirectory directory) {
+        directory.forget(id);
+      }
       if (shutdown == null) {
         assigner.followAgain(id.topicPartition());
       }
@@ -449,7 +454,8 @@ final class ReplicaSupervisor extends AbstractBehavior<ReplicaSupervisor.Command
         partition.goOffline(ErrorCode.KAFKA_STORAGE_ERROR);
         offline.add(List.of(id));
         if (!reopenings.isWaiting(partition)) {
-          logger.error("{}: the replica has failed; it is offline until the node restarts", id);
+          offline.explain(partition, "the replica has stopped", null);
+          reopenings.add(partition);
         }
         assigner.followAgain(id.topicPartition());
       }

@@ -45,6 +45,17 @@ final class RecoveringCluster implements AutoCloseable {
     ALL.forEach(id -> cluster.awaitHighWatermark(id, written.size()));
   }
 
+  /** Appends one record, which a leader may refuse that has already noticed a loss. */
+  void appendUnlessRefused() {
+    String value = "value-" + written.size();
+    Partition leader =
+        cluster.partition(Objects.requireNonNullElse(cluster.registration().leader(), ONE));
+    leader.append(Batches.allReplicas(value), answers);
+    if (answers.next().error() == ErrorCode.NONE) {
+      written.add(value);
+    }
+  }
+
   void deleteRecordsBefore(long offset) {
     assertThat(leader().deleteRecords(offset).toCompletableFuture().join().lowWatermark())
         .isEqualTo(offset);
@@ -87,7 +98,7 @@ final class RecoveringCluster implements AutoCloseable {
     return log != null
         && !replica.isSuspect()
         && log.logStartOffset() == logStartOffset
-        && log.highWatermark() == written.size()
+        && log.highWatermark() >= written.size()
         && values.stream().allMatch(segmentOf(id)::contains);
   }
 

@@ -259,7 +259,7 @@ class ReplicaDirectoryTest {
 
     home.hasOnlyCopy(new TopicIdPartition(OLD, NAME), false);
     assertThatThrownBy(() -> open(home, OLD, FOLLOWER))
-        .hasMessageContainingAll("/second was found empty at startup", "mount it", "ritsem-added");
+        .hasMessageContainingAll("/second was found empty", "mount it", "ritsem-added");
     home.hasOnlyCopy(new TopicIdPartition(OLD, NAME), true);
     assertThatThrownBy(() -> open(home, OLD, ReplicaState.INITIAL))
         .as("the journal was on the missing disk")

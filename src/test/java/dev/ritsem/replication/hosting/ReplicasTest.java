@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -369,6 +370,35 @@ class ReplicasTest {
   }
 
   @Test
+  @Tag("pre-merge")
+  void aLogThatCannotBeOpenedIsRetriedUntilItCan() {
+    FaultyDisk faulty = new FaultyDisk(NioDisk.INSTANCE);
+    ManualClock clock = new ManualClock(1_700_000_000_000L);
+    ClusterImage image = FORMATTED.apply(topicCreated(FIRST_ID, 1));
+    try (ReplicationTestNode node = ReplicationTestNode.start(image, faulty.disk(), home, clock)) {
+      Partition first = node.leader("topic", 0);
+      first.append(Batches.leaderOnly("a"), answers);
+      assertThat(answers.next().baseOffset()).isZero();
+
+      faulty.refuseBelow("topic-0", "write", "open");
+      first.append(Batches.leaderOnly("b"), answers);
+      assertThat(answers.next().error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+      Patience.await(
+          "the first retry has failed",
+          () -> {
+            Partition retried = node.replicas().find(FIRST_ID, 0);
+            return retried != null
+                && retried != first
+                && retried.view().offlineReason() == ErrorCode.KAFKA_STORAGE_ERROR;
+          });
+      faulty.refuseNothing();
+
+      node.leader("topic", 0).append(Batches.leaderOnly("b"), answers);
+      assertThat(answers.next().baseOffset()).isOne();
+    }
+  }
+
+  @Test
   void corruptFilesOfAPartitionTakeNoOtherOffline() {
     FaultyDisk faulty = new FaultyDisk(NioDisk.INSTANCE);
     ManualClock clock = new ManualClock(1_700_000_000_000L);
@@ -424,6 +454,9 @@ class ReplicasTest {
       Patience.await(
           "the node follows the next image",
           () -> sound.view().config().value(TopicSettings.MIN_INSYNC_REPLICAS) == 2);
+
+      node.leader("other", 0).append(Batches.leaderOnly("a"), answers);
+      assertThat(answers.next().error()).as("after a retry").isEqualTo(ErrorCode.NONE);
     }
   }
 

@@ -1,0 +1,69 @@
+package dev.ritsem.log;
+
+import dev.ritsem.log.disk.LogIoException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+
+/**
+ * The file of a log's active segment, which another process may remove or replace while it is open.
+ * Appends then still succeed, but into a file that no start finds. All methods block.
+ */
+public final class ActiveFile {
+  private ActiveFile() {}
+
+  /**
+   * Whether a file of the segment's name has room for its batches. Any thread, so a concurrent
+   * change of the log can cause a false alarm.
+   */
+  public static boolean looksComplete(Log log) {
+    Segment active = activeOf(log);
+    int sizeInBytes = active.sizeInBytes();
+    try {
+      return active.file().sizeOnDisk() >= sizeInBytes;
+    } catch (IOException e) {
+      throw new LogIoException("inspect", active.file().path(), e);
+    }
+  }
+
+  /**
+   * Has a file that was cut repaired in place. For the log's writer.
+   *
+   * @throws BrokenLogException if the file was removed or replaced
+   */
+  public static void check(Log log) {
+    Segment active = activeOf(log);
+    try {
+      if (!active.file().isInPlace()) {
+        throw log.breakDown(
+            "its active segment was removed or replaced",
+            new NoSuchFileException(active.file().path().toString()));
+      }
+    } catch (IOException e) {
+      throw new LogIoException("inspect", active.file().path(), e);
+    }
+    if (!looksComplete(log) && active.health().damage().isEmpty()) {
+      active.health().suspect();
+    }
+  }
+
+  /**
+   * Writes a removed file back if it is still open, because closing it would destroy what may be
+   * the last copy of its records. Only for a log that has no writer any more.
+   */
+  public static void rescue(Log log) {
+    SegmentFile file = activeOf(log).file();
+    try {
+      if (log.isOpen()) {
+        file.restoreIfRemoved();
+      }
+    } catch (IOException e) {
+      throw new LogIoException("restore", file.path(), e);
+    }
+  }
+
+  private static Segment activeOf(Log log) {
+    List<Segment> segments = log.published().segments();
+    return segments.get(segments.size() - 1);
+  }
+}

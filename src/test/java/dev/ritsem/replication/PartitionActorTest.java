@@ -20,6 +20,7 @@ import dev.ritsem.metadata.topic.IsrProposal;
 import dev.ritsem.metadata.topic.PartitionRecovery;
 import dev.ritsem.model.ErrorCode;
 import dev.ritsem.model.LeaderEpoch;
+import dev.ritsem.model.OffsetAndEpoch;
 import dev.ritsem.model.WireException;
 import dev.ritsem.record.RecordBatch;
 import dev.ritsem.record.ValidatedBatches;
@@ -479,10 +480,22 @@ class PartitionActorTest extends PartitionActorFixture {
   }
 
   @Test
+  void theFirstRecordOfAnEpochHasTheEpochJournaled() {
+    PartitionHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
+
+    partition.append(Batches.leaderOnly("a"), answers);
+
+    LogManifest manifest = manifests.receiveMessage().manifest();
+    assertThat(manifest.epochs()).containsExactly(new OffsetAndEpoch(0, EPOCH.value()));
+    assertThat(manifest.flushedOffset()).isZero();
+  }
+
+  @Test
   void deletingRecordsMovesTheStartAndIsAnsweredWhenThatIsJournaled() throws Exception {
     PartitionHandle partition = leading(LogConfig.defaults(), AT_ONCE, SELF);
     partition.append(Batches.leaderOnly("a", "b", "c"), answers);
     answers.next();
+    owner(partition).tell(new PartitionCommand.Journaled(manifests.receiveMessage().manifest()));
     CompletableFuture<DeleteRecordsResult> result =
         partition.deleteRecords(2).toCompletableFuture();
     LogManifest moved = manifests.receiveMessage().manifest();

@@ -2,6 +2,7 @@ package dev.ritsem.replication.hosting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.ritsem.log.Log;
 import dev.ritsem.log.LogView;
 import dev.ritsem.log.config.TopicSettings;
 import dev.ritsem.log.disk.NioDisk;
@@ -437,6 +438,11 @@ class ReplicasTest {
     try (ReplicationTestNode node = ReplicationTestNode.start(image, faulty.disk(), home, clock)) {
       Partition sound = node.leader("topic", 0);
       node.openAll();
+      sound.append(Batches.leaderOnly("first"), answers);
+      answers.next();
+      Log log = Objects.requireNonNull(((PartitionHandle) sound).log());
+      Patience.await(
+          "its epoch is journaled", () -> !log.integrity().journaled().epochs().isEmpty());
       faulty.refuse("force");
       node.publish(other());
       node.leader("other", 0).append(Batches.leaderOnly("a"), answers);

@@ -158,7 +158,7 @@ public final class ClusterChecks {
                 add(
                     Level.WARNING,
                     "disks",
-                    "%s holds %s of a stray partition that is not in the cluster metadata: %s"
+                    "%s holds %s of records that were set aside as a stray partition: %s"
                         .formatted(name, Quantities.bytes(stray.sizeInBytes()), stray.name())));
     if (directory.path().startsWith("/tmp/")) {
       add(

@@ -296,8 +296,8 @@ public record Health(
               Status.HEALTHY,
               "stray-partitions",
               count(strays.size(), "directory", "directories")
-                  + " with stray records that a node has set aside: either the partition is not in"
-                  + " the cluster metadata, or a follower replaced the records with the leader's",
+                  + " with stray records that a node has set aside: the partition is not in"
+                  + " the cluster metadata, or a recovery or a repair took them out of its log",
               strays,
               "The node removes them after ritsem.stray.retention.ms. If you need their records, for example after an unclean election, move them out of the log directory now"));
     }

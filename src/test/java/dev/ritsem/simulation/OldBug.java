@@ -32,6 +32,16 @@ enum OldBug {
       Edits.shortLogIgnoredIf("!state.cleanShutdown()"),
       Edits.FOLLOWERS_TRUNCATE),
 
+  /** Recovery cuts the log at an unflushed batch whose base offset or leader epoch is damaged. */
+  RECOVERY_CUTS_AT_DAMAGED_HEADER(
+      scenario ->
+          has(scenario, Fault.OUTAGE) && has(scenario, Fault.FLIPPED_BIT, Fault.FLIPPED_BITS),
+      Symptoms.LOST_RECORDS,
+      new SourceEdit(
+          "log.SegmentRecovery",
+          "if (!stays(damage, map, file)) {",
+          "BatchScanner first = SegmentLookup.scanner(file, damage.position(), (int) file.size()); if (!stays(damage, map, file) || (damage.offsets().from() >= state.flushedOffset() && first.next() && first.hasValidChecksum())) {")),
+
   /** A damaged segment is uploaded, and the replicas delete their intact copies. */
   DAMAGED_SEGMENT_UPLOADED(
       scenario -> scenario.tiered() && hasDamage(scenario) && !has(scenario, Fault.TIER_FAILURE),

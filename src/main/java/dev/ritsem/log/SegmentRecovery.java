@@ -85,6 +85,7 @@ final class SegmentRecovery {
     int size = bytes;
     DiskFile file = segment.file().acquire();
     try {
+      OldMessageFormats.refuse(file, segment.baseOffset());
       DamageMap map = DamageMap.of(file, segment.baseOffset(), bounds(bytes));
       for (Damage damage : map.damage()) {
         if (!stays(damage, map, file)) {

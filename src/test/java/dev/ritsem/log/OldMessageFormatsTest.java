@@ -108,6 +108,20 @@ class OldMessageFormatsTest extends LogFixture {
         .contains(new OffsetRange(0, 1));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oldMessagesInThePartitionOfARitsemNodeAreNotCut(boolean cleanShutdown) throws IOException {
+    fill(1);
+    log.close();
+    Path segment = LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG);
+    byte[] records = join(disk.content(segment), OldMessages.of(1, 1, 3, 10));
+    disk.put(segment, records);
+
+    assertThatThrownBy(() -> open(new OpenState(cleanShutdown, 1, 0, 1)))
+        .hasMessageContaining("offsets 1-3 have message format v0 or v1");
+    assertThat(disk.content(segment)).isEqualTo(records);
+  }
+
   private Optional<OffsetRange> search(OldFormatScan scan, byte[] segment) throws IOException {
     try (DiskFile file = disk.openForReading(write(0, segment))) {
       return scan.search(file);

@@ -7,6 +7,7 @@ import dev.ritsem.log.producer.ActiveProducers;
 import dev.ritsem.log.producer.ProducerStates;
 import dev.ritsem.model.TopicPartition;
 import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.BatchFilter;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.CompressionLevels;
 import dev.ritsem.record.ControlRecordType;
@@ -160,6 +161,34 @@ class BatchCleanerTest {
     RecordBatch marked = Objects.requireNonNull(clean(cleaner(NOW_MS), marker));
 
     assertThat(clean(cleaner(NOW_MS + RETENTION_MS), marked)).isSameAs(marked);
+  }
+
+  @Test
+  void recordsAfterTheScannedOnesStayEvenInABatchThatIsCleaned() {
+    note("a", 1);
+    RecordBatch batch = batch(new BatchBuilder(Compression.NONE), 0, "a=1", "a=2", "=no key");
+
+    assertThat(RecordIterator.toList(Objects.requireNonNull(clean(cleaner(NOW_MS), batch))))
+        .extracting(LogRecord::offset)
+        .containsExactly(1L, 2L);
+  }
+
+  @Test
+  void aMarkerThatKafkaHasEmptiedStaysOnlyAtTheEndOfASegment() {
+    RecordBatch emptied = BatchFilter.emptied(marker(ControlRecordType.COMMIT, 1));
+
+    assertThat(clean(cleaner(NOW_MS), emptied)).isNull();
+    assertThat(cleaner(NOW_MS).clean(emptied, true, indexed::add)).isSameAs(emptied);
+  }
+
+  @Test
+  void decompressedBytesCountAsWork() {
+    note("a", 0);
+    BatchCleaner cleaner = cleaner(NOW_MS);
+
+    clean(cleaner, batch(new BatchBuilder(Compression.GZIP), 0, "a=" + "x".repeat(10_000)));
+
+    assertThat(cleaner.inflatedBytes()).isBetween(9_000L, 10_000L);
   }
 
   private BatchCleaner cleaner(long nowMs) {

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -59,6 +60,7 @@ class KeyIndexTest extends LogFixture {
   }
 
   @Test
+  @Tag("no-mutants")
   void aLongKeyIsReadInPagesFromAnySequenceNumber() {
     log.reconfigure(config.with(TopicSettings.SEGMENT_BYTES, 1 << 20));
     int count = (KeyIndex.QUERY_RUNS_MAX + 2) * KeyIndex.RUN_RECORDS;
@@ -183,6 +185,7 @@ class KeyIndexTest extends LogFixture {
   }
 
   @Test
+  @Tag("no-mutants")
   void theIndexEqualsAModelAfterAnyFault() {
     Seeds.forEach(
         getClass(),

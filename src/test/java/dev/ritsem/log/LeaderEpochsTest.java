@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.disk.CorruptFileException;
 import dev.ritsem.model.OffsetAndEpoch;
+import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderEpochsTest {
@@ -123,5 +126,22 @@ class LeaderEpochsTest {
     assertThat(EPOCHS.with(4, 40).entries())
         .containsExactly(new LeaderEpochs.Entry(2, 10), new LeaderEpochs.Entry(4, 40));
     assertThat(EPOCHS.followedBy(7, 30)).isEqualTo(EPOCHS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, 4, true", "20, 2, false", "9, 3, true"})
+  void aBatchMustHaveTheEpochOfItsOffsetIfThatIsKnown(long offset, int epoch, boolean agrees) {
+    ByteBuffer batch = TestBatches.placed(offset, epoch, 0, "a");
+
+    assertThat(EPOCHS.agreeWith(RecordBatch.at(batch, batch.position()))).isEqualTo(agrees);
+  }
+
+  @Test
+  void onlyNewerEpochsFromTheOffsetOnContinueTheKnownOnes() {
+    LeaderEpochs known = LeaderEpochs.NONE.with(2, 10).with(4, 20);
+
+    assertThat(EPOCHS.continuedAt(30, LeaderEpochs.NONE.with(5, 29).with(6, 30)))
+        .isEqualTo(known.with(6, 30));
+    assertThat(EPOCHS.continuedAt(30, LeaderEpochs.NONE.with(3, 31))).isEqualTo(known);
   }
 }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,7 @@ class LogDamageTest extends LogFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("no-mutants")
   void everyFlippedBitIsFoundAndRepaired(boolean whileClosed) throws IOException {
     for (Path segment : segments()) {
       byte[] intact = disk.content(segment);

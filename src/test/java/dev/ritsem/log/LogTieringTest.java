@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The local part of a tiered log. */
@@ -293,6 +294,7 @@ class LogTieringTest extends LogFixture {
 
   /** The epoch file grows in place, here beyond one sector, so a power cut can tear it. */
   @Test
+  @Tag("no-mutants")
   void aPowerCutAfterANewEpochKeepsRemoteAndFlushedEpochs() {
     RemoteStart start = startAfterOneBatch();
     for (int newest = 5; newest < 125; newest++) {
@@ -337,6 +339,7 @@ class LogTieringTest extends LogFixture {
 
   /** As a broken or hostile node could send them; lengths that are too large cost no memory. */
   @Test
+  @Tag("no-mutants")
   void noStateOfALeaderDoesMoreThanBeRefused() {
     RemoteStart start = startAfterOneBatch();
     assertThatNoException().isThrownBy(start::verify);
@@ -365,6 +368,7 @@ class LogTieringTest extends LogFixture {
 
   /** A frame has room for that many. */
   @Test
+  @Tag("no-mutants")
   void aMillionLeaderEpochsAreReadAtOnce() {
     List<LeaderEpochs.Entry> entries = new ArrayList<>();
     for (int i = 0; i < 1_000_000; i++) {

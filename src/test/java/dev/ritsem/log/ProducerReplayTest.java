@@ -7,8 +7,10 @@ import dev.ritsem.log.disk.LogFileNames;
 import dev.ritsem.log.producer.ProducerSnapshotFile;
 import dev.ritsem.log.producer.ProducerState;
 import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.BatchFilter;
 import dev.ritsem.record.Compression;
 import dev.ritsem.record.ControlRecordType;
+import dev.ritsem.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -150,6 +152,24 @@ class ProducerReplayTest extends LogFixture {
     log = open(new OpenState(false, recoveryPoint, 0, SECOND_BASE + 1));
 
     assertThat(log.view().abortedTransactions(0, SECOND_BASE + 1)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransactionWithoutBatchesEndsAtAMarkerThatKafkaHasEmptied(boolean emptied) {
+    ByteBuffer bytes =
+        BatchBuilder.endTransaction(ControlRecordType.COMMIT, 1, PRODUCER + 1, (short) 0, NOW_MS);
+    RecordBatch marker = RecordBatch.at(bytes, bytes.position());
+    marker.assign(SECOND_BASE, 0);
+    RecordBatch stored = emptied ? BatchFilter.emptied(marker) : marker;
+    log.appendAsFollower(stored.buffer().slice(stored.position(), stored.sizeInBytes()));
+    log.flush();
+    deleteFirstSegment();
+
+    disk.killProcess();
+    log = open(new OpenState(false, SECOND_BASE + 1, SECOND_BASE, SECOND_BASE + 1));
+
+    assertThat(log.hasOpenTransaction(PRODUCER, (short) 0)).isEqualTo(!emptied);
   }
 
   private void abortAndCompact() {

@@ -131,6 +131,15 @@ class ElectionRoundTest {
     assertThat(outcome.stored()).as("no voter gives up its incarnation").isEmpty();
   }
 
+  @Test
+  void anotherSetOfVotersIsNotRefusedWhileAVoteMayBringANewerLog() {
+    TreeMap<BrokerId, UUID> others = new TreeMap<>();
+    List.of(1, 4, 5).forEach(id -> others.put(new BrokerId(id), new UUID(id, 1)));
+    round.add(vote(1, 0, 50, 4, 10, VoterSet.of(others)));
+
+    assertThat(round.outcome()).isNull();
+  }
+
   private static StoredIndex stored(int voter, long index) {
     return new StoredIndex(new VoterId(new BrokerId(voter), new UUID(voter, 1)), index);
   }

@@ -10,6 +10,7 @@ import dev.ritsem.metadata.quorum.QuorumMessage.CatchUpRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.CommittedEntriesRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.CommittedEntriesResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.IncompleteVoteResponse;
+import dev.ritsem.metadata.quorum.QuorumMessage.Rejection;
 import dev.ritsem.metadata.quorum.QuorumMessage.RepairRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.RepairResponse;
 import dev.ritsem.metadata.quorum.QuorumMessage.StoredIndex;
@@ -162,6 +163,20 @@ class VoterCatchUpTest extends VoterFixture {
 
     assertThat(answer(new VoteRequest(RIVAL, 2), VoteResponse.class).stored())
         .containsExactly(new StoredIndex(member, 1), new StoredIndex(outside, 1));
+  }
+
+  @Test
+  void aRepairKeepsTheIntactCommittedEntriesAndTheEpochOfTheLostOnes() throws IOException {
+    fill(1, 0);
+    append(1, new LogEnd(1, 1), 2, 2);
+    receive(new CommittedEntriesResponse(OTHER, null, 1, entries(3, 3, 3)));
+    Path segment = disk.files().stream().filter(this::isSegment).findFirst().orElseThrow();
+    disk.corrupt(segment, disk.content(segment).length - 1);
+
+    voter.repair();
+
+    assertThat(voter.committed()).isOne();
+    answer(new VoteRequest(RIVAL, 2), Rejection.class);
   }
 
   private boolean isSegment(Path file) {

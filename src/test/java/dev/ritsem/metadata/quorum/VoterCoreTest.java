@@ -2,6 +2,7 @@ package dev.ritsem.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.ritsem.metadata.quorum.JournalCommand.Event;
 import dev.ritsem.metadata.quorum.JournalCommand.WriteEvents;
@@ -207,5 +208,13 @@ class VoterCoreTest extends VoterFixture {
     append(1, new LogEnd(1, 3), 3, 3);
 
     assertThat(log.start().index()).isGreaterThan(1);
+  }
+
+  @Test
+  void aHeartbeatWritesNothing() {
+    fill(1, 1);
+    disk.beforeChange(() -> fail("the disk was changed"));
+
+    assertThat(append(1, new LogEnd(1, 1), 1, 1).accepted()).isTrue();
   }
 }

@@ -390,6 +390,13 @@ class WriterEpochTest {
     assertThat(appendTo(2).stored()).noneMatch(stored -> stored.index() == Long.MAX_VALUE);
   }
 
+  @Test
+  void thoseWhoHaveVotedGetEntriesWithTheFirstRequest() {
+    writerEpoch.tick(0);
+
+    assertThat(appendTo(2).entries()).isNotEmpty();
+  }
+
   /** All voters have all entries and know that they are committed. */
   private void settle(long nowMs) {
     writerEpoch.tick(nowMs);

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TopicDeletionTest {
@@ -144,6 +145,7 @@ class TopicDeletionTest {
   }
 
   @Test
+  @Tag("no-mutants")
   void theNumberOfDeletedPartitionsPerRequestIsLimited() {
     List<NewTopic> topics =
         IntStream.range(0, RequestLimits.EVENTS_MAX)

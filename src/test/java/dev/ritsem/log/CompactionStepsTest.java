@@ -1,0 +1,231 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.ritsem.log.config.TopicSettings;
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.log.disk.LogIoException;
+import dev.ritsem.model.WireException;
+import dev.ritsem.record.BatchBuilder;
+import dev.ritsem.record.Compression;
+import dev.ritsem.record.ControlRecordType;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a compaction reads, replaces and leaves behind. */
+class CompactionStepsTest extends CompactedLogFixture {
+  private static final long PRODUCER = 7;
+
+  @Test
+  void anAbortedValueDoesNotReplaceTheCommittedOne() {
+    segment("a");
+    put(
+        new BatchBuilder(Compression.NONE).producer(PRODUCER, (short) 0, 0).transactional(true),
+        NOW_MS,
+        "a");
+    closeSegment();
+    log.appendAsLeader(TestBatches.marker(PRODUCER, ControlRecordType.ABORT, NOW_MS), 0);
+    closeSegment();
+
+    compact(0);
+    closeAndReopen();
+    log.advanceHighWatermark(Long.MAX_VALUE);
+
+    assertThat(committedOffsets()).containsExactly(0L);
+    assertThat(log.view().abortedTransactions(0, 3)).hasSize(1);
+  }
+
+  @Test
+  void theFirstDirtyRecordReplacesACleanOneAndTheActiveSegmentReplacesNothing() {
+    segment("a", "b");
+    compact(0);
+    segment("a");
+    put(new BatchBuilder(Compression.NONE), NOW_MS, "b");
+
+    assertThat(compact(2).cleanedUpToOffset()).isEqualTo(3);
+    assertThat(committedOffsets()).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  void aMapThatFillsWithinABatchEndsTheCleanPartAtItsLastKey() {
+    put(new BatchBuilder(Compression.NONE), NOW_MS, "a", "b", "c", "d", "a");
+    closeSegment();
+    CleanerLimits twoKeys = new CleanerLimits(3L * OffsetMap.ENTRY_BYTES, 1, 4096, 1 << 20);
+
+    assertThat(Compactions.finish(begin(0, twoKeys)).cleanedUpToOffset()).isEqualTo(2);
+    assertThat(committedOffsets()).hasSize(5);
+  }
+
+  @Test
+  void theResultCountsTheBytesOfChangedAndUnchangedSegments() {
+    configure(config.with(TopicSettings.SEGMENT_BYTES, 200));
+    segment("a", "b");
+    segment("c", "c");
+    long before = log.view().sizeInBytes();
+
+    assertThat(compact(0)).isEqualTo(new LogCompaction.Result(4, before, before * 3 / 4));
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void eachStepReadsAboutItsLimit() {
+    segment("a", "b", "c");
+    long batchBytes = log.view().sizeInBytes() / 3;
+    LogCompaction compaction = begin(0, new CleanerLimits(1 << 12, 0.9, 4096, batchBytes));
+
+    assertThat(compaction.step()).isEqualTo(new LogWork.More(batchBytes));
+
+    compaction.abandon();
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void theLastDirtySegmentIsCleanedEvenIfItHasOneRecord() {
+    segment("a");
+    put(new BatchBuilder(Compression.NONE), NOW_MS, "b");
+    closeSegment();
+
+    compact(0);
+
+    assertThat(segmentCount()).as("one merged and the active one").isEqualTo(2);
+  }
+
+  @Test
+  void mergedSegmentsLoseTheirSnapshotsAndTheResultIsDurable() throws IOException {
+    for (int sequence = 0; sequence < 2; sequence++) {
+      put(new BatchBuilder(Compression.NONE).producer(PRODUCER, (short) 0, sequence), NOW_MS, "a");
+      closeSegment();
+    }
+
+    compact(0);
+    assertThat(PartitionFiles.snapshots(disk, DIRECTORY)).containsExactly(2L);
+
+    disk.undoUnforcedNames();
+    killAndReopen();
+    log.advanceHighWatermark(Long.MAX_VALUE);
+    assertThat(committedOffsets()).containsExactly(1L);
+  }
+
+  @Test
+  void theWholeLogIsFlushedBeforeAnythingIsRemoved() {
+    segment("a", "a");
+    put(new BatchBuilder(Compression.NONE), NOW_MS, "b");
+
+    Compactions.firstReplacement(begin(0, LIMITS));
+
+    assertThat(log.recoveryPoint()).isEqualTo(3);
+  }
+
+  @Test
+  void aFullDiskEndsTheCompactionAndLeavesNoFiles() {
+    segment("a", "a", "b");
+    LogCompaction compaction = begin(0, LIMITS);
+    disk.fullAfter(0);
+
+    assertThatThrownBy(() -> Compactions.finish(compaction)).isInstanceOf(LogIoException.class);
+
+    disk.emptied();
+    assertThat(committedOffsets()).hasSize(3);
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void damageInTheCleanPartEndsTheCompactionAndLeavesNoFiles() throws IOException {
+    segment("a", "b");
+    segment("a");
+    disk.corrupt(LogFileNames.file(DIRECTORY, 0, LogFileNames.LOG), RecordBatch.HEADER_BYTES);
+
+    assertThatThrownBy(() -> compact(2)).isInstanceOf(WireException.class);
+
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aClosedLogIsNotCompacted() {
+    segment("a", "a");
+    LogWork.Commit ready = Compactions.firstReplacement(begin(0, LIMITS));
+    CleanableLog target = log.cleaning().candidate(0);
+    log.close();
+
+    assertThatThrownBy(() -> ready.change().test(log)).isInstanceOf(RuntimeException.class);
+    assertThatThrownBy(() -> log.cleaning().begin(target, LIMITS, true))
+        .isInstanceOf(RuntimeException.class);
+    assertThatThrownBy(() -> log.cleaning().continueFrom(PurgeMark.NONE))
+        .isInstanceOf(RuntimeException.class);
+  }
+
+  @Test
+  void aLogThatEndsAtTheLeadersPurgeMarkKeepsItsRecords() {
+    segment("a", "b");
+
+    log.cleaning().continueFrom(PurgeMark.NONE.next(2, 0, NOW_MS));
+
+    assertThat(committedOffsets()).hasSize(2);
+  }
+
+  @Test
+  void aCopyThatReachesTheInheritedPurgeMarkKeepsIt() {
+    PurgeMark inherited = PurgeMark.NONE.next(1, 0, NOW_MS);
+    LogCompaction earlier = begin(0, LIMITS);
+    log.cleaning().continueFrom(inherited);
+    assertThat(earlier.isCurrent()).isFalse();
+    assertThat(log.integrity().takeAsideDirectories()).as("of an empty log").isEmpty();
+    log.appendAsFollower(TestBatches.placed(0, 0, NOW_MS, "a"));
+
+    log.cleaning().continueFrom(PurgeMark.NONE);
+
+    assertThat(log.view().purgeMark()).isEqualTo(inherited);
+  }
+
+  @Test
+  void withoutItsFileThePurgeMarkIsTheEndOfTheLastGap() {
+    log.appendAsFollower(TestBatches.placed(5, 0, NOW_MS, "b"));
+    log.advanceHighWatermark(6);
+
+    closeAndReopen();
+
+    assertThat(log.view().purgeMark().offset()).isEqualTo(5);
+    assertNothingIsLeft();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 3, 2", "4, 4, 4", "100, 66, 64"})
+  void aGroupIsLimitedByBytesAndByItsNumberOfSegments(int batches, int segments, int firstGroup) {
+    for (int i = 0; i < segments; i++) {
+      segment("a");
+    }
+    int batchBytes = (int) log.view().sizeInBytes() / segments;
+
+    List<List<Segment>> groups =
+        SegmentGroups.of(log.published(), Long.MAX_VALUE, batches * batchBytes);
+
+    assertThat(groups.get(0)).hasSize(firstGroup);
+    assertThat(groups.stream().flatMap(List::stream)).as("all closed ones").hasSize(segments);
+    assertThat(SegmentGroups.of(log.published(), 1, Integer.MAX_VALUE).get(0)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1", "1, 2"})
+  void theOffsetsOfAGroupFitIntoItsIndex(int excess, int groups) {
+    log.truncateFullyAndStartAt(10);
+    log.appendAsFollower(TestBatches.placed(10, 0, NOW_MS, "a"));
+    log.roll();
+    log.appendAsFollower(TestBatches.placed(10L + Integer.MAX_VALUE + excess, 0, NOW_MS, "b"));
+    log.roll();
+
+    assertThat(SegmentGroups.of(log.published(), Long.MAX_VALUE, 1_000)).hasSize(groups);
+  }
+
+  private void assertNothingIsLeft() {
+    assertThat(disk.files()).noneMatch(file -> file.toString().endsWith(LogFileNames.CLEANED));
+    clock.advanceMs(config.fileDeleteDelayMs());
+    log.removeDeletedFiles();
+    log.close();
+    assertThat(disk.openFiles()).isZero();
+  }
+}

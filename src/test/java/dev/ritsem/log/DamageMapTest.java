@@ -1,0 +1,238 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.log.disk.DiskFile;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.record.RecordBatch;
+import dev.ritsem.testing.OldMessages;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which batches of a segment are believed, when offsets, epochs or lengths may be wrong. */
+class DamageMapTest {
+  private static final Path FILE = Path.of("/segment.log");
+  private static final long OPEN = SegmentBounds.OPEN_END;
+
+  /** The segment's base offset is 100. */
+  private static final long BASE = 100;
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private KnownEpochs epochs = KnownEpochs.NONE;
+  private boolean compacted;
+
+  /**
+   * Each batch has one record, and is written as its offset. A following {@code !} damages its
+   * value, {@code #} its record count, {@code ?} its whole header, and {@code e2} gives it epoch 2.
+   * The result has the offsets of the intact batches.
+   */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # batches                  | end | kept | intact
+          100 101 102                |     | 100  | 100 101 102
+          100 101! 102               |     | 100  | 100 102
+          100! 101                   |     | 100  | 101
+          100! 101! 102              |     | 100  | 102
+          100 101# 102 103           |     | 100  | 100 102 103
+          100 101# 102               |     | 100  | 100
+          100 101? 102               |     | 100  | 100
+          100 101? 102               |     | 103  | 100 102
+          100 101? 102               | 103 | 100  | 100 102
+          100 101? 102 103           |     | 100  | 100 102 103
+          100 101? 102 103!          |     | 100  | 100 102
+          100 101? 102 103?          |     | 103  | 100
+          100 101 900                |     | 100  | 100 101
+          100 900 102                |     | 100  | 100 102
+          100 50 102                 |     | 100  | 100 102
+          100 900 901                |     | 100  | 100 900 901
+          100 900 901                |     | 101  | 100 900 901
+          100 900 901                |     | 102  | 100
+          100 900 901                |     | 900  | 100
+          100 900 901                |     | 901  | 100 900 901
+          100 101? 900 901           |     | 102  | 100 900 901
+          100 101! 900 901           |     | 103  | 100
+          100 101 102                | 102 | 102  | 100 101
+          100? 100 101               |     | 100  |
+          100 101? 101 102           |     | 100  | 101 102
+          100 103 104 102            | 105 | 105  | 100
+          100 101? 102 103 105 106   | 107 | 107  | 100 105 106
+          100 101 103 104 105? 106   | 107 | 107  | 100 101 106
+          102 103 104?               | 105 | 105  |
+          100? 101 102 103? 104      | 105 | 105  | 101 102 104
+          100 102 102 103            |     | 100  | 100 102 103
+          100e2 101e1 102e2          |     | 100  | 100 102
+          100e1 101e7 102e1 103e1    |     | 100  | 100 102 103
+          100e2 101e-1               |     | 100  | 100
+          """)
+  void theLargestSetOfBatchesThatCanAllBeRightIsIntact(
+      String batches, @Nullable Long end, long kept, @Nullable String intact) throws IOException {
+    assertThat(intact(segment(batches), end == null ? OPEN : end, kept))
+        .isEqualTo(Objects.requireNonNullElse(intact, ""));
+  }
+
+  @Test
+  void gapsAreBelievedBesideDamageOnlyInACompactedSegment() throws IOException {
+    byte[] segment = segment("100 110 120? 130");
+    assertThat(intact(segment, 200, 200)).isEqualTo("100");
+
+    compacted = true;
+    assertThat(intact(segment, 200, 200)).isEqualTo("100 110 130");
+  }
+
+  @Test
+  void aCompactedSegmentCanHaveMoreGapsThanASearchHasRuns() throws IOException {
+    compacted = true;
+    int batches = 9_000;
+    byte[] segment =
+        segment(
+            IntStream.range(0, batches)
+                .mapToObj(i -> Long.toString(BASE + 2L * i))
+                .collect(Collectors.joining(" ")));
+
+    DamageMap map = map(segment, 1_000_000, 1_000_000);
+
+    assertThat(map.damage()).isEmpty();
+    assertThat(map.intact().stream().mapToInt(BatchRun::batches).sum()).isEqualTo(batches);
+  }
+
+  @Test
+  void theCheckpointDecidesBetweenTwoEpochsAndDoubtsASingleLastBatch() throws IOException {
+    LeaderEpochs first = LeaderEpochs.NONE.with(1, 0);
+    epochs = new KnownEpochs(first, 0, first, 9);
+
+    assertThat(intact(segment("100e3 101e1"), OPEN, BASE)).isEqualTo("101");
+    assertThat(intact(segment("100e1 101e3"), OPEN, BASE)).isEqualTo("100");
+    assertThat(intact(segment("100e1 101e3"), 102, BASE)).isEqualTo("100 101");
+    assertThat(intact(segment("100e1 101e3 102e3"), OPEN, BASE)).isEqualTo("100 101 102");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "99, 2, true, false",
+    "99, 3, false, false",
+    "100, 1, false, true",
+    "100, 2, true, true",
+    "100, 4, true, false",
+    "100, 5, true, true",
+    "100, 6, false, true",
+    "100, -1, false, true"
+  })
+  void anEpochIsCertainBelowTheManifestsEndAndLimitedAboveIt(
+      long offset, int epoch, boolean allowed, boolean disputed) {
+    LeaderEpochs known = LeaderEpochs.NONE.with(2, 0).with(4, 100);
+    KnownEpochs limits = new KnownEpochs(known, 100, known, 5);
+    RecordBatch batch = RecordBatch.at(ByteBuffer.wrap(batch(offset, epoch)), 0);
+
+    assertThat(limits.allow(batch)).isEqualTo(allowed);
+    assertThat(limits.dispute(batch)).isEqualTo(disputed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"99, false", "100, true", "2147483747, true", "2147483748, false"})
+  void aBatchMustFitIntoTheIndexOfItsSegment(long offset, boolean allowed) {
+    RecordBatch batch = RecordBatch.at(ByteBuffer.wrap(batch(offset, 0)), 0);
+
+    assertThat(SegmentBounds.complete(0, OPEN, epochs, false).allow(batch, BASE))
+        .isEqualTo(allowed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "100 101e1, 101, false",
+    "100 101e1, 102, true",
+    "100 101!, 102, false",
+    "100 100, 102, false"
+  })
+  void damageMayHideAKeptBatchIfItHasAValidOneBelowTheKeptOffset(
+      String batches, long kept, boolean hides) throws IOException {
+    int size = batch(0, 0).length;
+    DamageMap map = map(segment(batches), OPEN, kept);
+
+    assertThat(map.mayHideKeptBatch(new Damage(OffsetRange.startingAt(101), size, 2 * size)))
+        .isEqualTo(hides);
+    assertThat(map.mayHideKeptBatch(new Damage(OffsetRange.startingAt(101), 1, size))).isFalse();
+  }
+
+  @Test
+  void theNextOffsetIsThatAfterTheLastIntactBatch() throws IOException {
+    assertThat(map(segment("100!"), OPEN, BASE).nextOffset()).isEqualTo(BASE);
+    assertThat(map(segment("100 101! 102"), OPEN, BASE).nextOffset()).isEqualTo(103);
+  }
+
+  /** The length of the first batch is changed, and sometimes its value too. */
+  @ParameterizedTest
+  @CsvSource({
+    "100 101 102, 1, 100, 101 102",
+    "100 101 102, -1, 100, 101 102",
+    "100 101 102, 69, 100, 101 102",
+    "100 101 102, 9000, 100, 101 102",
+    "100! 101 102, 1, 100, 101 102",
+    "100! 101 102, 138, 103, ",
+    "100! 101 102, 9000, 100, ",
+    "100! 101 102, 9000, 103, 101 102",
+    "100! 101 102, 9000, 104, "
+  })
+  void batchesWithinAStatedLengthCountOnlyIfThatLengthIsDisproved(
+      String batches, int excess, long kept, @Nullable String intact) throws IOException {
+    ByteBuffer segment = ByteBuffer.wrap(segment(batches));
+    segment.putInt(RecordBatch.LENGTH_AT, segment.getInt(RecordBatch.LENGTH_AT) + excess);
+
+    assertThat(intact(segment.array(), OPEN, kept))
+        .isEqualTo(Objects.requireNonNullElse(intact, ""));
+  }
+
+  private String intact(byte[] segment, long end, long kept) throws IOException {
+    return map(segment, end, kept).intact().stream()
+        .flatMapToLong(run -> LongStream.range(run.baseOffset(), run.nextOffset()))
+        .mapToObj(Long::toString)
+        .collect(Collectors.joining(" "));
+  }
+
+  private DamageMap map(byte[] segment, long end, long kept) throws IOException {
+    disk.put(FILE, segment);
+    try (DiskFile file = disk.openForReading(FILE)) {
+      return DamageMap.of(
+          file, BASE, new SegmentBounds(segment.length, end, kept, epochs, compacted));
+    }
+  }
+
+  private static byte[] segment(String batches) {
+    return OldMessages.join(
+        Stream.of(batches.split(" ", -1)).map(DamageMapTest::batch).toArray(byte[][]::new));
+  }
+
+  private static byte[] batch(String text) {
+    String[] numbers = text.replaceAll("[!#?]", "").split("e", -1);
+    byte[] batch =
+        batch(Long.parseLong(numbers[0]), numbers.length > 1 ? Integer.parseInt(numbers[1]) : 0);
+    if (text.endsWith("!")) {
+      batch[batch.length - 2] ^= 1;
+    } else if (text.endsWith("#")) {
+      batch[RecordBatch.HEADER_BYTES - 1] ^= 2;
+    } else if (text.endsWith("?")) {
+      Arrays.fill(batch, 0, RecordBatch.HEADER_BYTES, (byte) 0x55);
+    }
+    return batch;
+  }
+
+  private static byte[] batch(long offset, int epoch) {
+    ByteBuffer batch = TestBatches.placed(offset, epoch, 0, "a");
+    byte[] bytes = new byte[batch.remaining()];
+    batch.get(bytes);
+    return bytes;
+  }
+}

@@ -1,0 +1,176 @@
+package dev.ritsem.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ritsem.log.disk.LogFileNames;
+import dev.ritsem.model.OffsetRange;
+import dev.ritsem.record.RecordBatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Closed segments at the offsets 0, 2 and 4 and an active one at 6, compared with a manifest. */
+class ManifestCheckTest extends LogFixture {
+  private static final long END = 7;
+
+  private LogManifest manifest = LogManifest.EMPTY;
+
+  @BeforeEach
+  void writeFourSegments() {
+    for (int i = 0; i < 3; i++) {
+      fill(2);
+      log.roll();
+    }
+    fill(1);
+    log.flush();
+    log.close();
+    manifest = log.integrity().manifest();
+  }
+
+  @Test
+  void unchangedSegmentsKeepTheirChecksumsWithoutBeingRead() throws IOException {
+    disk.corrupt(segment(2), 0);
+
+    openWith(manifest);
+
+    assertThat(log.integrity().damage()).isEmpty();
+    assertThat(closed(1).health().isSealed()).isTrue();
+    assertThat(log.integrity().manifest().segments()).hasSize(3).isEqualTo(manifest.segments());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-10, true", "10, false"})
+  void aDamagedSegmentOfAnotherSizeHasRoomForItsRepair(int change, boolean sizeIsKnown)
+      throws IOException {
+    byte[] intact = disk.content(segment(2));
+    byte[] damaged = Arrays.copyOf(intact, intact.length + change);
+    damaged[intact.length - 12] ^= 1;
+    disk.put(segment(2), damaged);
+
+    openWith(manifest);
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(3, 4));
+    assertThat(closed(1).sizeInBytes()).isGreaterThanOrEqualTo(intact.length);
+    assertThat(closed(1).isSizeKnown()).isEqualTo(sizeIsKnown);
+    assertNoFileStaysOpen();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 2, 0", "4, 7, 1"})
+  void theSegmentAfterTheSealedOnesIsRequiredIfItHadFlushedRecords(
+      long flushedOffset, long end, int damaged) {
+    disk.lose(segment(2));
+
+    log = open(OpenState.UNKNOWN.with(manifest(flushedOffset, 1), 0));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(end);
+    assertThat(log.integrity().damage()).hasSize(damaged);
+    assertNoFileStaysOpen();
+  }
+
+  @Test
+  void aGapThatEndsAtTheRecoveryPointIsDamage() {
+    disk.lose(segment(2));
+
+    log = open(new OpenState(false, 4, 0, 0));
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(2, 4));
+    assertNoFileStaysOpen();
+  }
+
+  @Test
+  void aGapBeforeTheLogStartIsNoDamage() {
+    disk.lose(segment(2));
+
+    openWith(LogManifest.startingAt(4));
+
+    assertThat(closed(1).baseOffset()).isEqualTo(4);
+  }
+
+  @Test
+  void aSegmentWhoseEndIsHiddenHasRoomForTheMissingOneAfterIt() throws IOException {
+    int bytes = disk.content(segment(0)).length;
+    disk.corrupt(segment(0), bytes / 2 + RecordBatch.LENGTH_AT);
+    disk.lose(segment(2));
+
+    openWith(LogManifest.EMPTY);
+
+    assertThat(log.integrity().damage()).containsExactly(new OffsetRange(1, 4));
+    assertThat(closed(0).sizeInBytes()).isGreaterThan(bytes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 6})
+  void aSingleEmptySegmentIsTheLogUnlessTheManifestHasRecordsBeforeAGap(long flushed) {
+    Stream.of(0, 2, 4).forEach(baseOffset -> disk.lose(segment(baseOffset)));
+    disk.put(segment(6), new byte[0]);
+
+    log = open(OpenState.UNKNOWN.with(manifest(flushed, 0), 0));
+
+    assertThat(log.view().logEndOffset()).isEqualTo(6);
+    assertThat(log.integrity().damage()).hasSize(flushed > 0 ? 1 : 0);
+  }
+
+  @Test
+  void aSegmentThatIsSetAsideLeavesNoFileAlsoAfterAPowerCut() {
+    disk.lose(segment(2));
+    for (long offset : new long[] {2, 4, 6, END}) {
+      disk.lose(LogFileNames.file(DIRECTORY, offset, LogFileNames.PRODUCER_SNAPSHOT));
+    }
+
+    log = open(OpenState.UNKNOWN);
+    disk.undoUnforcedNames();
+
+    assertThat(disk.filesBelow(DIRECTORY))
+        .noneMatch(file -> file.toString().contains(LogFileNames.of(4, "")));
+  }
+
+  @Test
+  void aReplayAcrossTheMissingEndOfASegmentIsNoted() throws IOException {
+    byte[] intact = disk.content(segment(2));
+    disk.put(segment(2), Arrays.copyOf(intact, intact.length / 2));
+    for (long offset : PartitionFiles.snapshots(disk, DIRECTORY)) {
+      disk.lose(LogFileNames.file(DIRECTORY, offset, LogFileNames.PRODUCER_SNAPSHOT));
+    }
+
+    openWith(manifest);
+
+    assertThat(log.integrity().manifest().replayFrom()).isEqualTo(2);
+  }
+
+  private LogManifest manifest(long flushedOffset, int sealed) {
+    return new LogManifest(
+        0,
+        0,
+        flushedOffset,
+        0,
+        List.of(),
+        manifest.segments().subList(0, sealed),
+        List.of(),
+        LogManifest.NO_REPLAY);
+  }
+
+  private void openWith(LogManifest journaled) {
+    log = open(new OpenState(true, END, 0, END).with(journaled, 0));
+  }
+
+  private void assertNoFileStaysOpen() {
+    log.close();
+    assertThat(disk.openFiles()).isZero();
+  }
+
+  private Segment closed(int index) {
+    return log.published().segments().get(index);
+  }
+
+  private static Path segment(long baseOffset) {
+    return LogFileNames.file(DIRECTORY, baseOffset, LogFileNames.LOG);
+  }
+}

@@ -61,7 +61,7 @@ final class SparedFiles {
 
   private boolean losesOpenFiles(DamageTrial damage) {
     return damage.hitsRunningBroker()
-        && (!isOfFiles(damage)
+        && ((!isOfFiles(damage) && !damage.target().startsWith(BrokerProcess.METADATA))
             || cluster.observer().partitions().stream()
                 .anyMatch(partition -> partition.losesActiveSegment(damage)));
   }

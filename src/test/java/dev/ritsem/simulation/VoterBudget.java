@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The limit of the faults in the voters' files, which is what the quorum needs: each entry that may
@@ -20,15 +19,12 @@ final class VoterBudget {
   /** The incarnations that have returned to an old copy of their state. */
   private final Set<UUID> restored = new HashSet<>();
 
-  /** The last process whose segment was removed while it ran. It keeps no further entries. */
-  private @Nullable Life unlinked;
-
   VoterBudget(Cluster cluster) {
     this.cluster = cluster;
   }
 
   boolean allows(DamageTrial damage) {
-    if (!damage.changes(BrokerProcess.METADATA) && !unlinksSegment(damage)) {
+    if (!damage.changes(BrokerProcess.METADATA)) {
       return true;
     }
     BrokerId victim = damage.victim().id();
@@ -42,7 +38,7 @@ final class VoterBudget {
         || !remaining.stream().allMatch(voter -> voter.isEndAmong(remaining))) {
       return false;
     }
-    if (after.hasStateOf(before) && !unlinksSegment(damage)) {
+    if (after.hasStateOf(before)) {
       return true;
     }
     return others.stream().filter(this::remembers).count() > cluster.brokers().size() / 2
@@ -59,20 +55,11 @@ final class VoterBudget {
         restored.add(after.incarnation());
       }
     }
-    if (unlinksSegment(damage)) {
-      unlinked = Life.of(damage.victim());
-    }
   }
 
-  private static boolean unlinksSegment(DamageTrial damage) {
-    return damage.before().filesBelow(BrokerProcess.METADATA).stream()
-        .anyMatch(file -> VoterFiles.isSegment(file) && damage.unlinks(file));
-  }
-
-  /** Whether a voter counts toward a majority, and keeps what it confirms. */
+  /** Whether a voter counts toward a majority, and has not forgotten a vote. */
   private boolean remembers(VoterFiles voter) {
     return !restored.contains(voter.incarnation())
-        && !(unlinked != null && unlinked.continues() && unlinked.machine().id().equals(voter.id()))
         && cluster.brokers().stream().map(this::files).filter(voter::isMemberFor).count()
             > cluster.brokers().size() / 2;
   }

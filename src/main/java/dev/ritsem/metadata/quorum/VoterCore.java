@@ -79,6 +79,9 @@ final class VoterCore {
   /** Whether the log was incomplete when that was last checked. */
   private boolean repairing;
 
+  /** Whether a repair has failed halfway. It must be repeated before the log is used. */
+  private boolean repairInterrupted;
+
   private @Nullable WriterId lastWriter;
   private long lastContactMs;
   private @Nullable CatchUpRequest catchUp;
@@ -102,18 +105,27 @@ final class VoterCore {
    * @throws DamagedJournalException if entries are damaged
    */
   void verify() throws IOException {
+    finishRepair();
     log.verifyNextSegment();
   }
 
   /** Sets damaged files aside and continues with what is intact; other voters supply the rest. */
   void repair() throws IOException {
+    repairInterrupted = true;
     log.repair();
+    repairInterrupted = false;
     self = new VoterId(self.node(), log.incarnation());
     committedBeforeRepair = Math.max(committedBeforeRepair, committed);
     contents = new JournalContents(log.start());
     committed = log.start().index() - 1;
     repairing = true;
     refill(Map.of());
+  }
+
+  private void finishRepair() throws IOException {
+    if (repairInterrupted) {
+      repair();
+    }
   }
 
   /** Flushes the log, after adding what it can of the entries that it has lost. */
@@ -144,7 +156,8 @@ final class VoterCore {
 
   /** Whether all entries up to an index are applied and the contents are consistent. */
   boolean isReadableAt(long index) {
-    return committed >= Math.max(Math.max(index, committedBeforeRepair), log.start().asOf());
+    return !repairInterrupted
+        && committed >= Math.max(Math.max(index, committedBeforeRepair), log.start().asOf());
   }
 
   long lastIndex() {
@@ -166,6 +179,7 @@ final class VoterCore {
   }
 
   void receive(ToVoter message, long nowMs) throws IOException {
+    finishRepair();
     if (message instanceof AppendRequest append) {
       onAppendRequest(append, nowMs);
     } else if (message instanceof VoteRequest request) {

@@ -69,6 +69,12 @@ final class VoterDirectory {
     this.onDamage = onDamage;
   }
 
+  /** Creates the directory if it is missing. It has the SCRAM keys of the users. */
+  static void create(Disk disk, Path directory) throws IOException {
+    disk.createDirectories(directory);
+    disk.closeToOthers(directory);
+  }
+
   /** Runs the recovery, once. The state is durable on return. */
   Recovered recover(IdSource ids) throws IOException {
     try {

@@ -108,9 +108,7 @@ final class VoterLog implements AutoCloseable {
    */
   static VoterLog open(Disk disk, Path directory, IdSource ids, int segmentBytes, OnDamage onDamage)
       throws IOException {
-    disk.createDirectories(directory);
-    // It has the SCRAM keys of the users.
-    disk.closeToOthers(directory);
+    VoterDirectory.create(disk, directory);
     VoterStateFile stateFile = new VoterStateFile(disk, directory);
     Recovered recovered = new VoterDirectory(disk, directory, stateFile, onDamage).recover(ids);
     VoterLog log = new VoterLog(disk, directory, ids, segmentBytes, stateFile, recovered);
@@ -218,16 +216,14 @@ final class VoterLog implements AutoCloseable {
     segments.get(Math.floorMod(verified++, segments.size())).verify(disk);
   }
 
-  /** Sets damaged segments aside while the log is open. */
+  /**
+   * Sets damaged segments aside while the log is open. After a failure the log must not be used
+   * until another call has succeeded.
+   */
   void repair() throws IOException {
-    force();
     restoreSmallFiles();
-    try {
-      closeSegments();
-      load(new VoterDirectory(disk, directory, stateFile, OnDamage.REPAIR).recover(ids));
-    } catch (IOException e) {
-      throw markBroken("damaged files could not be set aside", e);
-    }
+    closeSegments();
+    load(new VoterDirectory(disk, directory, stateFile, OnDamage.REPAIR).recover(ids));
   }
 
   private void restoreSmallFiles() throws IOException {
@@ -370,7 +366,11 @@ final class VoterLog implements AutoCloseable {
     }
   }
 
-  /** Flushes all appended entries to disk, and then records the end of the log. */
+  /**
+   * Flushes all appended entries to disk, and then records the end of the log.
+   *
+   * @throws DamagedJournalException if they are in a file that was removed or replaced
+   */
   void force() throws IOException {
     throwIfBroken();
     if (forceDue) {
@@ -378,6 +378,9 @@ final class VoterLog implements AutoCloseable {
         last().force();
       } catch (IOException e) {
         throw markBroken("an fsync failed", e);
+      }
+      if (!last().isInPlace()) {
+        throw new DamagedJournalException(last().path(), "the file was changed while it was open");
       }
       forceDue = false;
     }

@@ -93,6 +93,7 @@ final class VoterStateFile {
   private record Copy(long serial, VoterState state) {}
 
   private final Disk disk;
+  private final Path directory;
   private final Path file;
   private long serial;
 
@@ -101,6 +102,7 @@ final class VoterStateFile {
 
   VoterStateFile(Disk disk, Path directory) {
     this.disk = disk;
+    this.directory = directory;
     this.file = directory.resolve("promise");
   }
 
@@ -167,6 +169,7 @@ final class VoterStateFile {
     } else {
       ByteBuffer both = ByteBuffer.allocate(COPY_DISTANCE + COPY_BYTES);
       both.put(0, copy, 0, copy.limit()).put(COPY_DISTANCE, copy, 0, copy.limit());
+      VoterDirectory.create(disk, directory);
       AtomicFile.replaceDurably(disk, file, both);
     }
     intact = true;

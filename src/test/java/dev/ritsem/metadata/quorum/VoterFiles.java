@@ -64,7 +64,7 @@ public final class VoterFiles {
     }
   }
 
-  public static boolean isSegment(Path file) {
+  private static boolean isSegment(Path file) {
     return Name.of(file.getFileName().toString()) != null;
   }
 

@@ -123,6 +123,10 @@ final class Convergence {
       return "a transaction without a marker begins at offset " + view.lastStableOffset();
     }
     ScannedReplica files = partition.files(broker);
+    if (cluster.scenario().faults().contains(Fault.APPENDED_GARBAGE)) {
+      // These bytes are not part of the log, and the next append overwrites them.
+      files.garbage().removeIf(garbage -> garbage.afterOffset() == view.logEndOffset());
+    }
     return !files.uncommitted().isEmpty()
         ? "a batch is not a committed one"
         : partition.defect(files, Math.max(view.logStartOffset(), view.localLogStartOffset()));

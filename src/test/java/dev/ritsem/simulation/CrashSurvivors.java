@@ -2,7 +2,6 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.SimulatedDisk;
 import dev.ritsem.model.TopicPartition;
-import dev.ritsem.record.RecordBatch;
 import dev.ritsem.simulation.invariant.CommittedLog;
 import dev.ritsem.simulation.invariant.ScannedReplica;
 import dev.ritsem.simulation.invariant.ScannedReplica.Garbage;
@@ -14,6 +13,7 @@ import java.util.BitSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The committed records that one replica is certain to keep if it crashes now. */
 final class CrashSurvivors {
@@ -34,16 +34,13 @@ final class CrashSurvivors {
     if (!Exclusion.NEWEST_RECORDS.applies()) {
       return files.intact();
     }
-    boolean cutsAnywhere =
-        Exclusion.RECOVERY_CUTS.applies() && !files.garbage().stream().allMatch(this::isBitRot);
-    long kept =
-        cutsAnywhere ? 0 : Math.max(recoveryPoint(), checkpoint("replication-offset-checkpoint"));
+    long kept = Math.max(recoveryPoint(), checkpoint("replication-offset-checkpoint"));
     BitSet missing = log.requiredFrom(Math.max(kept, log.deletableBefore()));
     missing.andNot(files.intact());
     for (Garbage garbage : files.garbage()) {
-      StoredBatch original = log.at(garbage.afterOffset());
-      if (original != null && isBitRot(garbage)) {
-        missing.clear((int) original.baseOffset(), (int) original.nextOffset());
+      StoredBatch next = batchAfterRot(garbage);
+      if (next != null) {
+        missing.clear((int) garbage.afterOffset(), (int) next.baseOffset());
       } else if (garbage.afterOffset() >= kept) {
         missing.set((int) garbage.afterOffset());
       }
@@ -57,25 +54,24 @@ final class CrashSurvivors {
     return Math.max(offsets().length(), recoveryPoint()) >= log.endOffset();
   }
 
-  /** Whether one batch has its header and no sector of zeros, and an intact one follows it. */
-  private boolean isBitRot(Garbage garbage) {
-    StoredBatch original = log.at(garbage.afterOffset());
-    if (original == null) {
-      return false;
-    }
+  /**
+   * The committed batch that follows garbage in its file; null if there is none, or if the garbage
+   * has a sector of zeros, because an interrupted write can leave both.
+   */
+  private @Nullable StoredBatch batchAfterRot(Garbage garbage) {
     ByteBuffer bytes = ByteBuffer.wrap(SegmentScanner.content(disk, garbage.file()));
-    int end = garbage.position() + original.sizeInBytes();
-    StoredBatch next = end < bytes.limit() ? StoredBatch.at(bytes, end) : null;
-    if (next == null || next.baseOffset() != original.nextOffset() || !log.contains(next)) {
-      return false;
+    for (int position = garbage.position(); position < bytes.limit(); position++) {
+      StoredBatch batch = StoredBatch.at(bytes, position);
+      if (batch != null && !scanner.forgeries().contains(garbage.file(), position, batch)) {
+        return log.contains(batch) && batch.baseOffset() >= garbage.afterOffset() ? batch : null;
+      }
+      int sectorEnd = Math.min(bytes.limit(), (position / SECTOR_BYTES + 1) * SECTOR_BYTES);
+      if ((position == garbage.position() || position % SECTOR_BYTES == 0)
+          && hasOnlyZeros(bytes, position, sectorEnd)) {
+        return null;
+      }
     }
-    RecordBatch damaged = RecordBatch.at(bytes, garbage.position());
-    int sectorEnd = (garbage.position() / SECTOR_BYTES + 1) * SECTOR_BYTES;
-    return damaged.baseOffset() == original.baseOffset()
-        && damaged.sizeInBytes() == original.sizeInBytes()
-        && damaged.partitionLeaderEpoch() == original.leaderEpoch()
-        && damaged.magic() == RecordBatch.MAGIC_V2
-        && !hasOnlyZeros(bytes, garbage.position(), Math.min(sectorEnd, end));
+    return null;
   }
 
   private static boolean hasOnlyZeros(ByteBuffer bytes, int from, int to) {

@@ -2,9 +2,11 @@ package dev.ritsem.simulation;
 
 import dev.ritsem.log.Log;
 import dev.ritsem.model.BrokerId;
+import dev.ritsem.record.RecordBatch;
 import dev.ritsem.replication.Partition;
 import dev.ritsem.replication.PartitionHandle;
 import dev.ritsem.simulation.invariant.StoredBatch;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Map;
@@ -38,22 +40,32 @@ final class PageCache {
     return undetectable;
   }
 
+  /** A wrong length also misleads the lookups of the batches behind it. */
   private void compare(Log log, Path file, DamageTrial damage) {
-    Map<Integer, StoredBatch> after =
-        SegmentScanner.batchesIn(SegmentScanner.content(damage.after(), file));
+    byte[] bytes = SegmentScanner.content(damage.after(), file);
+    Map<Integer, StoredBatch> after = SegmentScanner.batchesIn(bytes);
     long from = SegmentScanner.baseOffsetOf(file);
+    boolean misled = false;
     for (Map.Entry<Integer, StoredBatch> stored :
         SegmentScanner.batchesIn(SegmentScanner.content(damage.before(), file)).entrySet()) {
       StoredBatch batch = stored.getValue();
-      StoredBatch replacement = after.get(stored.getKey());
-      if (partOfLog(log, batch)
-          && !batch.equals(replacement)
-          && !log.view().mayBlock(batch.baseOffset())) {
-        damagedOffsets.set((int) Math.min(from, batch.baseOffset()), (int) batch.nextOffset());
-        undetectable |= replacement != null;
+      if (!partOfLog(log, batch)) {
+        continue;
       }
-      from = partOfLog(log, batch) ? batch.nextOffset() : from;
+      StoredBatch replacement = after.get(stored.getKey());
+      boolean changed = !batch.equals(replacement);
+      misled |= hasOtherLength(bytes, stored.getKey(), batch);
+      if ((changed || misled) && !log.view().mayBlock(batch.baseOffset())) {
+        damagedOffsets.set((int) Math.min(from, batch.baseOffset()), (int) batch.nextOffset());
+        undetectable |= changed && replacement != null;
+      }
+      from = batch.nextOffset();
     }
+  }
+
+  private static boolean hasOtherLength(byte[] bytes, int position, StoredBatch batch) {
+    return position + RecordBatch.LOG_OVERHEAD_BYTES > bytes.length
+        || RecordBatch.at(ByteBuffer.wrap(bytes), position).sizeInBytes() != batch.sizeInBytes();
   }
 
   private static boolean partOfLog(Log log, StoredBatch batch) {

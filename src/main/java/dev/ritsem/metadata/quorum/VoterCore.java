@@ -397,6 +397,10 @@ final class VoterCore {
   private void requestEntries(CatchUpRequest request, long nowMs) {
     entriesRequestedMs = nowMs;
     out.send(request.source(), new CommittedEntriesRequest(self.node(), committed + 1));
+    if (log.isIncomplete()) {
+      // A source that is damaged too may not know that its entries are committed.
+      out.send(request.source(), new RepairRequest(self.node(), log.end(), committed));
+    }
   }
 
   private void onCommittedEntriesRequest(CommittedEntriesRequest request) throws IOException {

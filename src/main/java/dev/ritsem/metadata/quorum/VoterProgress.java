@@ -53,6 +53,9 @@ final class VoterProgress {
   long lastResponseMs = Long.MIN_VALUE / 2;
   long caughtUpMs = Long.MIN_VALUE / 2;
 
+  /** The number of calls of {@link #nextAmong}. */
+  private int turn;
+
   VoterProgress(BrokerId id, long next) {
     this.id = id;
     this.next = next;
@@ -68,6 +71,12 @@ final class VoterProgress {
 
   List<VoterId> formerIds() {
     return formerIncarnations.stream().map(former -> new VoterId(id, former)).toList();
+  }
+
+  /** Each of the other voters in turn. */
+  BrokerId nextAmong(Set<BrokerId> voters) {
+    List<BrokerId> others = voters.stream().filter(voter -> !voter.equals(id)).toList();
+    return others.get(Math.floorMod(turn++, others.size()));
   }
 
   /** Records that a request was sent. */

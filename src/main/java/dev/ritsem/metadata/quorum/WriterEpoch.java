@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An epoch of a writer after its election, like a leader's term in Raft. It replicates the entries
@@ -380,14 +379,13 @@ final class WriterEpoch {
     // Also during a catch-up: its source may have lost the entries.
     boolean heartbeatDue = nowMs - voter.appendSentMs >= HEARTBEAT_MS;
     voter.farBehind = voter.farBehind || voter.next < log.firstIndex();
-    BrokerId source = voter.farBehind ? sourceFor(voter) : null;
     if (heartbeatDue || (!voter.farBehind && isBehind(voter))) {
       send(voter, nowMs);
-    } else if (source != null) {
+    } else if (voter.farBehind && voters.size() > 1) {
       sent(
           voter,
           nowMs,
-          new CatchUpRequest(self, epoch, source, committed, storedIndexesFor(voter)));
+          new CatchUpRequest(self, epoch, sourceFor(voter), committed, storedIndexesFor(voter)));
     }
   }
 
@@ -421,15 +419,18 @@ final class WriterEpoch {
     out.send(voter.id(), message);
   }
 
-  /** The voter with the highest commit index, preferably the local one. */
-  private @Nullable BrokerId sourceFor(VoterProgress behind) {
+  /**
+   * The voter with the highest commit index, preferably the local one. If none is ahead, all may be
+   * damaged, and each is tried in turn.
+   */
+  private BrokerId sourceFor(VoterProgress behind) {
     return voters.values().stream()
         .filter(voter -> voter != behind && voter.committed > behind.committed)
         .max(
             Comparator.<VoterProgress>comparingLong(voter -> voter.committed)
                 .thenComparing(voter -> voter.id().equals(self.node())))
         .map(VoterProgress::id)
-        .orElse(null);
+        .orElseGet(() -> behind.nextAmong(voters.keySet()));
   }
 
   private void advance() {

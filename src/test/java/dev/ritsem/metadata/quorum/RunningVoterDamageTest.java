@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ritsem.log.SimulatedDisk;
+import dev.ritsem.metadata.quorum.QuorumMessage.CatchUpRequest;
+import dev.ritsem.metadata.quorum.QuorumMessage.RepairRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteRequest;
 import dev.ritsem.metadata.quorum.QuorumMessage.VoteResponse;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +72,17 @@ class RunningVoterDamageTest extends VoterFixture {
 
     restartAfterPowerCut();
     assertThat(log.end()).isEqualTo(new LogEnd(1, 3));
+  }
+
+  /** The source may be damaged too, and no longer know that its entries are committed. */
+  @Test
+  void aDamagedVoterThatCatchesUpAsksForAnyEntriesAfterItsEnd() throws IOException {
+    fill(2, 2);
+    disk.corrupt(segment(), 0);
+    voter.repair();
+
+    assertThat(receive(new CatchUpRequest(WRITER, 1, OTHER, 2, List.of())))
+        .contains(new RepairRequest(SELF, LogEnd.EMPTY, 0));
   }
 
   private void assertRepairedByTheNextAppend() throws IOException {

@@ -310,18 +310,6 @@ class WriterEpochTest {
   }
 
   @Test
-  void aVoterIsNotSentToASourceWithoutMoreCommittedEntries() {
-    writerEpoch.tick(0);
-    respond(1, false, 0, 2, 0, 0);
-    respond(2, false, 0, 2, 0, 0);
-    lastSent.clear();
-
-    respond(3, false, 0, 2, 0, 0);
-
-    assertThat(lastSent).isEmpty();
-  }
-
-  @Test
   void entriesLeaveTheMemoryWhenAllVotersHaveThemAndOneHasCommittedThem() {
     settle(0);
 
@@ -408,6 +396,20 @@ class WriterEpochTest {
 
   private AppendRequest appendTo(int voter) {
     return (AppendRequest) Objects.requireNonNull(lastSent.get(new BrokerId(voter)));
+  }
+
+  @Test
+  void votersThatHaveAllLostEntriesAreSentToEachOtherInTurn() {
+    for (int voter = 1; voter <= 3; voter++) {
+      respond(voter, false, 0, 0, 0, 0);
+    }
+
+    writerEpoch.tick(WriterEpoch.RETRY_MS);
+    BrokerId first = catchUpOf(3).source();
+    writerEpoch.tick(2 * WriterEpoch.RETRY_MS);
+
+    assertThat(List.of(first, catchUpOf(3).source()))
+        .containsExactlyInAnyOrder(IDS.get(0), IDS.get(1));
   }
 
   private CatchUpRequest catchUpOf(int voter) {

@@ -41,8 +41,6 @@ enum Exclusion {
   LOG_DIRECTORY("A node does not repair the identity of a log directory"),
   /** A voter returns to an old copy of its state only if the other voters can tell. */
   UNWITNESSED_BACKUP("A restored voter needs a witness"),
-  /** Indexes, snapshots and checkpoints are flipped, cut or lost, while their broker is down. */
-  DERIVED_FILES("Known bug: indexes and checkpoints are verified only at startup"),
   /** Only the records in an object are damaged. */
   OBJECT_INDEXES("The indexes inside an object have no checksum"),
   /** The same as for derived files, and the journal's snapshots are spared. */

@@ -8,6 +8,7 @@ import dev.ritsem.model.BrokerId;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * What the operator does when a broker cannot tell whether it has the right log directories. See
@@ -34,7 +35,7 @@ final class LogDirectoryRemedies {
           disk.exists(file)
               ? new String(SegmentScanner.content(disk, file), StandardCharsets.ISO_8859_1)
               : "";
-      if (!text.matches(owner + "(directory.id=[-\\w]{22}\n)?")
+      if (!text.matches(Pattern.quote(owner) + "(directory.id=[-\\w]{22}\n)?")
           && !disk.filesBelow(directory).isEmpty()) {
         cluster.trace().fault("the operator corrects %s of broker %s".formatted(file, broker));
         disk.put(file, owner.getBytes(StandardCharsets.ISO_8859_1));

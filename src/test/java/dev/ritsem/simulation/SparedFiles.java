@@ -15,7 +15,6 @@ final class SparedFiles {
   boolean excludes(DamageTrial damage) {
     return (Exclusion.LOG_DIRECTORY.applies() && replacesLogDirectoryInUse(damage))
         || (Exclusion.GAPS_WITHOUT_MANIFEST.applies() && mayHideGaps(damage))
-        || (Exclusion.DERIVED_FILES.applies() && isUnchecked(damage, SparedFiles::isDerived))
         || (Exclusion.REPLICA_JOURNAL.applies() && breaksJournal(damage))
         || (Exclusion.OPEN_FILES.applies() && losesOpenFiles(damage));
   }
@@ -35,13 +34,6 @@ final class SparedFiles {
         && Set.of(Fault.LOST_FILE, Fault.CUT_FILE, Fault.LOST_WRITE).stream()
             .anyMatch(faults::contains)
         && cluster.observer().partitions().stream().anyMatch(one -> one.log().isCompacted());
-  }
-
-  private static boolean isDerived(Path file) {
-    return !SegmentScanner.isSegment(file)
-        && !file.endsWith(LogDirectoryRemedies.META_PROPERTIES)
-        && !file.startsWith(BrokerProcess.JOURNAL)
-        && !file.startsWith(BrokerProcess.METADATA);
   }
 
   private static boolean breaksJournal(DamageTrial damage) {
